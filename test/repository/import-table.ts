@@ -41,7 +41,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/lua': ['node/src/liveness/progress-counter.ts'],
   // What Redis defines, and both servers and clients need: replies, numbers, patterns.
   'node/src/redis': [],
-  'node/src/gateway-protocol': ['node/lib/admin-api/replication.ts'],
+  'node/src/gateway-protocol': ['node/lib/admin-api/replication.ts', 'node/lib/sharding/'],
   'node/src/kv': ['node/src/kv/', 'node/src/redis/'],
   // The layers of kv, from the bottom up. The row above applies to the store, which assembles them.
   'node/src/kv/heap': [],
@@ -649,6 +649,10 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/gateway/core': [
+    'node/gateway/core/',
+    'node/lib/sharding/',
+    'node/src/redis/inline-command.ts',
+    'node/src/redis/key-slot.ts',
     'node/lib/admin-api/replication.ts',
     'node/lib/retry/',
     'node/src/gateway-protocol/',

@@ -42,6 +42,9 @@ const FROM_GATEWAY: RecordedFrame[] = [
   ['drain', 5],
   ['abandon', 6],
   ['close', 7],
+  ['park', 8],
+  ['enter', 8, { replayFrom: 3, answered: 4, blockedMs: 5, keepsWatches: true, state: '{}' }],
+  ['visit', 8, 4],
   [
     'renew',
     9,
@@ -73,6 +76,8 @@ const FROM_REPLICA: RecordedFrame[] = [
   ['attached', 2],
   ['detach', 3, 'no quorum'],
   ['end', 4, 'killed'],
+  ['redirect', 5, 16_383],
+  ['covered', 6, 8191],
   ['status', STATUS],
   [
     'status',
@@ -81,6 +86,7 @@ const FROM_REPLICA: RecordedFrame[] = [
       leader: 7,
       isServing: true,
       busyPeers: [7, 8],
+      shard: { number: 2, slots: { first: 4096, last: 8191 }, count: 4 },
       members: [{ id: 7, host: '::1', port: 6379 }],
     },
   ],

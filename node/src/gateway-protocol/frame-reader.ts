@@ -1,5 +1,7 @@
 /** Decodes and validates frames, however they are split into chunks. */
 import { CLUSTER_ROLES, type ClusterRole } from '../../lib/admin-api/replication.ts';
+import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
+import { ALL_SLOTS } from '../../lib/sharding/ownership.ts';
 import { FrameBody, MalformedFrame, NO_BYTES } from './frame-body.ts';
 import {
   type Checkpoint,
@@ -12,7 +14,9 @@ import {
   type MemberAddress,
   type Opening,
   OUTPUT_FLAG,
+  type Reentry,
   type ReplicaFrames,
+  type ShardStatus,
   STATUS_FLAG,
 } from './frames.ts';
 import { BODY_BYTES_MAX, STATE_BYTES_MAX } from './limits.ts';
@@ -108,6 +112,12 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         return handler.abandon(body.last(body.number()));
       case FRAME_TYPE.close:
         return handler.close(body.last(body.number()));
+      case FRAME_TYPE.park:
+        return handler.park(body.last(body.number()));
+      case FRAME_TYPE.enter:
+        return handler.enter(body.number(), body.last(readReentry(body)));
+      case FRAME_TYPE.visit:
+        return handler.visit(body.number(), body.last(body.number()));
       case FRAME_TYPE.renew: {
         const highestConnection = body.number();
         return handler.renew(highestConnection, body.last(readRanges(body, highestConnection)));
@@ -140,6 +150,10 @@ export class ReplicaFrameReader extends FrameReader<ReplicaFrames> {
         return handler.detach(body.number(), body.last(body.text('reason', BODY_BYTES_MAX)));
       case FRAME_TYPE.end:
         return handler.end(body.number(), body.last(body.text('reason', BODY_BYTES_MAX)));
+      case FRAME_TYPE.redirect:
+        return handler.redirect(body.number(), body.last(readSlot(body)));
+      case FRAME_TYPE.covered:
+        return handler.covered(body.number(), body.last(readSlot(body)));
       case FRAME_TYPE.status:
         return handler.status(body.last(readStatus(body)));
       default:
@@ -182,6 +196,18 @@ function readOpening(body: FrameBody): Opening {
   if (opening.attempt === 0) throw new MalformedFrame('the attempt of a stream is 0, but must be at least 1');
   checkOffsets(opening.replayFrom, opening.answered);
   return opening;
+}
+
+function readReentry(body: FrameBody): Reentry {
+  const reentry = {
+    replayFrom: body.number(),
+    answered: body.number(),
+    blockedMs: body.number(),
+    keepsWatches: body.byte() !== 0,
+    state: body.text('state', STATE_BYTES_MAX),
+  };
+  checkOffsets(reentry.replayFrom, reentry.answered);
+  return reentry;
 }
 
 function readCheckpoint(body: FrameBody): Checkpoint | undefined {
@@ -236,8 +262,27 @@ function readStatus(body: FrameBody): LinkStatus {
     isServing: (flags & STATUS_FLAG.isServing) !== 0,
     hasQuorum: (flags & STATUS_FLAG.hasQuorum) !== 0,
     busyPeers: body.list(() => body.number()),
+    ...((flags & STATUS_FLAG.hasShard) !== 0 && { shard: readShard(body) }),
     members: (flags & STATUS_FLAG.hasMembers) === 0 ? undefined : body.list(() => readMember(body)),
   };
+}
+
+function readShard(body: FrameBody): ShardStatus {
+  return {
+    number: readAtMost(body, 'shard', SHARDS_MAX - 1),
+    slots: { first: readSlot(body), last: readSlot(body) },
+    count: readAtMost(body, 'number of shards', SHARDS_MAX),
+  };
+}
+
+function readSlot(body: FrameBody): number {
+  return readAtMost(body, 'hash slot', ALL_SLOTS.last);
+}
+
+function readAtMost(body: FrameBody, field: string, max: number): number {
+  const value = body.number();
+  if (value > max) throw new MalformedFrame(`the ${field} of a frame is ${value}, but the limit is ${max}`);
+  return value;
 }
 
 function readRole(body: FrameBody): ClusterRole {

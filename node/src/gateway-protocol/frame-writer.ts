@@ -7,6 +7,7 @@ import {
   type LinkStatus,
   type Opening,
   OUTPUT_FLAG,
+  type Reentry,
   type ReplicaFrames,
   STATUS_FLAG,
 } from './frames.ts';
@@ -90,6 +91,19 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
     this.frame(FRAME_TYPE.close, number(stream));
   }
 
+  park(stream: number): void {
+    this.frame(FRAME_TYPE.park, number(stream));
+  }
+
+  enter(stream: number, { replayFrom, answered, blockedMs, keepsWatches, state }: Reentry): void {
+    const numbers = number(stream) + number(replayFrom) + number(answered) + number(blockedMs);
+    this.frame(FRAME_TYPE.enter, numbers + String.fromCharCode(Number(keepsWatches)) + text(state));
+  }
+
+  visit(stream: number, after: number): void {
+    this.frame(FRAME_TYPE.visit, number(stream) + number(after));
+  }
+
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void {
     const ranges = list(liveRanges, ([first, last]) => number(first) + number(last));
     this.frame(FRAME_TYPE.renew, number(highestConnection) + ranges);
@@ -126,12 +140,21 @@ export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
     this.frame(FRAME_TYPE.end, number(stream) + text(reason));
   }
 
+  redirect(stream: number, slot: number): void {
+    this.frame(FRAME_TYPE.redirect, number(stream) + number(slot));
+  }
+
+  covered(stream: number, lastSlot: number): void {
+    this.frame(FRAME_TYPE.covered, number(stream) + number(lastSlot));
+  }
+
   status(status: LinkStatus): void {
-    const { leader, ballot, members } = status;
+    const { leader, ballot, shard, members } = status;
     const flags =
       (status.isServing ? STATUS_FLAG.isServing : 0) |
       (status.hasQuorum ? STATUS_FLAG.hasQuorum : 0) |
       (leader === undefined ? 0 : STATUS_FLAG.hasLeader) |
+      (shard === undefined ? 0 : STATUS_FLAG.hasShard) |
       (members === undefined ? 0 : STATUS_FLAG.hasMembers);
     const fields = [
       String.fromCharCode(flags),
@@ -146,6 +169,9 @@ export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
       number(ballot.round),
       number(ballot.replica),
       list(status.busyPeers, number),
+      shard === undefined
+        ? ''
+        : [shard.number, shard.slots.first, shard.slots.last, shard.count].map(number).join(''),
       members === undefined
         ? ''
         : list(members, ({ id, host, port }) => number(id) + text(host) + number(port)),

@@ -4,6 +4,7 @@
  * numbers are integers from 0 to 2^48 − 1. See docs/internals/protocol.md for the encoding.
  */
 import type { ClusterRole, Term } from '../../lib/admin-api/replication.ts';
+import type { SlotRange } from '../../lib/sharding/ownership.ts';
 
 /** Starts or resumes a connection of an application. */
 export interface Opening {
@@ -20,6 +21,12 @@ export interface Opening {
   readonly state: string;
   /** How long the first unanswered request has been blocked. */
   readonly blockedMs: number;
+}
+
+/** Continues a parked stream, after other shards have answered requests. `state` is '' if it is unchanged. */
+export interface Reentry extends Pick<Opening, 'replayFrom' | 'answered' | 'state' | 'blockedMs'> {
+  /** False if a request to another shard may have changed which keys are watched. */
+  readonly keepsWatches: boolean;
 }
 
 /** Declares that all output so far consists of complete replies and pushes. */
@@ -44,10 +51,19 @@ export interface Checkpoint {
 export type ConnectionRange = readonly [first: number, last: number];
 
 export interface MemberAddress {
+  /** It is 0 for a member of another shard. */
   readonly id: number;
   readonly host: string;
   /** The Redis port. */
   readonly port: number;
+}
+
+export interface ShardStatus {
+  readonly number: number;
+  /** The target of a split reports its future range, with the role `standby`. */
+  readonly slots: SlotRange;
+  /** The number of shards that the replica knows of. */
+  readonly count: number;
 }
 
 export interface LinkStatus {
@@ -68,7 +84,9 @@ export interface LinkStatus {
   readonly hasQuorum: boolean;
   /** The members that are known to be alive although they do not answer. */
   readonly busyPeers: readonly number[];
-  /** Undefined if the members have not changed, or if the link may not see them yet. */
+  /** Absent unless the cluster is sharded. */
+  readonly shard?: ShardStatus | undefined;
+  /** Those of all shards. Undefined if they have not changed, or if the link may not see them yet. */
   readonly members: readonly MemberAddress[] | undefined;
 }
 
@@ -96,6 +114,11 @@ export interface GatewayFrames<Bytes = string> extends CreditFrames {
   abandon(stream: number): void;
   /** The connection is over, and its session ends. */
   close(stream: number): void;
+  /** All input of the stream is answered, and the connection goes on at another shard. Pushes continue. */
+  park(stream: number): void;
+  enter(stream: number, reentry: Reentry): void;
+  /** The gateway takes the request after this position to all shards. It sends nothing behind it. */
+  visit(stream: number, after: number): void;
   /** Keeps the listed sessions alive and ends the others up to `highestConnection`. The ranges ascend. */
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
   ping(): void;
@@ -113,6 +136,10 @@ export interface ReplicaFrames extends CreditFrames {
   detach(stream: number, reason: string): void;
   /** The connection is over. The gateway delivers the output up to the last checkpoint, and closes it. */
   end(stream: number, reason: string): void;
+  /** The stream is over. No unanswered request has run or will run here, and the first needs this hash slot. */
+  redirect(stream: number, slot: number): void;
+  /** Precedes the reply to a visit, which covers the hash slots up to `lastSlot`. */
+  covered(stream: number, lastSlot: number): void;
   status(status: LinkStatus): void;
 }
 
@@ -141,6 +168,11 @@ export const FRAME_TYPE = {
   drain: 16,
   reclaim: 17,
   release: 18,
+  park: 19,
+  enter: 20,
+  visit: 21,
+  redirect: 22,
+  covered: 23,
 } as const;
 
 export const OUTPUT_FLAG = {
@@ -152,4 +184,4 @@ export const OUTPUT_FLAG = {
   isResumable: 32,
 } as const;
 
-export const STATUS_FLAG = { isServing: 1, hasQuorum: 2, hasLeader: 4, hasMembers: 8 } as const;
+export const STATUS_FLAG = { isServing: 1, hasQuorum: 2, hasLeader: 4, hasMembers: 8, hasShard: 16 } as const;

@@ -89,6 +89,8 @@ export class PendingReply {
   token = 0;
   /** The offset of the request's end in the input of a resumable connection, and otherwise 0. */
   position = 0;
+  /** The position of the request before it. */
+  previousPosition = 0;
   /** Set if the client is a subscriber behind a gateway. */
   bookmark: Bookmark | undefined = undefined;
   name = '';

@@ -14,6 +14,8 @@ export type WaitReason =
   | 'subscription'
   /** The connection has moved to this replica, and its session is being attached. */
   | 'resumption'
+  /** The request depends on another shard, or its hash slot is changing shards. */
+  | 'shard'
   /** The request needs a session, or a confirmation from the gateway. */
   | 'checkpoint';
 

@@ -116,8 +116,10 @@ export class Responder implements ReplySink {
     backpressure.replied();
     backpressure.executed(route);
     this.#endLargeWrite(token);
+    const shown = this.#resumable === undefined ? outcome : this.#resumable.review(reply, outcome);
+    if (shown === undefined) return;
     if (route === 'read' || route === 'readInLog') server.diagnostics.countRead(outcome);
-    this.settleExecuted(reply, reply.finish === undefined ? outcome : reply.finish(outcome), endMs);
+    this.settleExecuted(reply, reply.finish === undefined ? shown : reply.finish(shown), endMs);
     if (this.#client.tracking !== undefined) {
       replies.keepAheadOfPushes(reply);
       this.#client.tracking.answered(reply, outcome);

@@ -5,7 +5,13 @@
 import { hash } from 'node:crypto';
 import { MalformedFrame } from '../../gateway-protocol/frame-body.ts';
 import { GatewayFrameReader } from '../../gateway-protocol/frame-reader.ts';
-import type { ConnectionRange, GatewayFrames, LinkStatus, Opening } from '../../gateway-protocol/frames.ts';
+import type {
+  ConnectionRange,
+  GatewayFrames,
+  LinkStatus,
+  Opening,
+  Reentry,
+} from '../../gateway-protocol/frames.ts';
 import type { LinkRequest } from '../../gateway-protocol/handshake.ts';
 import { GATEWAY_SILENCE_MS_MAX, STATUS_INTERVAL_MS } from '../../gateway-protocol/limits.ts';
 import type { SessionsApi } from '../../replica/resumable/sessions-api.ts';
@@ -216,6 +222,20 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
 
   close(id: number): void {
     this.#streams.get(id)?.close('closed');
+  }
+
+  park(id: number): void {
+    const stream = this.#streams.get(id);
+    if (stream !== undefined) stream.isParked = true;
+  }
+
+  enter(id: number, reentry: Reentry): void {
+    this.#streams.get(id)?.enter(reentry);
+  }
+
+  visit(id: number, after: number): void {
+    const stream = this.#streams.get(id);
+    if (stream !== undefined) stream.visitAfter = after;
   }
 
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void {

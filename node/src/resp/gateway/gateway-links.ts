@@ -1,6 +1,7 @@
 /** The links of all gateways to one port. It sends them the replica's status, and enforces their limits. */
 import { isDeepStrictEqual } from 'node:util';
-import type { LinkStatus, MemberAddress } from '../../gateway-protocol/frames.ts';
+import type { ReplicationStatus } from '../../../lib/admin-api/replication.ts';
+import type { LinkStatus, MemberAddress, ShardStatus } from '../../gateway-protocol/frames.ts';
 import { LINK_ACCEPTED, type LinkRequest } from '../../gateway-protocol/handshake.ts';
 import { STATUS_INTERVAL_MS } from '../../gateway-protocol/limits.ts';
 import type { RoutingApi } from '../../replica/replica-api.ts';
@@ -30,7 +31,10 @@ export class GatewayLinks implements LinkOwner {
     this.memory = new LinkMemory(host.memory);
     this.sessions = sessions;
     this.#routing = routing;
-    routing.onChange(() => this.#sendStatus(this.#links));
+    const report = (): void => this.#sendStatus(this.#links);
+    routing.onChange(report);
+    host.sharding?.replication.onOwnershipChange(report);
+    host.sharding?.directory.onChange(report);
   }
 
   get acceptsStreams(): boolean {
@@ -38,7 +42,8 @@ export class GatewayLinks implements LinkOwner {
   }
 
   #isServing(): boolean {
-    return !this.#isClosed && this.#routing.servesGateways;
+    const needsJoin = this.host.sharding?.replication.ownership?.needsJoin === true;
+    return !this.#isClosed && this.#routing.servesGateways && !needsJoin;
   }
 
   /** Answers `PXKV.LINK`. The caller passes all further events of the transport to the result. */
@@ -124,6 +129,11 @@ export class GatewayLinks implements LinkOwner {
       host: addresses.host,
       port: addresses.redisPort,
     }));
+    const shard = status.replication && shardStatusOf(status.replication);
+    for (const { shard: number, report } of this.host.sharding?.directory.shards ?? []) {
+      if (number === shard?.number || report === null) continue;
+      members.push(...report.members.map(({ host, redisPort }) => ({ id: 0, host, port: redisPort })));
+    }
     if (!isDeepStrictEqual(members, this.#members)) this.#members = members;
     return {
       id: status.id,
@@ -137,7 +147,14 @@ export class GatewayLinks implements LinkOwner {
       isServing: this.#isServing(),
       hasQuorum: this.#routing.hasQuorum,
       busyPeers: this.#routing.busyPeers,
+      shard,
       members: this.#members,
     };
   }
+}
+
+function shardStatusOf({ ownership, target }: ReplicationStatus): ShardStatus | undefined {
+  if (ownership === null) return undefined;
+  const { shard: number, slots } = target ?? ownership;
+  return { number, slots, count: 1 + Math.max(0, ...ownership.shards.map(({ shard }) => shard)) };
 }

@@ -1,5 +1,5 @@
 /** The transport of a client that is connected through a gateway. */
-import type { Checkpoint, Opening } from '../../gateway-protocol/frames.ts';
+import type { Checkpoint, Opening, Reentry } from '../../gateway-protocol/frames.ts';
 import type { ClientTransport } from '../connection/client-transport.ts';
 
 export interface StreamOpening extends Opening {
@@ -27,6 +27,13 @@ export interface GatewayStream extends ClientTransport {
   readonly ending: StreamEnding | undefined;
   /** The number of checkpoints that the gateway has adopted. */
   readonly confirmed: number;
+  /** The position before the last request that the gateway takes to all shards, or −1. */
+  readonly visitAfter: number;
+  /** The listener is called when the connection returns from other shards, before its further input. */
+  onEntered(listener: (reentry: Reentry) => void): void;
+  /** See `ReplicaFrames` for these two. After `redirect`, the stream counts as detached. */
+  redirect(slot: number): void;
+  covered(lastSlot: number): void;
   /** Adds a checkpoint after all output so far. Returns its number, which starts at 1. */
   checkpoint(checkpoint: Checkpoint): number;
   /** The listener is called when `confirmed` grows, before any input that came with the confirmation. */

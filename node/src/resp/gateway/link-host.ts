@@ -3,6 +3,7 @@ import type { Observer } from '../../events/replica-events.ts';
 import type { EventLoop } from '../../flow/event-loop.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { SessionsApi } from '../../replica/resumable/sessions-api.ts';
+import type { ServerContext } from '../server-context.ts';
 import type { LinkStream } from './link-stream.ts';
 
 /** The connection that a stream carries. */
@@ -12,7 +13,7 @@ export interface StreamConnection {
   closeGracefully(elapsedMs: number): void;
 }
 
-export interface LinkHost {
+export interface LinkHost extends Pick<ServerContext, 'sharding'> {
   readonly replica: Pick<ReplicaApi, 'status'>;
   readonly loop: EventLoop;
   readonly observer: Observer | undefined;

@@ -3,7 +3,7 @@
  * at the end of the turn. So output shares a frame with its checkpoint, and the connection is not re-entered.
  */
 import { MalformedFrame } from '../../gateway-protocol/frame-body.ts';
-import type { Checkpoint, ReplicaFrames } from '../../gateway-protocol/frames.ts';
+import type { Checkpoint, Reentry, ReplicaFrames } from '../../gateway-protocol/frames.ts';
 import { INITIAL_CREDIT_BYTES, PAYLOAD_BYTES_MAX } from '../../gateway-protocol/limits.ts';
 import type { TransportListener } from '../connection/client-transport.ts';
 import { UNSENT_BYTES_MIN } from '../../flow/memory/limits.ts';
@@ -43,12 +43,16 @@ export class LinkStream implements GatewayStream {
   writtenBytes = 0;
   needsDrain = false;
   isAttached = false;
+  /** True while the connection uses another shard. */
+  isParked = false;
+  visitAfter = -1;
   readonly #link: StreamCarrier;
   readonly #window: InputWindow;
   readonly #output = new StreamOutput();
   /** Undefined before `start` and after `closed`. */
   #listener: TransportListener | undefined;
   #onConfirmed: ((confirmed: number) => void) | undefined;
+  #onEntered: ((reentry: Reentry) => void) | undefined;
   #checkpoints = 0;
   #held: HeldInput | undefined;
   /** `finishing` lasts from the frame `finish` until the connection has received all input. */
@@ -93,6 +97,14 @@ export class LinkStream implements GatewayStream {
 
   onConfirmed(listener: (confirmed: number) => void): void {
     this.#onConfirmed = listener;
+  }
+
+  onEntered(listener: (reentry: Reentry) => void): void {
+    this.#onEntered = listener;
+  }
+
+  covered(lastSlot: number): void {
+    if (this.ending === undefined) this.#link.frames.covered(this.id, lastSlot);
   }
 
   attached(): void {
@@ -142,11 +154,15 @@ export class LinkStream implements GatewayStream {
   }
 
   destroy(): void {
-    this.#leave('ended', this.#endReason ?? CLOSED);
+    if (this.#leave('ended')) this.#link.frames.end(this.id, this.#endReason ?? CLOSED);
   }
 
   detach(reason: string): void {
-    this.#leave('detached', reason);
+    if (this.#leave('detached')) this.#link.frames.detach(this.id, reason);
+  }
+
+  redirect(slot: number): void {
+    if (this.#leave('detached')) this.#link.frames.redirect(this.id, slot);
   }
 
   // --- Calls from the link ----------------------------------------------------------------------
@@ -176,6 +192,13 @@ export class LinkStream implements GatewayStream {
     this.confirmed = confirmed;
     this.#onConfirmed?.(confirmed);
     if (this.#endReason !== undefined) this.wake();
+  }
+
+  enter(reentry: Reentry): void {
+    if (!this.isParked || !this.isAttached || this.#held !== undefined)
+      throw new MalformedFrame(`stream ${this.id} is entered, but must first be attached, idle and parked`);
+    this.isParked = false;
+    if (!this.isOutputEnded) this.#onEntered?.(reentry);
   }
 
   finish(): void {
@@ -267,15 +290,15 @@ export class LinkStream implements GatewayStream {
     this.wake();
   }
 
-  #leave(ending: 'ended' | 'detached', reason: string): void {
-    if (this.ending !== undefined) return;
+  /** Returns false if the stream was already over. */
+  #leave(ending: 'ended' | 'detached'): boolean {
+    if (this.ending !== undefined) return false;
     const { frames, roomBytes } = this.#link;
     this.#output.send(frames, this.id, roomBytes);
     this.#output.clear();
     this.ending = ending;
-    if (ending === 'ended') frames.end(this.id, reason);
-    else frames.detach(this.id, reason);
     this.wake();
+    return true;
   }
 
   #dropState(): void {

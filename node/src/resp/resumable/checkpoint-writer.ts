@@ -82,6 +82,21 @@ export class CheckpointWriter {
     this.#changes.push(change);
   }
 
+  /** Continues after requests that other shards have answered. */
+  skipTo(change: StateChange): void {
+    this.#isStateStale ||= change.state !== this.#current.state;
+    this.#current = change;
+    this.#answered = this.confirmedPosition = change.position;
+    this.#unconfirmed.length = 0;
+  }
+
+  /** Called when the gateway has replaced the state, so that the next checkpoint must carry it. */
+  replaceChoices(choices: readonly Choice[]): void {
+    this.#choices = choices;
+    this.#stateText = '';
+    this.#isStateStale = true;
+  }
+
   choiceAt(position: number): readonly string[] | undefined {
     return this.#choices.find(([each]) => each === position)?.[1];
   }

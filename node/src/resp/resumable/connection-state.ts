@@ -2,8 +2,10 @@
  * The state of a connection that its gateway keeps for a resumption. It is untrusted when it comes back, so
  * restoring it grants nothing that the client could not get by sending commands.
  */
+import { containsSlot } from '../../../lib/sharding/ownership.ts';
 import { usersOf } from '../../kv/acl/users.ts';
 import { isSavedSubscriptions, type SavedSubscriptions } from '../../pubsub/saved-subscriptions.ts';
+import { keySlot } from '../../redis/key-slot.ts';
 import { ErrorReply, OK } from '../../redis/reply.ts';
 import type { Client, ReplyMode } from '../client/client.ts';
 import type { TrackingMode } from '../client/push-modes.ts';
@@ -94,6 +96,12 @@ export function restoreState(
   transaction: Transaction,
   state: SavedState,
 ): string | undefined {
+  transaction.hasLostWatches = state.isWatching;
+  return restoreModes(caller, state) ?? restoreTracking(caller, state) ?? restoreSubscriptions(caller, state);
+}
+
+/** Restores what may change while a stream is parked. Returns the reason if it cannot. */
+export function restoreModes(caller: Caller, state: ConnectionState): string | undefined {
   const { client } = caller;
   client.protocol = state.protocol;
   client.name = state.name;
@@ -101,21 +109,25 @@ export function restoreState(
   client.libraryVersion = state.libraryVersion;
   client.replyMode = state.replyMode;
   client.readOnly = state.readOnly;
-  transaction.hasLostWatches = state.isWatching;
+  client.database = 0;
+  if (client.tracking !== undefined) client.tracking.isException = state.isCachingException;
   const database = String(state.database);
   if (
     state.database !== 0 &&
     !(mayRun(caller, 'select', [database]) && selectAtOnce(caller, database) === OK)
   )
     return `the client can no longer select database ${database}`;
-  return restoreTracking(caller, state) ?? restoreSubscriptions(caller, state);
+  return undefined;
 }
 
 const SUBSCRIBE_COMMAND = { channel: 'subscribe', pattern: 'psubscribe', shard: 'ssubscribe' } as const;
 
 function restoreSubscriptions(caller: Caller, { subscriptions }: SavedState): string | undefined {
   if (subscriptions === null) return undefined;
+  const slots = caller.server.sharding?.replication.ownership?.slots;
   for (const [kind, name] of subscriptions.topics) {
+    if (kind === 'shard' && slots !== undefined && !containsSlot(slots, keySlot(name)))
+      return 'one of its shard channels has moved to another shard';
     const command = SUBSCRIBE_COMMAND[kind];
     if (!mayRun(caller, command, [name])) return 'the client may no longer subscribe to one of its channels';
     const reply = commandEntry(command)?.run?.(caller, [name]);

@@ -5,11 +5,13 @@
  * the gateway, or is harmless to repeat. See docs/internals/gateway.md.
  */
 import assert from 'node:assert/strict';
+import type { Ownership } from '../../../lib/sharding/ownership.ts';
+import type { Opening, Reentry } from '../../gateway-protocol/frames.ts';
 import type { Bookmark } from '../../pubsub/resumable-subscriber.ts';
 import { SUBSCRIBE_COMMANDS } from '../../kv/acl/other-commands.ts';
 import { SESSION_PATTERN } from '../../kv/wrappers/session-command.ts';
 import { OK } from '../../redis/reply.ts';
-import { Failure, type ReplySink } from '../../replica/replica-api.ts';
+import { Failure, type Outcome, type ReplySink } from '../../replica/replica-api.ts';
 import { type Caller, fullName } from '../commands/connection-command.ts';
 import { type EncodingListener, isLogged, type PendingReply, type Route } from '../connection/reply-queue.ts';
 import type { CommandEntry } from '../dispatch/command-entry.ts';
@@ -18,9 +20,17 @@ import { selectAtOnce } from '../dispatch/select-command.ts';
 import { drawSessionId } from '../dispatch/session-commands.ts';
 import type { GatewayStream } from '../gateway/gateway-stream.ts';
 import { type CheckpointSource, CheckpointWriter, type StateChange } from './checkpoint-writer.ts';
-import { captureState, decodeState, isSameState, restoreState, type SavedState } from './connection-state.ts';
+import {
+  captureState,
+  decodeState,
+  isSameState,
+  restoreModes,
+  restoreState,
+  type SavedState,
+} from './connection-state.ts';
 import { HARMLESS_COMMANDS, UNREPEATABLE_COMMANDS } from './repetition.ts';
 import { SessionHolder, type StreamSetup } from './session-holder.ts';
+import { type Prepared, ShardGuard } from './sharding/shard-guard.ts';
 
 /** What became of a request. One that is `skipped` has no reply, like an empty line or `CLIENT REPLY OFF`. */
 export type Handling = 'executed' | 'queued' | 'refused' | 'skipped';
@@ -38,6 +48,11 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   readonly #caller: Caller;
   readonly #parts: ConnectionParts;
   readonly #writer: CheckpointWriter;
+  #shardGuard: ShardGuard | undefined;
+  /** Where the stream began, or where it last continued after requests to other shards. */
+  #start: Pick<Opening, 'answered' | 'blockedMs'>;
+  /** The part of the connection's input that the parser has not seen. */
+  #skippedBytes: number;
   /** The position of the current request, and that of the one before it. */
   #position: number;
   #previous: number;
@@ -60,7 +75,9 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
 
   constructor(setup: StreamSetup, caller: Caller, parts: ConnectionParts) {
     const { stream } = setup;
-    const { replayFrom, answered } = stream.opening;
+    const { replayFrom, answered, blockedMs } = stream.opening;
+    this.#start = { answered, blockedMs };
+    this.#skippedBytes = replayFrom;
     this.#stream = stream;
     this.#caller = caller;
     this.#parts = parts;
@@ -82,6 +99,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   start(): void {
     const { attempt, answered, state } = this.#stream.opening;
     this.#stream.onConfirmed((number) => this.#confirmed(number));
+    this.#stream.onEntered((reentry) => this.#enter(reentry));
     if (answered > FIRST_POSITION_MAX)
       return this.holder.end(`its position is ${answered}, but the limit is ${FIRST_POSITION_MAX}`);
     if (attempt === 1) return this.#accept();
@@ -129,13 +147,12 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   /** Whether the parser has consumed input after the last request without beginning another one. */
   get hasEmptyInput(): boolean {
     const { isBetweenRequests, offset } = this.#parts.parser;
-    const { replayFrom, answered } = this.#stream.opening;
-    return isBetweenRequests && replayFrom + offset > Math.max(this.#position, answered);
+    return isBetweenRequests && this.#skippedBytes + offset > Math.max(this.#position, this.#start.answered);
   }
 
   /** Called before the parser's request has any effect, and again each time it has waited. */
   beginRequest(): void {
-    const position = this.#stream.opening.replayFrom + this.#parts.parser.offset;
+    const position = this.#skippedBytes + this.#parts.parser.offset;
     if (position === this.#position) return;
     if (this.#hasUncapturedState) this.#capture();
     this.#previous = this.#position;
@@ -166,10 +183,25 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     return false;
   }
 
+  /** Called last before the current request runs. What has already run here must get its reply here. */
+  prepare(entry: CommandEntry, args: readonly string[]): Prepared {
+    const ownership = this.#ownership;
+    if (ownership === null || Math.max(this.#position - 1, this.#start.answered) < this.#executed)
+      return args;
+    return this.#guard.prepare(fullName(entry, args), args, this.#previous, ownership);
+  }
+
+  /** See `ShardGuard.review`. */
+  review(reply: PendingReply, outcome: Outcome): Outcome | undefined {
+    const ownership = this.#ownership;
+    return ownership === null ? outcome : this.#guard.review(reply, outcome, ownership);
+  }
+
   /** Called when the current request gets its entry in the reply queue. */
   opened(reply: PendingReply, handling: Handling): void {
     const position = (reply.position = this.#opened = this.#position);
-    if (position <= this.#stream.opening.answered) return this.#rebuildTransaction(reply);
+    reply.previousPosition = this.#previous;
+    if (position <= this.#start.answered) return this.#rebuildTransaction(reply);
     if (this.#mayChangeState) reply.bookmark = this.#caller.client.resumableSubscriber?.bookmark;
     this.#hasUncapturedState = this.#mayChangeState || handling === 'refused';
     if (isLogged(reply.route)) {
@@ -188,6 +220,8 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
 
   /** Called before a reply is queued. A transaction changes subscriptions only now. */
   settling(reply: PendingReply): void {
+    if (reply.previousPosition === this.#stream.visitAfter && this.#ownership !== null)
+      this.#guard.endVisit(this.#ownership);
     const { resumableSubscriber } = this.#caller.client;
     if (resumableSubscriber === undefined || (reply.name !== 'exec' && reply.name !== 'pxkv.once')) return;
     const { bookmark } = resumableSubscriber;
@@ -223,7 +257,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
 
   /** How long the current request was blocked on earlier streams. */
   get blockedMs(): number {
-    const { answered, blockedMs } = this.#stream.opening;
+    const { answered, blockedMs } = this.#start;
     return this.#previous === answered ? blockedMs : 0;
   }
 
@@ -259,6 +293,45 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   /** The input after the last request of a connection that is ending, as after `QUIT`, must never run. */
   isResumableAt(answered: number, replayFrom: number): boolean {
     return replayFrom >= this.#unrepeatable && !(this.#parts.connection.isEnding && answered >= this.#opened);
+  }
+
+  get #ownership(): Ownership | null {
+    return this.#parts.server.sharding?.replication.ownership ?? null;
+  }
+
+  get #guard(): ShardGuard {
+    return (this.#shardGuard ??= new ShardGuard(this.#stream, this.#parts, this.#writer));
+  }
+
+  /** The login, tracking and subscriptions stay as they are, because a gateway changes them in a new stream. */
+  #enter({ replayFrom, answered, blockedMs, keepsWatches, state: text }: Reentry): void {
+    const { parser, replies, transaction } = this.#parts;
+    const isIdle = replies.length === 0 && parser.isBetweenRequests && this.#opened === this.#position;
+    if (!isIdle || answered < Math.max(this.#position, this.#executed) || answered > FIRST_POSITION_MAX)
+      return this.holder.end(`its gateway continued it at position ${answered}, which is out of turn`);
+    let { state } = this.#latest;
+    if (text !== '' && state.user !== null) {
+      const saved = decodeState(text);
+      if (typeof saved === 'string') return this.holder.end(saved);
+      const problem = restoreModes(this.#caller, saved);
+      if (problem !== undefined) return this.holder.end(problem);
+      state = { ...saved, user: state.user, password: state.password, tracking: state.tracking };
+      this.#writer.replaceChoices(saved.choices);
+    }
+    if (!keepsWatches || transaction.open) {
+      transaction.reset();
+      transaction.hasLostWatches = state.isWatching;
+    }
+    this.#start = { answered, blockedMs };
+    this.#skippedBytes = replayFrom - parser.offset;
+    this.#position = this.#previous = this.#opened = replayFrom;
+    this.#latest = {
+      position: answered,
+      state,
+      transactionStart: replayFrom < answered ? replayFrom : undefined,
+    };
+    this.#writer.skipTo(this.#latest);
+    this.holder.session?.confirm(answered);
   }
 
   #restore(saved: SavedState): void {
@@ -352,6 +425,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     this.#writer.noteConfirmed(number);
     this.holder.session?.confirm(this.#writer.confirmedPosition);
     if (this.#latest.state.user !== this.holder.user) this.#parts.connection.replied();
+    this.#shardGuard?.redirectIfDue();
     this.#parts.wait.resume('checkpoint');
   }
 }
