@@ -351,6 +351,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The driver: the only loop.
   'node/src/replica': [
+    'node/lib/import-state.ts',
     'node/lib/sharding/',
     'node/src/replication/',
     'node/lib/addresses.ts',

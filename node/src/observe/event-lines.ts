@@ -30,6 +30,8 @@ export const LINE_LEVELS = {
   'replication-resumed': 'info',
   'replication-stopped': 'warn',
   switchover: 'info',
+  'shard-slots': 'info',
+  'shard-split': 'info',
   'disk-handover': 'warn',
   'disk-hung': 'warn',
   'disk-resumed': 'info',

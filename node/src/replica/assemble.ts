@@ -366,6 +366,7 @@ function buildStateKeeping(
     contentChecks.beginReplayed(primary, (onAbort) => backups.openReplayed(primary, slot, onAbort));
   const replication = new ReplicationService({
     ...parts,
+    retention: snapshots.retention,
     self: options.self,
     applier,
     observe,

@@ -113,7 +113,7 @@ function withoutEndpoints<Shard extends { readonly endpoints: readonly string[] 
   return { ...shard, endpoints: [] };
 }
 
-/** A shard may have forgotten steps, so it serves nothing until `join`. A target counts as having declined. */
+/** A shard may have forgotten steps, so it serves nothing until `join`. A target has declined. */
 function awaitingJoin(state: SavedReplication): SavedReplication {
   const { ownership, target, declined } = state;
   const unjoined = { ...state, ownership: ownership && { ...ownership, needsJoin: true } };

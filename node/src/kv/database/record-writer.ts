@@ -190,9 +190,14 @@ export class RecordWriter {
     this.#changes.sink?.cleared(revision, storage.index);
   }
 
-  /** The history includes the keys of a pending split, because a watch may continue on either side. */
+  /**
+   * For a foreign key, it reports only the revision. The keys of a pending split are not foreign yet, because
+   * a watch may continue on either side.
+   */
   #sinkFor(key: string): ChangeSink | undefined {
-    return this.#state.shard?.isForeign(this.#storage.index, key) === true ? undefined : this.#changes.sink;
+    if (this.#state.shard?.isForeign(this.#storage.index, key) !== true) return this.#changes.sink;
+    this.#changes.advance(this.#state.pendingRevision);
+    return undefined;
   }
 
   /** Must be called before a record changes. */

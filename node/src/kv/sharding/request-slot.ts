@@ -139,9 +139,10 @@ export class RequestReach {
   }
 
   #addKey(key: string, database: number): void {
+    if (this.conflict !== undefined) return;
     if (database !== 0) this.#usesOtherDatabases = true;
     else if (this.slot === undefined) this.slot = keySlot(key);
-    else if (this.slot !== keySlot(key)) this.conflict ??= CROSS_SLOT;
+    else if (this.slot !== keySlot(key)) this.conflict = CROSS_SLOT;
   }
 
   /** Adds a command that moves keys between two databases. It reports an invalid index itself. */

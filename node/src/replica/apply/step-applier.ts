@@ -90,7 +90,10 @@ export class StepApplier implements StepHandler {
       return undefined;
     }
     // The target may have issued revisions for the range, and then lost its `take` in a forced recovery.
-    if (step.step === 'reclaim') skipRevisions(store, stampMs);
+    if (step.step === 'reclaim') {
+      skipRevisions(store, stampMs);
+      store.changes.advance(store.state.revision);
+    }
     const after =
       step.step === 'sweep'
         ? afterSweep(before, sweepForeignKeys(store, before.sweepCursor, sweepKeysMax))

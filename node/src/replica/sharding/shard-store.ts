@@ -4,7 +4,7 @@ import { refuseAtShard } from '../../kv/sharding/request-slot.ts';
 import type { Store } from '../../kv/store.ts';
 import type { SharedState } from '../../replication/state.ts';
 
-/** One step of the sweep visits at most this many keys, or names of this size. It takes a few milliseconds. */
+/** One step of the sweep visits at most this many keys, or names of this size, in a few milliseconds. */
 export const SWEEP_KEYS_MAX = 1_024;
 const SWEEP_NAME_BYTES_MAX = 1024 * 1024;
 

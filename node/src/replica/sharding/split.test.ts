@@ -174,14 +174,16 @@ test('the sweep deletes foreign keys in bounded steps, and no client sees them m
   effects.recordsKeys = true;
   effects.listener = put;
   const sink = { put, removed: put, cleared: put, swapped: put, skipped: put, beforeFlush: put };
-  changes.setListener({ ...sink, revisionBytesMax: Infinity, forgottenThrough: 0 });
+  const revisions: number[] = [];
+  const advance = (revision: number): void => void revisions.push(revision);
+  changes.setListener({ ...sink, advance, revisionBytesMax: Infinity, forgottenThrough: 0 });
   source.nowMs += 10;
   const next = { ...SPLIT, number: 2, shard: 2, firstSlot: 4_096 };
   source.accepts(SWEEP);
   source.refuses(next, /still deleting/);
   source.accepts(SWEEP);
   source.accepts(next);
-  assert.deepEqual(reported, []);
+  assert.deepEqual([reported, revisions.at(-1)], [[], state.revision]);
   target.write(SWEEP, SWEEP);
   assert.deepEqual([source.read('DBSIZE'), target.read('DBSIZE')], [1, SWEEP_KEYS_MAX + 3]);
 });

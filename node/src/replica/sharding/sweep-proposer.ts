@@ -1,4 +1,4 @@
-/** Proposes the steps that delete the keys of other shards, one at a time, so that clients keep their turn. */
+/** Proposes the steps that delete the keys of other shards, one at a time, to leave room for clients. */
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import type { Slot } from '../../paxos/ballot.ts';

@@ -15,6 +15,7 @@ import { configurationOf, load, type LoggedCluster, primaryAndStandby } from './
 
 function serviceOf(cluster: LoggedCluster, applier: Applier = cluster.applier) {
   const disk = { full: false, isFullInMinority: () => false };
+  const retention = { hasStandby: false };
   const notices: string[] = [];
   const changes: RoleChange[] = [];
   const outcomes: (StepOutcome | Failure)[] = [];
@@ -29,6 +30,7 @@ function serviceOf(cluster: LoggedCluster, applier: Applier = cluster.applier) {
     timeKeeper: cluster,
     memoryAgreement: { capacity: UNLIMITED },
     disk,
+    retention,
     memoryPressure: { isCritical: false } as MemoryPressure,
     observe: (event) => void notices.push(event.kind === 'notice' ? event.name : event.kind),
   });
@@ -43,7 +45,7 @@ function serviceOf(cluster: LoggedCluster, applier: Applier = cluster.applier) {
     service.follow(id, run, done);
     return applyPending();
   };
-  return { service, disk, notices, changes, done, applyPending, follow };
+  return { service, disk, retention, notices, changes, done, applyPending, follow };
 }
 
 test('a step is answered with the status at the end of its slot', () => {
@@ -109,4 +111,22 @@ test('a full disk is logged once, and following resumes when there is space', ()
   disk.full = false;
   assert.equal(follow(primary.runFrom(3)).refusal, null);
   assert.deepEqual(notices, ['replication-stopped', 'replication-resumed']);
+});
+
+test('sharding is enabled and announced only once no standby follows and no import is unfinished', () => {
+  const [primary] = primaryAndStandby();
+  const { service, retention, notices, done, applyPending } = serviceOf(primary);
+  const announced: unknown[] = [];
+  service.onOwnershipChange(({ from, to }) => announced.push(from, to?.shard));
+  const enable = (): string | null => {
+    service.submit(primary.id, { step: 'enable', endpoints: [] }, done);
+    return applyPending().refusal;
+  };
+  retention.hasStandby = true;
+  assert.match(enable() ?? '', /a standby has recently followed/);
+  retention.hasStandby = false;
+  primary.write('HSET paxosctl-import:state session 1', 'SWAPDB 0 3');
+  assert.match(enable() ?? '', /import from Redis is unfinished.*database 3/);
+  primary.write('FLUSHALL');
+  assert.deepEqual([enable(), announced, notices], [null, [null, 0], ['shard-slots']]);
 });

@@ -19,6 +19,7 @@ import { isPermanent } from '../../replication/problems.ts';
 import { initialState, type ReplicationState, servedOwnership } from '../../replication/state.ts';
 import { replicationStatus } from '../../replication/status.ts';
 import { encodeRun, encodeStep } from '../../replication/step-command.ts';
+import type { LogRetention } from '../../snapshot/log-retention.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { DiskMonitor } from '../health/disk-monitor.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
@@ -30,6 +31,7 @@ import {
   type ReplicationApi,
   type RoleChange,
 } from '../replica-api.ts';
+import { enableObstacle } from '../sharding/enable-obstacle.ts';
 import { shardNotices } from '../sharding/shard-notices.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 import type { MemoryAgreement } from '../writes/memory-agreement.ts';
@@ -66,6 +68,7 @@ export interface ReplicationServiceOptions {
   readonly memoryAgreement: Pick<MemoryAgreement, 'capacity'>;
   readonly disk: Pick<DiskMonitor, 'full' | 'isFullInMinority'>;
   readonly memoryPressure: MemoryPressure;
+  readonly retention: Pick<LogRetention, 'hasStandby'>;
   readonly observe: Observer;
 }
 
@@ -114,7 +117,9 @@ export class ReplicationService implements ReplicationApi {
   }
 
   submit(cluster: string, step: ReplicationStep, done: StepDone): void {
-    const refusal = this.#refuseCluster(cluster);
+    const { applier, retention } = this.#options;
+    const obstacle = step.step === 'enable' ? enableObstacle(applier.store, retention.hasStandby) : undefined;
+    const refusal = this.#refuseCluster(cluster) ?? obstacle;
     if (refusal === undefined) this.#log(encodeStep(cluster, step), done);
     else this.#answer(refusal, done);
   }

@@ -32,6 +32,11 @@ export class ChangeFeed {
     this.#listener?.reset?.(revision);
   }
 
+  /** See `ChangeListener.advance`. */
+  advance(revision: number): void {
+    this.#listener?.advance?.(revision);
+  }
+
   /** Replaces the listener, which receives all changes from now on. */
   setListener(listener: ChangeListener): void {
     this.#sink = this.#listener = listener;

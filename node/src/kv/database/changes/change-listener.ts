@@ -82,6 +82,8 @@ export interface ChangeListener extends ChangeSink {
   beforeFlush(database: number): void;
   /** A forced promotion has raised the revision. Clients may have seen changes before it that are lost. */
   reset?(revision: number): void;
+  /** A shard has reached this revision without a change to any of its own keys. */
+  advance?(revision: number): void;
   /**
    * Replaces the changes of a revision that exceeds that size, with one call for each database. An undefined
    * key stands for all keys.
