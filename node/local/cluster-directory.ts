@@ -78,7 +78,7 @@ export function forgetPair(directory: string): void {
     rmSync(file, { force: true });
 }
 
-function updateFile(file: string, text: string): void {
+export function updateFile(file: string, text: string): void {
   if (existsSync(file) && readFileSync(file, 'utf8') === text) return;
   writeFileSync(`${file}.part`, text, { flush: true });
   renameSync(`${file}.part`, file);

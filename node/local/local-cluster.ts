@@ -1,18 +1,15 @@
-/**
- * `npm start`: starts the replicas, prints what happens to them, kills some on request, and stops all of
- * them.
- */
+/** `npm start`: starts the processes of a cluster, says when it is ready, and stops all of them. */
+import { setMaxListeners } from 'node:events';
+import type { Ownership } from '../lib/sharding/ownership.ts';
 import { AdminClient } from './admin-client.ts';
-import { allReady, type ClusterStatus, leaderOf, watchCluster } from './cluster-watch.ts';
+import { type ClusterStatus, leaderOf } from './cluster-watch.ts';
 import { gatewayCommand } from './local-gateway.ts';
-import { describeCluster, describeEvent } from './messages.ts';
-import type { LocalOptions } from './options.ts';
+import { LocalGroup } from './local-group.ts';
+import { describeCluster, describeEvent, describeShards } from './messages.ts';
+import { type LocalOptions, shardAddresses } from './options.ts';
 import { Pairing } from './pairing.ts';
 import { ReplicaProcess } from './replica-process.ts';
-import { Supervisor } from './supervisor.ts';
-
-/** If the cluster is not ready after this time, the reason is printed, and repeated at this interval. */
-const UNREADY_REPORT_MS = 10_000;
+import { shardsIn } from './shard-directories.ts';
 
 /**
  * Runs until the signal aborts or no replica is left to restart. Resolves with the exit code once all
@@ -21,117 +18,79 @@ const UNREADY_REPORT_MS = 10_000;
 export async function runLocalCluster(
   options: LocalOptions & { readonly program: string },
   print: (line: string) => void,
-  signal: AbortSignal,
+  interrupted: AbortSignal,
 ): Promise<0 | 1> {
-  const client = new AdminClient(options.access);
-  const allGivenUp = new AbortController();
-  let givenUp = 0;
-  const supervisor = new Supervisor(options, (event) => {
-    const line = describeEvent(event);
-    if (line !== undefined) print(line);
-    if (event.kind === 'givenUp') givenUp += 1;
-    if (givenUp === options.replicas) allGivenUp.abort();
-  });
-  const reporter = new StatusReporter(supervisor, options, print);
-  const crashes = new Crashes(supervisor, options.crashEveryMs, print);
-  const pairing = new Pairing(supervisor.addresses, options, print);
-  supervisor.start();
-  const gateway = startGateway(supervisor, options, print);
-  await watchCluster(
-    supervisor.addresses,
-    client,
-    (status) => {
-      reporter.observe(status);
-      pairing.observe(status);
-      crashes.observe(status);
-    },
-    AbortSignal.any([signal, allGivenUp.signal]),
-  );
-  print(allGivenUp.signal.aborted ? 'All replicas have exited.' : 'Stopping the cluster ...');
-  await Promise.all([pairing.stop(), gateway?.stop()]);
-  await supervisor.stop();
-  return allGivenUp.signal.aborted ? 1 : 0;
+  const ended = new AbortController();
+  const signal = AbortSignal.any([interrupted, ended.signal]);
+  // Each request in flight adds a listener.
+  setMaxListeners(0, signal);
+  const parts = { client: new AdminClient(options.access), print, signal };
+  const pairing = new Pairing(shardAddresses(options, 0), options, print);
+  const groups = new Map<number, LocalGroup>();
+  let driving: Promise<void> | undefined;
+  let shards: readonly Ownership[] | undefined;
+  let isAnnounced = false;
+  const start = (shard: number): void => {
+    groups.set(shard, new LocalGroup(shard, options, parts, shard === 0 ? observe : undefined));
+  };
+  const stop = async (shard: number): Promise<void> => {
+    await groups.get(shard)?.stop();
+    groups.delete(shard);
+  };
+  const drive = async (): Promise<void> => {
+    // It is loaded on demand, because the store would slow down every other start.
+    const { ShardDriver } = await import('./shard-driver.ts');
+    shards = await new ShardDriver(options, { start, stop }, print, signal).run();
+  };
+  const observe = (status: ClusterStatus): void => {
+    if (!isAnnounced) {
+      const isSharded = status.some((each) => (each?.replication?.ownership ?? null) !== null);
+      if (isSharded || (options.shards !== undefined && leaderOf(status) !== undefined)) driving ??= drive();
+      const text = readyText(groups, driving === undefined ? [] : shards, options);
+      isAnnounced = text !== undefined;
+      if (text !== undefined) print(text);
+    }
+    pairing.observe(status);
+  };
+  for (const shard of shardsIn(options.directory)) start(shard);
+  const gateway = startGateway(options, print);
+  // This also visits the groups that are added meanwhile.
+  for (const group of groups.values()) await group.watched;
+  const code = interrupted.aborted ? 0 : 1;
+  print(code === 0 ? 'Stopping the cluster ...' : 'All replicas have exited.');
+  ended.abort();
+  await Promise.all([pairing.stop(), gateway?.stop(), driving]);
+  await Promise.all([...groups.keys()].map(stop));
+  return code;
 }
 
-function startGateway(
-  { addresses }: Supervisor,
+/** Returns undefined until the cluster is ready. `shards` is undefined while they are still being set up. */
+function readyText(
+  groups: ReadonlyMap<number, LocalGroup>,
+  shards: readonly Ownership[] | undefined,
   options: LocalOptions,
-  print: (line: string) => void,
-): ReplicaProcess | undefined {
+): string | undefined {
+  if (shards === undefined || [...groups.values()].some(({ leader }) => leader === undefined))
+    return undefined;
+  if (shards.length > 0) return describeShards(shards, [...groups.keys()], options);
+  const { access, sentinel, gatewayPort } = options;
+  return describeCluster(
+    shardAddresses(options, 0),
+    groups.get(0)?.leader ?? 0,
+    access,
+    sentinel,
+    gatewayPort,
+  );
+}
+
+function startGateway(options: LocalOptions, print: (line: string) => void): ReplicaProcess | undefined {
   const { gatewayPort, restart } = options;
   if (gatewayPort === undefined) return undefined;
-  const command = gatewayCommand(gatewayPort, addresses, options);
+  const command = gatewayCommand(gatewayPort, shardAddresses(options, 0), options);
   const gateway = new ReplicaProcess({ index: 0, command, restart }, (event) => {
     const line = describeEvent(event, 'gateway');
     if (line !== undefined) print(line);
   });
   gateway.start();
   return gateway;
-}
-
-/** Prints when the cluster is ready, why it is not, and when the leader changes. */
-class StatusReporter {
-  readonly #supervisor: Supervisor;
-  readonly #options: LocalOptions;
-  readonly #print: (line: string) => void;
-  #wasReady = false;
-  #leader: number | undefined;
-  #saidAt = performance.now();
-
-  constructor(supervisor: Supervisor, options: LocalOptions, print: (line: string) => void) {
-    this.#supervisor = supervisor;
-    this.#options = options;
-    this.#print = print;
-  }
-
-  observe(status: ClusterStatus): void {
-    const leader = leaderOf(status);
-    if (!this.#wasReady) {
-      if (leader !== undefined && allReady(status)) {
-        this.#wasReady = true;
-        this.#leader = leader;
-        const { access, sentinel, gatewayPort } = this.#options;
-        this.#print(describeCluster(this.#supervisor.addresses, leader, access, sentinel, gatewayPort));
-      } else if (performance.now() - this.#saidAt > UNREADY_REPORT_MS) {
-        this.#saidAt = performance.now();
-        this.#print(`The cluster is not ready yet: ${describeUnready(status)}`);
-      }
-    } else if (leader !== undefined && leader !== this.#leader) {
-      this.#leader = leader;
-      this.#print(`replica ${leader} is the new leader`);
-    }
-  }
-}
-
-function describeUnready(status: ClusterStatus): string {
-  const reasons = status.flatMap((each, index) => {
-    if (each === undefined) return [`replica ${index} does not respond`];
-    return each.ready ? [] : [`replica ${index}: ${each.unreadyReasons.join(', ') || 'not ready'}`];
-  });
-  return reasons.join('; ') || 'there is no leader';
-}
-
-/** `--crash-every`: kills a random replica, but only while all are ready. */
-class Crashes {
-  readonly #supervisor: Supervisor;
-  readonly #everyMs: number | undefined;
-  readonly #print: (line: string) => void;
-  #lastAt = performance.now();
-
-  constructor(supervisor: Supervisor, everyMs: number | undefined, print: (line: string) => void) {
-    this.#supervisor = supervisor;
-    this.#everyMs = everyMs;
-    this.#print = print;
-  }
-
-  observe(status: ClusterStatus): void {
-    if (this.#everyMs === undefined || performance.now() - this.#lastAt < this.#everyMs) return;
-    if (!allReady(status)) return;
-    this.#lastAt = performance.now();
-    const { processes } = this.#supervisor;
-    const victim = processes[Math.floor(Math.random() * processes.length)];
-    if (victim?.pid === undefined) return;
-    this.#print(`killing replica ${victim.index} (--crash-every)`);
-    victim.crash();
-  }
 }

@@ -3,7 +3,7 @@ import { optionsOrExit } from '../lib/cli/command-line.ts';
 import { reportFailure } from '../lib/cli/process-output.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import { requireFreeGatewayPort, requireFreePorts, requireFreeSentinelPorts } from './free-ports.ts';
-import { parseLocalOptions } from './options.ts';
+import { parseLocalOptions, replicasOfAllShards } from './options.ts';
 import { runLocalCluster } from './local-cluster.ts';
 import { onParentGone } from './parent-watch.ts';
 import { prepareDirectory } from './prepare-directory.ts';
@@ -19,7 +19,7 @@ if (process.env['npm_lifecycle_event'] !== undefined) onParentGone(() => shutdow
 process.stdout.removeAllListeners('error').on('error', () => shutdown.abort());
 
 try {
-  await requireFreePorts(options.portBase, options.replicas);
+  await requireFreePorts(options.portBase, replicasOfAllShards(options));
   if (options.sentinel !== undefined)
     await requireFreeSentinelPorts(options.sentinel.port, options.portBase, options.replicas);
   if (options.gatewayPort !== undefined) await requireFreeGatewayPort(options.gatewayPort);

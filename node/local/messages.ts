@@ -1,8 +1,9 @@
 /** What `npm start` prints. */
+import { type Ownership, rangeText } from '../lib/sharding/ownership.ts';
 import type { CredentialFiles } from '../src/process/options/credential-options.ts';
 import type { SentinelChoice } from '../src/process/options/sentinel-options.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
-import type { LocalOptions } from './options.ts';
+import { addressesOf, type LocalOptions, shardAddresses, shardPortBase } from './options.ts';
 import type { ReplicaProcessEvent } from './replica-process.ts';
 
 /** Undefined for an event that needs no line. `program` names a process that is not a replica. */
@@ -36,27 +37,62 @@ export function describeCluster(
     ...[each.redisPort, each.clusterPort, each.httpPort, each.adminPort, each.peerPort].map(String),
     index === leader ? 'leader' : 'follower',
   ]);
-  const table = [['replica', 'redis', 'cluster', 'http', 'admin', 'peers', 'role'], ...rows].map((row) =>
-    row
-      .map((cell) => cell.padEnd(9))
-      .join('')
-      .trimEnd(),
-  );
+  const table = tableLines([['replica', 'redis', 'cluster', 'http', 'admin', 'peers', 'role'], ...rows], 9);
   const port = addresses[leader]?.redisPort;
-  const scheme = access.tls === undefined ? 'http' : 'https';
   return [
     `The cluster is ready on ${host}:`,
-    '',
-    ...table.map((row) => `  ${row}`),
-    '',
+    ...table,
     `Connect with redis-cli: redis-cli -p ${port}${redisCliOptions(access)}`,
+    ...closingLines(addresses, access, sentinel, gatewayPort),
+  ].join('\n');
+}
+
+/** Like `describeCluster`, with one row for each shard. `local` has the shards that this process runs. */
+export function describeShards(
+  shards: readonly Ownership[],
+  local: readonly number[],
+  options: LocalOptions,
+): string {
+  const { access, sentinel, gatewayPort, replicas } = options;
+  const ports = (first: number): string => (replicas === 1 ? `${first}` : `${first}-${first + replicas - 1}`);
+  const rows = shards
+    .toSorted((one, other) => one.shard - other.shard)
+    .map(({ shard, slots }) => {
+      const { redisPort, clusterPort, httpPort, adminPort, peerPort } = addressesOf(
+        shardPortBase(options, shard),
+        0,
+      );
+      const cells = [redisPort, clusterPort, httpPort, adminPort, peerPort].map(ports);
+      return [`${shard}`, rangeText(slots), ...(local.includes(shard) ? cells : ['(runs elsewhere)'])];
+    });
+  const { host, clusterPort } = addressesOf(options.portBase, 0);
+  return [
+    `The cluster is ready on ${host}, with ${shards.length === 1 ? 'one shard' : `${shards.length} shards`}:`,
+    ...tableLines([['shard', 'hash slots', 'redis', 'cluster', 'http', 'admin', 'peers'], ...rows], 13),
+    `Connect with redis-cli: redis-cli -c -p ${clusterPort}${redisCliOptions(access)}`,
+    ...closingLines(shardAddresses(options, 0), access, sentinel, gatewayPort),
+  ].join('\n');
+}
+
+function tableLines(rows: readonly (readonly string[])[], width: number): string[] {
+  return ['', ...rows.map((row) => `  ${row.map((cell) => cell.padEnd(width)).join('')}`.trimEnd()), ''];
+}
+
+function closingLines(
+  addresses: readonly Addresses[],
+  access: CredentialFiles,
+  sentinel: SentinelChoice | undefined,
+  gatewayPort: number | undefined,
+): string[] {
+  const scheme = access.tls === undefined ? 'http' : 'https';
+  return [
     ...(gatewayPort === undefined
       ? []
       : [`Connect through the gateway: redis-cli -p ${gatewayPort}${redisCliOptions(access)}`]),
     ...(sentinel === undefined ? [] : [describeSentinel(sentinel, addresses)]),
-    `Open the console: ${scheme}://${host}:${addresses[0]?.adminPort}/console/`,
+    `Open the console: ${scheme}://${addresses[0]?.host}:${addresses[0]?.adminPort}/console/`,
     'Press Ctrl-C to stop the cluster. The data is kept.',
-  ].join('\n');
+  ];
 }
 
 /** The command that makes this standby the primary. It needs the full secret of the other cluster. */

@@ -13,11 +13,15 @@ import {
 } from '../src/process/options/sentinel-options.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import { type Environment, refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
+import { SHARDS_MAX } from '../lib/sharding/layout.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import { replicasIn } from './cluster-directory.ts';
+import { readShardGoal, shardsIn } from './shard-directories.ts';
 
 export interface LocalOptions {
   readonly replicas: number;
+  /** The number of shards to reach. If it is undefined, the cluster keeps the shards that it has. */
+  readonly shards?: number;
   /** Holds one directory for each replica. */
   readonly directory: string;
   /** The first replica's Redis port; every other port follows from it. */
@@ -60,6 +64,11 @@ const PEER_ACCESS_SPECS: readonly OptionSpec[] = [
 
 const SPECS: readonly OptionSpec[] = [
   { name: 'replicas', value: 'N', help: 'number of replicas: 1, 3, 5 or 7', fallback: '3' },
+  {
+    name: 'shards',
+    value: 'N',
+    help: `split the data into N shards with --replicas each, up to ${SHARDS_MAX}`,
+  },
   { name: 'dir', value: 'DIR', help: 'data directory', fallback: './data' },
   {
     name: 'port-base',
@@ -96,11 +105,16 @@ export function parseLocalOptions(
   const directory = line.text('dir') ?? '';
   const replicas = parseReplicas(line.text('replicas'), directory);
   const portBase = line.integer('port-base', PORT_BASE_MIN, PORT_BASE_MAX);
+  const shards = parseShards(line, directory);
+  const all = replicasOfAllShards({ ...shards, directory, replicas });
   const sentinel = parseSentinelChoice(line);
-  if (sentinel !== undefined) requireSentinelPorts(sentinel.port, portBase, replicas);
+  if (sentinel !== undefined) requireSentinelPorts(sentinel.port, portBase, replicas, all);
   return Object.freeze({
     ...(sentinel === undefined ? {} : { sentinel }),
-    ...(line.has('gateway-port') && { gatewayPort: parseGatewayPort(line, portBase, replicas, sentinel) }),
+    ...(line.has('gateway-port') && {
+      gatewayPort: parseGatewayPort(line, portBase, replicas, all, sentinel),
+    }),
+    ...shards,
     ...parsePeer(line, portBase, replicas),
     replicas,
     directory,
@@ -113,6 +127,31 @@ export function parseLocalOptions(
     access: parseCredentialFiles(line),
     dataQuota: parseDataQuota(line),
   });
+}
+
+function parseShards(line: CommandLine, directory: string): Pick<LocalOptions, 'shards'> {
+  const present = shardsIn(directory).length;
+  if (present > 1 && replicasIn(directory) === 0)
+    throw new InvalidInput(
+      '--dir',
+      directory,
+      'must hold the replicas of shard 0, since it holds other shards',
+    );
+  const unfinished = readShardGoal(directory);
+  const shards = line.has('shards') ? line.integer('shards', 1, SHARDS_MAX) : unfinished;
+  if (line.has('standby-of') && (shards !== undefined || present > 1))
+    throw new InvalidInput(
+      '--standby-of',
+      line.text('standby-of'),
+      'must not be given for a cluster with shards',
+    );
+  if (shards === undefined) return {};
+  // Between two splits, only the running shards can tell which numbers are possible.
+  if (shards < present || (unfinished === undefined && shards % present !== 0)) {
+    const rule = `must be a multiple of ${unfinished ?? present}, the number of shards in ${directory}, or choose another --dir`;
+    throw new InvalidInput('--shards', shards, rule);
+  }
+  return { shards };
 }
 
 function parsePeer(
@@ -135,9 +174,9 @@ function parsePeer(
   return { ...access, standbyOf };
 }
 
-function requireSentinelPorts(first: number, portBase: number, replicas: number): void {
+function requireSentinelPorts(first: number, portBase: number, replicas: number, all: number): void {
   const overlaps = Object.values(addressesOf(portBase, 0)).some(
-    (port) => typeof port === 'number' && Math.abs(port - first) < replicas,
+    (port) => typeof port === 'number' && first < port + all && port < first + replicas,
   );
   if (overlaps || first + replicas - 1 > 65_535) {
     const rule = `must be the first of ${replicas} valid ports that the replicas do not use for anything else`;
@@ -149,12 +188,15 @@ function parseGatewayPort(
   line: CommandLine,
   portBase: number,
   replicas: number,
+  all: number,
   sentinel: SentinelChoice | undefined,
 ): number {
   const port = line.integer('gateway-port', 1, 65_535);
-  const isTaken = [...Object.values(addressesOf(portBase, 0)), sentinel?.port].some(
-    (first) => typeof first === 'number' && port >= first && port < first + replicas,
-  );
+  const isAmong = (first: unknown, count: number): boolean =>
+    typeof first === 'number' && port >= first && port < first + count;
+  const isTaken =
+    Object.values(addressesOf(portBase, 0)).some((first) => isAmong(first, all)) ||
+    isAmong(sentinel?.port, replicas);
   if (isTaken) throw new InvalidInput('--gateway-port', port, 'must differ from the ports of the replicas');
   return port;
 }
@@ -184,6 +226,25 @@ function parseDataQuota(line: CommandLine): string | undefined {
   return line.bytes('data-quota', Number.MAX_SAFE_INTEGER) === undefined
     ? undefined
     : line.text('data-quota');
+}
+
+/** The number of replicas that need ports. Those of each shard follow those of the previous one. */
+export function replicasOfAllShards({
+  shards = 1,
+  directory,
+  replicas,
+}: Pick<LocalOptions, 'shards' | 'directory' | 'replicas'>): number {
+  return replicas * Math.max(shards, ...shardsIn(directory).map((shard) => shard + 1));
+}
+
+export function shardPortBase({ portBase, replicas }: LocalOptions, shard: number): number {
+  return portBase + shard * replicas;
+}
+
+export function shardAddresses(options: LocalOptions, shard: number): Addresses[] {
+  return Array.from({ length: options.replicas }, (_, index) =>
+    addressesOf(shardPortBase(options, shard), index),
+  );
 }
 
 /** Where replica `index` of a local cluster listens. */

@@ -44,7 +44,7 @@ export class Pairing {
 
   observe(cluster: ClusterStatus): void {
     const status = cluster[leaderOf(cluster) ?? -1]?.replication;
-    if (status === undefined) return;
+    if (status === undefined || status.ownership !== null) return;
     const recorded = status.peerEndpoints;
     const added = this.#named.filter((named) => !recorded.some((each) => isSameEndpoint(each, named)));
     const endpoints = [...added, ...recorded];

@@ -30,6 +30,7 @@ const DURABILITY = [
   tests('paxosctl', ['archive/restore']),
   tests('local', ['start']),
   tests('standby', ['round-trip']),
+  tests('sharding', ['one-split']),
 ];
 
 export const GATE: readonly Stage[] = [
@@ -39,6 +40,7 @@ export const GATE: readonly Stage[] = [
     commands: [
       'npm run simulate -- --seeds 50 --quiet',
       'npm run simulate -- --standby --seeds 200 --quiet',
+      'npm run simulate -- --shards --seeds 100 --quiet',
       'npm test -- node/simulation/cluster/',
     ],
   },

@@ -31,6 +31,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
   area('durability', 'btrfs', 'git history', 'root'),
   area('paxosctl', 'openssl', 'redis', 'seaweedfs'),
   area('standby', 'git history', 'openssl'),
+  area('sharding', 'git history', 'openssl', 'redis'),
   area('monitoring', 'chromium', 'openssl', 'prometheus', 'redis', 'redis_exporter'),
   {
     name: 'load',
@@ -111,6 +112,10 @@ export const RELEASE_CHECK: readonly Stage[] = [
   {
     name: 'standby-seeds',
     commands: ['npm run simulate -- --standby --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 20000'],
+  },
+  {
+    name: 'shard-seeds',
+    commands: ['npm run simulate -- --shards --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 20000'],
   },
   { name: 'mutants', commands: ['npm run mutants'] },
   {

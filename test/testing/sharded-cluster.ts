@@ -91,7 +91,7 @@ export class ShardedCluster {
     return split;
   }
 
-  /** Like `beginSplit`, for a test that runs real movers with `target.startReplicator()`. */
+  /** Like `beginSplit`, but the target does not follow yet. */
   async seedSplit(count: number): Promise<SteppedSplit> {
     await this.enable();
     const planned = nextSplit(this.#starts, count);

@@ -159,7 +159,19 @@ export class SteppedSplit {
   /** Completes the split, and waits until both shards have deleted the keys of the other. */
   async finish(): Promise<void> {
     if (!this.#ended.signal.aborted) await this.runThrough('drop');
+    const { handover } = await this.source.until(
+      'the split ends',
+      (status) => !isInProgress(status.handover),
+    );
+    assert.equal(handover?.phase, 'completed', String(handover?.reason));
+    this.#onTaken(this.target);
     for (const site of [this.source, this.target]) await untilSwept(site);
+  }
+
+  /** Stops the mover in this process, and starts `paxosctl follow` instead. `finish` then only waits. */
+  async startMover(...args: readonly string[]): Promise<void> {
+    await this.#stop();
+    this.target.startReplicator([...this.target.peerArguments, ...args]);
   }
 
   /** Logs `abort`, or `decline` and `reclaim`, and discards the target. */

@@ -24,6 +24,9 @@ import { RECOVER } from '../commands/recover.ts';
 import { RESTORE } from '../commands/restore.ts';
 import { SEED } from '../commands/seed.ts';
 import { SHARDS_JOIN } from '../commands/shards-join.ts';
+import { SHARDS_ABORT } from '../commands/shards-abort.ts';
+import { SHARDS_SPLIT } from '../commands/shards-split.ts';
+import { SHARDS_DISABLE, SHARDS_ENABLE, SHARDS_STATUS } from '../commands/shards.ts';
 import { SNAPSHOT } from '../commands/snapshot.ts';
 import { STATUS } from '../commands/status.ts';
 import { VERIFY } from '../commands/verify.ts';
@@ -61,6 +64,11 @@ export const COMMANDS: readonly Command[] = [
   FOLLOW,
   SWITCHOVER,
   PROMOTE,
+  SHARDS_STATUS,
+  SHARDS_ENABLE,
+  SHARDS_DISABLE,
+  SHARDS_SPLIT,
+  SHARDS_ABORT,
   SHARDS_JOIN,
   VERIFY,
   DIFF,

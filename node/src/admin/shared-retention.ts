@@ -13,12 +13,12 @@ const QUERY = 'retain';
 const SHARE_INTERVAL_MS = 1_000;
 
 export class SharedRetention {
-  readonly #local: Pick<LogRetention, 'hold' | 'hasStandby'>;
+  readonly #local: Pick<LogRetention, 'hold'>;
   readonly #queries: PeerQueryApi;
   /** The slot that was sent for each standby in the current interval. */
   readonly #shared = new Map<string | undefined, Slot>();
 
-  constructor(local: Pick<LogRetention, 'hold' | 'hasStandby'>, queries: PeerQueryApi) {
+  constructor(local: Pick<LogRetention, 'hold'>, queries: PeerQueryApi) {
     this.#local = local;
     this.#queries = queries;
     queries.handle(QUERY, ([from = '', standby]) => {
@@ -26,10 +26,6 @@ export class SharedRetention {
       if (isValid) local.hold(standby, Number(from));
       return [];
     });
-  }
-
-  get hasStandby(): boolean {
-    return this.#local.hasStandby;
   }
 
   /** See `LogRetention.hold`. */

@@ -64,3 +64,10 @@ test('a follower that barely moves cannot stop the cluster', () => {
   cluster.pass(5_000, 0.02);
   assert.ok(cluster.pass(10_000, 0.02) >= (0.95 * PACED_COST_PER_MS_MIN * SLOT_MS) / SLOT_COST);
 });
+
+test('the source of a split keeps to its share of the time, until the request expires', () => {
+  const cluster = new Cluster();
+  cluster.pacer.limitShare(0.25, 3_000);
+  assert.ok(Math.abs(cluster.pass(3_000, 2) - 0.25) < 0.05);
+  assert.ok(cluster.pass(3_000, 2) > 0.9);
+});

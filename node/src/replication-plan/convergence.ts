@@ -12,12 +12,13 @@ const GAIN_MIN = 1.25;
 const DECREASE = 0.6;
 const INCREASE = 1.2;
 /** Only a distance below this share of the best one so far is progress. Anything else may be noise. */
-const PROGRESS_SHARE = 0.9;
+const PROGRESS_SHARE = 0.98;
 
 type Position = Pick<FollowingStatus, 'slot' | 'primarySlot' | 'lagMs'>;
 
 export class Convergence {
   #percent = UNPACED_PERCENT;
+  #percentMin = UNPACED_PERCENT;
   #last: (Position & { readonly atMs: number }) | undefined;
   #slotsBehindMin = Infinity;
   #progressAtMs: number | undefined;
@@ -49,8 +50,12 @@ export class Convergence {
       this.#percent = Math.min(UNPACED_PERCENT, Math.ceil(INCREASE * this.#percent));
       return;
     }
-    if (replayed < GAIN_MIN * (primarySlot - last.primarySlot))
+    if (replayed < GAIN_MIN * (primarySlot - last.primarySlot) && this.#percent > PACE_PERCENT_MIN) {
       this.#percent = Math.max(PACE_PERCENT_MIN, Math.floor(DECREASE * this.#percent));
+      // The backlog has grown until now, so progress is measured from here.
+      if (this.#percent < this.#percentMin) this.#slotsBehindMin = Infinity;
+      this.#percentMin = Math.min(this.#percentMin, this.#percent);
+    }
     if (primarySlot - slot < PROGRESS_SHARE * this.#slotsBehindMin) {
       this.#slotsBehindMin = primarySlot - slot;
       this.#progressAtMs = nowMs;

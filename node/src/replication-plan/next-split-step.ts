@@ -12,11 +12,11 @@ import type {
 import type { ShardStart } from '../../lib/sharding/ownership.ts';
 import { obstacleToGiving, type PeerObservation } from './readiness.ts';
 
-/** A split is aborted if it makes no progress for this long, which outlasts the restart of a large replica. */
+/** A split is aborted if it makes no progress for this long, which outlasts a large replica's restart. */
 export const STALL_MS_MAX = 300_000;
 /** Requests for the range wait until the target has caught up, so its lag should be below this. */
 const LAG_MS_WANTED = 100;
-/** On slow machines or networks it never is, so the limit grows by this share of the time without progress. */
+/** On slow machines it never is, so the limit grows by this share of the time without progress. */
 const LAG_GROWTH = 0.1;
 /** Requests that wait for this long are still far from their timeout. */
 const LAG_MS_MAX = 1_500;
@@ -83,6 +83,8 @@ export function isTargetOf(source: ReplicationStatus, { target, following }: Rep
 
 /** Whether `target` can never own a hash slot, and its source does not wait for its verdict. */
 export function mayDiscard(source: ReplicationStatus, target: ReplicationStatus): boolean {
+  // A recovered target has another ID and may have forgotten its `take`, so it may hold the only copy.
+  if (target.ownership?.needsJoin === true) return false;
   const handover = splitOf(source);
   if (handover === undefined || !isTargetOf(source, target) || handover.phase === 'open') return false;
   return handover.phase === 'aborted' || handover.phase === 'reclaimed' || handover.to !== target.cluster;
@@ -140,7 +142,7 @@ function stepOfTarget(
   return showsGive(own) ? { step: 'take', number } : undefined;
 }
 
-/** Giving up gains nothing while the source cannot be reached, because only the source can close the split. */
+/** Giving up gains nothing while the source is unreachable, because only the source can close the split. */
 function isStuck({ problem }: ReplicationStatus): boolean {
   return problem !== null && problem.cause !== 'unreachable' && problem.cause !== 'credentials';
 }

@@ -44,7 +44,8 @@ export class Start {
   /** The process ids of the replicas and other programs that it has started. */
   get pids(): number[] {
     return this.lines.flatMap((line) => {
-      const [, pid] = /^(?:replica \d|gateway|replicator) started, pid (\d+)$/.exec(line) ?? [];
+      const [, pid] =
+        /^(?:(?:\[shard \d+\] )?replica \d|gateway|replicator) started, pid (\d+)$/.exec(line) ?? [];
       return pid === undefined ? [] : [Number(pid)];
     });
   }
