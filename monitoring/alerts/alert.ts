@@ -35,6 +35,8 @@ export const REPLICA = '{{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.
 /** Names a member that another replica reports on. */
 export const MEMBER = '{{ $labels.peer }} at {{ $labels.address }}';
 
+/** The labels that identify a cluster, or one shard of it. */
+export const PER_CLUSTER = 'namespace, job, paxoskv_dev_cluster';
 /** Selects the leader's series: only the leader knows the state of its peers. */
 export const AT_LEADER = 'and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)';
 /** Adds the address of the peer to the labels. */

@@ -11,6 +11,7 @@ import { RECORDING_RULES } from './recording-rules.ts';
 import { CAPACITY_ALERTS } from './capacity.ts';
 import { LATENCY_ALERTS } from './latency.ts';
 import { INTEGRITY_ALERTS } from './integrity.ts';
+import { SHARD_ALERTS } from './shards.ts';
 import { STANDBY_ALERTS } from './standby.ts';
 
 export const REPLICA_ALERTS: readonly Alert[] = [
@@ -28,6 +29,7 @@ export const ALERTS: readonly Alert[] = [
   ...BACKUP_ALERTS,
   ...GATEWAY_ALERTS,
   ...STANDBY_ALERTS,
+  ...SHARD_ALERTS,
   ...OPERATOR_ALERTS,
 ];
 
@@ -67,5 +69,6 @@ export function ruleGroups(): RuleGroup[] {
     { name: 'paxoskv-operator', rules: OPERATOR_ALERTS.map(ruleOf) },
     { name: 'paxoskv-gateways', rules: GATEWAY_ALERTS.map(ruleOf) },
     { name: 'paxoskv-standby', rules: STANDBY_ALERTS.map(ruleOf) },
+    { name: 'paxoskv-shards', rules: SHARD_ALERTS.map(ruleOf) },
   ];
 }

@@ -20,6 +20,7 @@ import { leadership } from './leadership.ts';
 import { messages } from './messages.ts';
 import { overview } from './overview.ts';
 import { replication } from './replication.ts';
+import { shards } from './shards.ts';
 import { standby } from './standby.ts';
 
 export const CLUSTER_UID = 'paxoskv-cluster';
@@ -73,6 +74,7 @@ export const cluster: DashboardLayout = {
       data,
       backups,
       standby,
+      shards,
       gateways,
       { title: 'Processes', panels: [...processPanels(ofPods, 'paxoskv_memory_limit_bytes'), heap] },
     ].map(({ title, panels }) => ({ title, panels, isCollapsed: true })),

@@ -2,6 +2,7 @@
 import { CLUSTER_RESPONDS, LEADER_IS_KNOWN, LEADER_RESPONDS } from '../panels/evidence.ts';
 import { ONLY_REPLICAS, ofClusters, PER_CLUSTER, PER_POD } from '../panels/label-selectors.ts';
 import { CRITICAL, OK, type ValueText, WARNING } from '../panels/thresholds.ts';
+import { SERVED_HASH_SLOTS } from './shards.ts';
 import { READY_VOTERS, VOTERS } from './shared-queries.ts';
 
 interface State {
@@ -44,6 +45,11 @@ const STATES: readonly State[] = [
     when: atLeader(
       `${DURABLE} offset 1m > ${CHOSEN} and ${DURABLE} > ${CHOSEN} or ${ofClusters('paxoskv_log_write_under_way_seconds')} > 10`,
     ),
+  },
+  {
+    text: 'shard down',
+    color: CRITICAL,
+    when: `${SERVED_HASH_SLOTS} < 16384 and on (${PER_CLUSTER}) ${ofClusters('paxoskv_shards')} > 0`,
   },
   { text: 'fenced', color: CRITICAL, when: inRole('fenced') },
   { text: 'switching over', color: WARNING, when: inRole('giving') },

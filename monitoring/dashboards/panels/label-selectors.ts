@@ -23,6 +23,13 @@ export type Select = (metric: string, matcher?: string) => string;
  */
 export const ofClusters: Select = (metric, matcher) => selector(metric, CLUSTER, matcher);
 
+/** The operator names further shards after their cluster, which is shard 0. */
+export const SHARD_SUFFIX = '-s[0-9]+';
+
+/** The replicas of all shards of the selected clusters. */
+export const ofShards: Select = (metric, matcher) =>
+  selector(metric, `namespace=~"$namespace", ${CLUSTER_LABEL}=~"($cluster)(${SHARD_SUFFIX})?"`, matcher);
+
 /** The selected pods. */
 export const ofPods: Select = (metric, matcher) => selector(metric, `${CLUSTER}, pod=~"$pod"`, matcher);
 

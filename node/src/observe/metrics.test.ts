@@ -89,6 +89,35 @@ test('a standby reports its lag and its problem, until it becomes the primary', 
   ]);
 });
 
+test('a split is reported by its source, and does not count as a switchover', async () => {
+  const replica = new StoreReplica();
+  const split = { shard: 1, slots: { first: 12_288, last: 16_383 }, endpoints: [] };
+  const shards = [{ shard: 0, firstSlot: 0, endpoints: [] }];
+  let replication: ReplicationStatus = {
+    ...STANDBY_STATUS,
+    role: 'primary',
+    handover: { number: 1, from: 'west', to: 'new', phase: 'given', openedAtMs: 98_000, reason: null, split },
+    ownership: { shard: 0, slots: { first: 0, last: 12_287 }, shards, isSweeping: false, needsJoin: false },
+  };
+  const metrics = newMetrics({ status: () => ({ ...replica.status(), replication }) });
+  const nonzero = async (): Promise<string[]> =>
+    [...(await scrape(metrics))]
+      .filter(([name, value]) => value > 0 && /shard|split|switchover/.test(name))
+      .map((sample) => sample.join(' '));
+  assert.deepEqual(await nonzero(), [
+    'paxoskv_shards 1',
+    'paxoskv_shard_hash_slots 12288',
+    'paxoskv_split_in_progress_seconds 2',
+    'paxoskv_split_given_hash_slots 4096',
+    'paxoskv_replication_info{role="primary",cluster_id="west",lineage="east",shard="0"} 1',
+  ]);
+  replication = { ...replication, role: 'standby', cluster: 'new', target: { ...split, number: 1 } };
+  assert.deepEqual(await nonzero(), [
+    'paxoskv_shards 1',
+    'paxoskv_replication_info{role="standby",cluster_id="new",lineage="east",shard="1"} 1',
+  ]);
+});
+
 test('the exposition is well-formed and shows the status', async () => {
   const samples = await scrape(newMetrics());
   assert.equal(samples.get('paxoskv_has_leader'), 1);

@@ -1,4 +1,4 @@
-/** Gauges for the role of the cluster, and for how well a standby follows its primary. */
+/** Gauges for the role of the cluster, for how well a standby follows its primary, and for shards. */
 import { Gauge, type Registry } from 'prom-client';
 import {
   CLUSTER_ROLES,
@@ -6,6 +6,7 @@ import {
   PROBLEM_CAUSES,
   type ReplicationStatus,
 } from '../../lib/admin-api/replication.ts';
+import { slotCount } from '../../lib/sharding/ownership.ts';
 
 type NumberOf = (status: ReplicationStatus) => number | undefined;
 
@@ -34,8 +35,7 @@ const PLAIN: readonly (readonly [name: string, help: string, NumberOf])[] = [
   [
     'paxoskv_switchover_in_progress_seconds',
     'Time since the unfinished switchover was requested; 0 if there is none',
-    ({ handover, timeMs }) =>
-      isInProgress(handover) ? Math.max(0, timeMs - handover.openedAtMs) / 1_000 : 0,
+    (status) => (status.handover?.split === null ? handoverSeconds(status) : 0),
   ],
   [
     'paxoskv_replication_handover',
@@ -47,7 +47,43 @@ const PLAIN: readonly (readonly [name: string, help: string, NumberOf])[] = [
     'Forced promotions in the history of the data',
     ({ term }) => term.promotions,
   ],
+  [
+    'paxoskv_shards',
+    'Shards that this shard knows of, including itself; 0 without sharding',
+    ({ ownership }) => ownership?.shards.length,
+  ],
+  [
+    'paxoskv_shard_hash_slots',
+    'Hash slots that this shard serves; 0 without sharding',
+    ({ ownership, target }) =>
+      target === null && ownership?.needsJoin === false ? slotCount(ownership.slots) : 0,
+  ],
+  [
+    'paxoskv_shard_needs_join',
+    '1 when this shard was restored or recovered, and has not joined the other shards yet',
+    ({ ownership }) => Number(ownership?.needsJoin === true),
+  ],
+  [
+    'paxoskv_shard_is_sweeping',
+    '1 while this shard deletes the keys that a split has left to another shard',
+    ({ ownership }) => Number(ownership?.isSweeping === true),
+  ],
+  [
+    'paxoskv_split_in_progress_seconds',
+    'Time since the unfinished split of this shard began; 0 if there is none',
+    (status) => (status.target === null && status.handover?.split ? handoverSeconds(status) : 0),
+  ],
+  [
+    'paxoskv_split_given_hash_slots',
+    'Hash slots that this shard has stopped serving, and that the new shard is not known to serve yet',
+    ({ handover, target }) =>
+      target === null && handover?.phase === 'given' && handover.split ? slotCount(handover.split.slots) : 0,
+  ],
 ];
+
+function handoverSeconds({ handover, timeMs }: ReplicationStatus): number {
+  return isInProgress(handover) ? Math.max(0, timeMs - handover.openedAtMs) / 1_000 : 0;
+}
 
 export class ReplicationGauges {
   readonly #plain: readonly (readonly [Gauge, NumberOf])[];
@@ -59,8 +95,8 @@ export class ReplicationGauges {
     this.#plain = PLAIN.map(([name, help, numberOf]) => [new Gauge({ name, help, registers }), numberOf]);
     this.#info = new Gauge({
       name: 'paxoskv_replication_info',
-      help: `Always 1; the labels contain the role of the cluster (${CLUSTER_ROLES.join(', ')}), its ID, and the lineage that a primary shares with its standbys`,
-      labelNames: ['role', 'cluster_id', 'lineage'],
+      help: `Always 1; the labels contain the role of the cluster (${CLUSTER_ROLES.join(', ')}), its ID, the lineage that it shares with its standbys or the other shards, and its number if it is a shard`,
+      labelNames: ['role', 'cluster_id', 'lineage', 'shard'],
       registers,
     });
     this.#problem = new Gauge({
@@ -77,7 +113,9 @@ export class ReplicationGauges {
     for (const cause of PROBLEM_CAUSES)
       this.#problem.set({ cause }, Number(status?.problem?.cause === cause));
     this.#info.reset();
-    if (status !== undefined)
-      this.#info.set({ role: status.role, cluster_id: status.cluster, lineage: status.lineage }, 1);
+    if (status === undefined) return;
+    const { role, cluster, lineage, ownership, target } = status;
+    const shard = (target ?? ownership)?.shard;
+    this.#info.set({ role, cluster_id: cluster, lineage, ...(shard === undefined ? {} : { shard }) }, 1);
   }
 }

@@ -1,0 +1,54 @@
+/** Shards and splits. Each shard has its own job, so the alerts for replicas already name a sick shard. */
+import { type Alert, AT_LEADER, CLUSTER, PER_CLUSTER } from './alert.ts';
+
+/** One thread executes all requests of a shard, so this share of a core is close to its limit. */
+const HOT_CORES = 0.8;
+
+const SHARD = `Shard {{ $labels.shard }} (${CLUSTER})`;
+
+function perShard(expression: string): string {
+  const labels = `on (${PER_CLUSTER}, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""}`;
+  return `max by (${PER_CLUSTER}, lineage, shard) (${expression} * ${labels} ${AT_LEADER})`;
+}
+
+const CORES = perShard('rate(process_cpu_seconds_total[5m])');
+
+export const SHARD_ALERTS: readonly Alert[] = [
+  {
+    name: 'PaxosKVSplitStuck',
+    severity: 'critical',
+    for: '1m',
+    expr: `${perShard('paxoskv_split_given_hash_slots')} > 0`,
+    summary: `${SHARD} cannot finish its split`,
+    description:
+      'It has stopped serving {{ $value }} hash slots, and does not know whether the new shard has taken them over.',
+  },
+  {
+    name: 'PaxosKVSplitSlow',
+    severity: 'warning',
+    for: '1h',
+    // The range bridges the pauses between attempts that are aborted.
+    expr: `${perShard('max_over_time(paxoskv_split_in_progress_seconds[15m])')} > 0`,
+    summary: `${SHARD} has been splitting for a long time`,
+    description:
+      'The new shard does not start, or does not catch up. paxosctl shards status has the details.',
+  },
+  {
+    name: 'PaxosKVShardNotJoined',
+    severity: 'critical',
+    for: '5m',
+    expr: `${perShard('paxoskv_shard_needs_join')} > 0`,
+    summary: `${SHARD} has not joined the other shards`,
+    description:
+      'It was restored or recovered, and serves no hash slot until all shards have confirmed which ones it owns.',
+  },
+  {
+    name: 'PaxosKVShardHot',
+    severity: 'warning',
+    for: '30m',
+    expr: `${CORES} > ${HOT_CORES} > on (lineage) group_left () (2 * min by (lineage) (${CORES}))`,
+    summary: `${SHARD} is much busier than another shard`,
+    description:
+      'Its leader uses {{ $value | humanizePercentage }} of a core. A few keys or hash tags probably get most of the requests.',
+  },
+];
