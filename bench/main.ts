@@ -20,6 +20,8 @@ import { measureScenarios, type ScenarioFigures } from './overload/scenarios.ts'
 import { QUEUE_PROGRAMS } from './queues.ts';
 import { ratiosOf } from './ratios.ts';
 import { describeResults, plain, resultsRecord } from './report.ts';
+import { ShardsBenchmark } from './shards/benchmark.ts';
+import { describeScaling, type ScalingFigures } from './shards/figures.ts';
 import { StandbyBenchmark } from './standby/benchmark.ts';
 import { describeStandby, type StandbyFigures } from './standby/figures.ts';
 import { describeStarts, measureStarts, type StartCosts } from './start-cost.ts';
@@ -33,6 +35,7 @@ interface Figures {
   scenarioFigures: ScenarioFigures;
   startCosts?: StartCosts;
   standby?: StandbyFigures;
+  scaling?: readonly ScalingFigures[];
 }
 
 const options = optionsOrExit(() => parseBenchOptions(process.argv.slice(2), process.env));
@@ -41,6 +44,7 @@ mkdirSync(dataFolder, { recursive: true });
 const directory = mkdtempSync(path.join(dataFolder, 'bench-'));
 const lineup = new Lineup(options, directory, progress);
 const standbyBenchmark = new StandbyBenchmark(options, directory, progress);
+const shardsBenchmark = new ShardsBenchmark(options, directory, progress);
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => void stopAll().finally(() => process.exit(130)));
@@ -99,6 +103,8 @@ async function measureAll(): Promise<Figures> {
   } catch (error) {
     withoutResults('standby')(error);
   }
+  await standbyBenchmark.stop();
+  if (options.shards) figures.scaling = await shardsBenchmark.measure().catch(withoutResults('shards'));
   return figures;
 }
 
@@ -112,7 +118,7 @@ function withoutResults(name: string): (error: unknown) => never[] {
 }
 
 async function report(figures: Figures): Promise<void> {
-  const { measurements, outageTimes, scenarioFigures, startCosts, standby } = figures;
+  const { measurements, outageTimes, scenarioFigures, startCosts, standby, scaling } = figures;
   const { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds } = options;
   const { settings } = lineup;
   const loads = [...options.loads, ...options.queues.flatMap(queueLoads)];
@@ -125,6 +131,7 @@ async function report(figures: Figures): Promise<void> {
     scenarios: plain(scenarioFigures),
     startCpuMs: startCosts,
     standby,
+    scaling,
   };
   // The results are saved first, so that no later failure can lose them.
   if (options.record) save(RECORDED_FILE, `${JSON.stringify(record, undefined, 2)}\n`);
@@ -137,6 +144,7 @@ async function report(figures: Figures): Promise<void> {
     describeGateway(measurements),
     describeScenarios(scenarioFigures),
     standby === undefined ? '' : describeStandby(standby),
+    scaling === undefined ? '' : describeScaling(scaling),
   ];
   console.log(`\n${reports.filter((text) => text !== '').join('\n\n')}\n`);
 
@@ -169,6 +177,6 @@ function save(file: string, text: string): void {
 }
 
 async function stopAll(): Promise<void> {
-  await Promise.all([lineup.stop(), standbyBenchmark.stop()]);
+  await Promise.all([lineup.stop(), standbyBenchmark.stop(), shardsBenchmark.stop()]);
   rmSync(directory, { recursive: true, force: true });
 }

@@ -24,6 +24,8 @@ export interface BenchOptions {
   readonly start: boolean;
   /** Measures the lag and the cost of a standby cluster. */
   readonly standby: boolean;
+  /** Measures how the throughput grows with the number of shards. */
+  readonly shards: boolean;
   readonly queues: readonly Queue[];
   /** The number of jobs in one run of a queue. */
   readonly jobs: number;
@@ -62,7 +64,7 @@ const ROUNDS_MAX = 100;
 /** The largest key range that redis-benchmark supports. */
 const KEYS_MAX = 1_000_000_000;
 
-type Group = keyof typeof LOAD_GROUPS | Outage | Scenario | Queue | 'start' | 'standby';
+type Group = keyof typeof LOAD_GROUPS | Outage | Scenario | Queue | 'start' | 'standby' | 'shards';
 
 const GROUPS: Readonly<Record<Group, string>> = {
   put: 'writes: 1, 50 and 1,000 clients, and 50 with pipelines of 16',
@@ -80,6 +82,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
   restart: 'all servers restart with a million keys: time until a write is acknowledged',
   failover: 'the leader is killed: time until a write is acknowledged',
   standby: 'a standby cluster under BullMQ: lag, outages, CPU time of the leader, switchovers (3 minutes)',
+  shards: 'two and four shards compared with one, under equal CPU quotas; needs root (15 minutes)',
   overload: 'one, two and ten times the capacity: goodput, errors, elections and memory (5 minutes)',
   fairness: 'the latency of light clients beside pipelines, long scripts and 1 MiB values (4 minutes)',
 };
@@ -123,7 +126,7 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'seconds',
     value: 'N',
-    help: `duration of a run; ${SHORT_RUN_SECONDS} with --quick or --record, ${SCENARIO_SECONDS} in overload and fairness`,
+    help: `duration of a run; ${SHORT_RUN_SECONDS} with --quick or --record, ${SCENARIO_SECONDS} in shards, overload and fairness`,
     fallback: '4',
   },
   {
@@ -178,6 +181,7 @@ export function parseBenchOptions(
     record,
     start: names.includes('start'),
     standby: names.includes('standby'),
+    shards: names.includes('shards'),
     curve: names.includes('curve'),
     keys,
     restartKeys: line.has('keys') ? keys : RESTART_KEYS,

@@ -1,9 +1,7 @@
 /**
  * The processes of the standby benchmark: two clusters of three replicas, their replicators and a gateway.
  */
-import { execFile } from 'node:child_process';
 import path from 'node:path';
-import { promisify } from 'node:util';
 import { writePeerEndpoints } from '../../node/local/cluster-directory.ts';
 import { clusterStatus } from '../../node/local/cluster-watch.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
@@ -16,10 +14,10 @@ import { NO_CREDENTIALS } from '../../node/src/process/options/credential-option
 import { DistantLink } from '../../test/testing/standby-link.ts';
 import { fill } from '../fill.ts';
 import { untilWritten } from '../outage.ts';
+import { PAXOSCTL, paxosctl } from '../paxosctl.ts';
 import { until } from '../processes.ts';
 import { Cluster, INFO_LINE, REPLICAS } from '../systems/paxoskv.ts';
 
-const PAXOSCTL = path.join(import.meta.dirname, '../../node/bin/paxosctl.mjs');
 /** The lag that a standby reports includes the interval of its heartbeats. */
 const CAUGHT_UP_MS = 1_000;
 
@@ -101,11 +99,6 @@ export class Pair {
     this.#link?.close();
     await Promise.all([this.primary.stop(), this.standby.stop()]);
   }
-}
-
-async function paxosctl(...args: readonly string[]): Promise<void> {
-  const { stderr } = await promisify(execFile)(process.execPath, [PAXOSCTL, ...args]);
-  for (const line of stderr.split('\n')) if (line.startsWith('warning: ')) console.error(line);
 }
 
 function started(name: string, command: readonly string[]): ReplicaProcess {

@@ -683,6 +683,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/local/',
     'node/ctl/redis/redis-connection.ts',
     'test/testing/resp-connection.ts',
+    'test/testing/own-cgroup.ts',
     'test/testing/standby-jobs.ts',
     'test/testing/standby-link.ts',
     'scripts/generate/draft.ts',

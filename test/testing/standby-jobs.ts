@@ -1,4 +1,4 @@
-/** Runs BullMQ jobs at a chosen rate while a standby follows. BullMQ must have been installed. */
+/** Runs BullMQ jobs at a chosen rate. BullMQ must have been installed. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
@@ -12,9 +12,9 @@ export class SteadyJobs {
   readonly #lines: AsyncIterator<string>;
   readonly #kill: () => Promise<unknown>;
 
-  /** No job is added until a rate is set. */
-  constructor(redisPort: number) {
-    const child = spawn(process.execPath, [PROGRAM, String(redisPort)], {
+  /** No job is added until a rate is set. The program describes the arguments. */
+  constructor(...queues: readonly (number | string)[]) {
+    const child = spawn(process.execPath, [PROGRAM, ...queues.map(String)], {
       stdio: ['pipe', 'pipe', 'inherit'],
     });
     const closed = once(child, 'close');

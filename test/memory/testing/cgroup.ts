@@ -1,18 +1,15 @@
 /**
  * Memory cgroups of version 1 or 2, created below the group of this process. No existing group is changed.
  */
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { THOROUGH } from '../../../node/src/testing/thorough.ts';
-
-const ROOT = '/sys/fs/cgroup';
+import { cgroupFigure, CgroupUnavailable, createCgroup } from '../../testing/own-cgroup.ts';
 
 const FILES = {
   1: { limit: 'memory.limit_in_bytes', swap: 'memory.memsw.limit_in_bytes', events: 'memory.oom_control' },
   2: { limit: 'memory.max', swap: 'memory.swap.max', events: 'memory.events' },
 } as const;
-
-class CgroupUnavailable extends Error {}
 
 export class MemoryCgroup {
   readonly #directory: string;
@@ -20,19 +17,9 @@ export class MemoryCgroup {
 
   /** @throws {CgroupUnavailable} */
   constructor(name: string, limitBytes: number) {
-    const { directory, version } = ownGroup();
-    this.#directory = path.join(directory, name);
+    const { directory, version } = createCgroup('memory', name);
+    this.#directory = directory;
     this.#version = version;
-    try {
-      mkdirSync(this.#directory);
-    } catch (cause) {
-      throw new CgroupUnavailable(`cannot create a cgroup: ${(cause as Error).message}`, { cause });
-    }
-    const files = FILES[version];
-    if (!existsSync(this.#file(files.limit))) {
-      this.remove();
-      throw new CgroupUnavailable(`the memory controller is not enabled for the groups below ${directory}`);
-    }
     this.resize(limitBytes);
   }
 
@@ -79,7 +66,7 @@ export class MemoryCgroup {
   }
 
   #figure(file: string, name: string): number {
-    return Number(new RegExp(`^${name} (\\d+)$`, 'm').exec(readFileSync(this.#file(file), 'utf8'))?.[1] ?? 0);
+    return cgroupFigure(this.#file(file), name);
   }
 
   #file(name: string): string {
@@ -96,14 +83,4 @@ export function reasonToSkip(): string | false {
     if (THOROUGH || !(error instanceof CgroupUnavailable)) throw error;
     return `SKIPPED, nothing was tested: ${error.message}`;
   }
-}
-
-function ownGroup(): { directory: string; version: 1 | 2 } {
-  const groups = existsSync('/proc/self/cgroup') ? readFileSync('/proc/self/cgroup', 'utf8') : '';
-  const first = /^\d+:memory:(.*)$/m.exec(groups)?.[1];
-  if (first !== undefined) return { directory: path.join(ROOT, 'memory', first), version: 1 };
-  const second = /^0::(.*)$/m.exec(groups)?.[1];
-  if (second !== undefined && existsSync(path.join(ROOT, 'cgroup.controllers')))
-    return { directory: path.join(ROOT, second), version: 2 };
-  throw new CgroupUnavailable('this system has no memory cgroups');
 }
