@@ -262,6 +262,10 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
       case 'logStep':
       case 'startPromotion':
         throw new Error('the simulated world has no standby');
+      case 'createShard':
+      case 'discardShard':
+      case 'logShardStep':
+        throw new Error('the simulated world has no shards');
       case 'takeSnapshot':
         throw new Error('the simulated world has no memory limits');
       case 'deleteStatefulSet':

@@ -14,7 +14,7 @@ import {
 } from '../kube/builtin-kinds.ts';
 import type { Informer } from '../kube/informer.ts';
 import type { Kind } from '../kube/kind.ts';
-import type { KubeApi } from '../kube/kube-api.ts';
+import type { KubeApi, Selection } from '../kube/kube-api.ts';
 import type { KubeObject, Live, ObjectName } from '../kube/kube-object.ts';
 import { ARCHIVE_LABEL, CLUSTER_LABEL } from '../desired/labels.ts';
 import { ordersName } from '../desired/names.ts';
@@ -77,6 +77,7 @@ export interface ClusterObjects {
 
 export interface ObjectSource {
   objects(name: Required<ObjectName>): Promise<ClusterObjects | undefined>;
+  list(kind: Kind, selection: Selection): Promise<LooseObject[]>;
 }
 
 /** The informers of each kind. If the operator manages only some namespaces, there is one per namespace. */
@@ -134,7 +135,14 @@ export class CachedObjects implements ObjectSource {
   }
 
   #select(kind: Kind, { namespace, name }: Required<ObjectName>, label = CLUSTER_LABEL): LooseObject[] {
-    const selection = { namespace, labels: { [label]: name } };
+    return this.select(kind, { namespace, labels: { [label]: name } });
+  }
+
+  list(kind: Kind, selection: Selection): Promise<LooseObject[]> {
+    return Promise.resolve(this.select(kind, selection));
+  }
+
+  select(kind: Kind, selection: Selection): LooseObject[] {
     return (this.#informers.get(kind) ?? []).flatMap(({ cache }) => cache.select(selection)) as LooseObject[];
   }
 }
@@ -144,6 +152,10 @@ export class ServerObjects implements ObjectSource {
 
   constructor(api: KubeApi) {
     this.#api = api;
+  }
+
+  async list(kind: Kind, selection: Selection): Promise<LooseObject[]> {
+    return (await this.#api.list(kind, selection)).items as LooseObject[];
   }
 
   async objects(name: Required<ObjectName>): Promise<ClusterObjects | undefined> {

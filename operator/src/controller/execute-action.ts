@@ -7,7 +7,7 @@ import { PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kind
 import { NotFound, Unavailable } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { ObjectName } from '../kube/kube-object.ts';
-import type { Action } from '../plan/decision.ts';
+import { type Action, isShardAction, type ShardAction } from '../plan/decision.ts';
 import type { ObjectIdentity } from '../plan/observed.ts';
 import {
   type NewMember,
@@ -32,20 +32,21 @@ export interface ActionContext {
   /** Undefined while the pod has no IP address. */
   endpointOf(pod: string): ReplicaEndpoint | undefined;
   startRestore(): Promise<void>;
+  changeShards(action: ShardAction): Promise<void>;
   startPromotion(promotion: Promotion): Promise<void>;
 }
 
 /** @throws {Refused} if a replica or a PodDisruptionBudget refuses. */
 export async function executeAction(action: Action, context: ActionContext): Promise<void> {
   try {
-    await perform(action, context);
+    await (isShardAction(action) ? context.changeShards(action) : perform(action, context));
   } catch (error) {
     if (error instanceof ReplicaFailure) throw new Refused(action, error.message, { cause: error });
     throw error;
   }
 }
 
-async function perform(action: Action, context: ActionContext): Promise<void> {
+async function perform(action: Exclude<Action, ShardAction>, context: ActionContext): Promise<void> {
   const { api, replicas, cluster } = context;
   const { namespace } = cluster;
   const at = (pod: string): ReplicaEndpoint => {

@@ -23,7 +23,7 @@ import {
 } from './archive-pods.ts';
 import { scheduleFault, usableSchedule } from './archiver-succession.ts';
 import type { CachedObjects, ClusterObjects, LooseObject } from './cluster-objects.ts';
-import { seedSource } from './live-standby.ts';
+import { seedingSplit, seedSource } from './live-standby.ts';
 import { isReady, podAddress } from './read-objects.ts';
 import type { SharedSecrets } from './shared-secrets.ts';
 
@@ -117,7 +117,11 @@ export class LiveArchive {
     const needed =
       source === undefined ? archiveSecrets(spec.bootstrap?.recovery.source) : sourceSecrets(source);
     const lacking = await this.#tools.secrets.lackingOf(metadata.namespace, needed);
-    return { ...pod, trouble: lacking ?? pod.trouble, percent: source && (await this.#seedPercent()) };
+    return {
+      ...pod,
+      trouble: lacking ?? pod.trouble,
+      percent: (source ?? seedingSplit(this.#cluster)) && (await this.#seedPercent()),
+    };
   }
 
   async #seedPercent(): Promise<number | undefined> {

@@ -3,11 +3,8 @@
  * only to the observed versions and uids.
  */
 import { randomBytes } from 'node:crypto';
-import { firstClaim, restorePod, seedPod } from '../desired/archive/restore-pod.ts';
-import { firstSecret } from '../desired/cluster-secret.ts';
-import { podHost } from '../desired/names.ts';
+import { firstClaim, restorePod, seedPod, shardSeedPod } from '../desired/archive/restore-pod.ts';
 import { IMAGE_USER } from '../desired/pod-user.ts';
-import { PORTS } from '../desired/ports.ts';
 import { keepsEarlierSpreading } from '../desired/spreading.ts';
 import { promotionPod } from '../desired/standby/replicator.ts';
 import { statefulSet as desiredStatefulSet } from '../desired/stateful-set.ts';
@@ -50,8 +47,7 @@ import { isFollowerKnown } from './follower-labels.ts';
 import type { Infrastructure } from './infrastructure.ts';
 import { LiveArchive } from './live-archive.ts';
 import { observeGateways } from './live-gateways.ts';
-import { observeStandby, seedSource } from './live-standby.ts';
-import { authorityFor } from './live-tls.ts';
+import { observeStandby, seedingSplit, seedSource } from './live-standby.ts';
 import { applySettings } from './managed-settings.ts';
 import { applyUsers } from './managed-users.ts';
 import { readMemorySettings, withTemplateMemory } from './memory-settings.ts';
@@ -59,13 +55,7 @@ import { missingMonitor } from './optional-kinds.ts';
 import type { ObjectWriter } from './object-writer.ts';
 import { liveTemplate } from './pod-specs.ts';
 import type { PodUserResolver } from './pod-user-resolver.ts';
-import {
-  podAddress,
-  readOrders,
-  readPodsAndVolumes,
-  surplusVolumesGo,
-  templateStorage,
-} from './read-objects.ts';
+import { readOrders, readPodsAndVolumes, surplusVolumesGo, templateStorage } from './read-objects.ts';
 import type { ApplyRefusal } from './refusals.ts';
 import { isPlacingFirstPods } from './retained-objects.ts';
 import { servingLabelUse } from './serving-label-adoption.ts';
@@ -74,6 +64,10 @@ import { readStatus, writtenStatus } from './status-record.ts';
 import type { ClusterReader, ClusterWriter } from './reconcile.ts';
 import type { ClusterNetwork } from '../desired/cluster-network.ts';
 import type { WatchPeriods } from './watch-periods.ts';
+import { replicaEndpoint } from './replica-endpoint.ts';
+import { LiveShards } from './sharding/live-shards.ts';
+import { awaitsTurn } from './sharding/siblings.ts';
+import { hasShardedData, isSplitTarget } from '../plan/sharding/shard-survey.ts';
 
 const CLUSTER_ID_BYTES = 16;
 const RECOVER_ANNOTATION = 'paxoskv.dev/recover';
@@ -107,6 +101,7 @@ interface Observation {
   readonly observed: Observed;
   readonly credentials: Credentials;
   readonly gateways: GatewayState;
+  readonly shards: LiveShards;
 }
 
 export class LiveCluster implements ClusterReader, ClusterWriter {
@@ -127,14 +122,15 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
   // --- ClusterReader -------------------------------------------------------------------------------------
 
   async observe(): Promise<Observed | undefined> {
-    return await this.#observe(await this.#dependencies.cached.objects(this.#cluster.metadata));
+    return await this.#observe(this.#dependencies.cached);
   }
 
   async observeUncached(): Promise<Observed | undefined> {
-    return await this.#observe(await this.#dependencies.server.objects(this.#cluster.metadata));
+    return await this.#observe(this.#dependencies.server);
   }
 
-  async #observe(objects: ClusterObjects | undefined): Promise<Observed | undefined> {
+  async #observe(source: ObjectSource): Promise<Observed | undefined> {
+    const objects = await source.objects(this.#cluster.metadata);
     // Another cluster may have this name by now. It gets its own reconcile.
     if (objects === undefined || objects.resource.metadata.uid !== this.#cluster.metadata.uid)
       return undefined;
@@ -148,10 +144,12 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const status = readStatus(cluster.status);
     const replaceRequest = metadata.annotations[REPLACE_MEMBER_ANNOTATION];
     const infrastructure = await this.#infrastructureOf(objects, status, replaceRequest);
+    const shards = new LiveShards(this.#dependencies, cluster, credentials);
     // If a dead node ran both the archiver and a replica, their timeouts must not add up.
-    const [archive, reports] = await Promise.all([
+    const [archive, reports, knownShards] = await Promise.all([
       new LiveArchive(this.#dependencies, cluster, objects).observe(),
       this.#reportsOf(objects, credentials),
+      shards.observe(source),
     ]);
     const memory = await this.#memoryOf(cluster, objects, credentials, reports);
     this.#holdsMemoryLimit = holdMemoryLimit({ memory, reports, status }) !== undefined;
@@ -176,6 +174,8 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       ...archive,
       gateways: gateways.observed,
       standby: await observeStandby(this.#dependencies, cluster, objects),
+      shards: knownShards ?? (await shards.observe(source, hasShardedData(reports))),
+      awaitsTurn: awaitsTurn(this.#dependencies.cached, cluster),
       reports,
       orders: readOrders(objects.orders),
       missingSecrets: credentials.missing,
@@ -187,7 +187,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       nowMs: Math.floor(this.#dependencies.clockMs() / 1_000) * 1_000,
       newClusterId: randomBytes(CLUSTER_ID_BYTES).toString('hex'),
     };
-    this.#observation = { objects, observed, credentials, gateways: gateways.state };
+    this.#observation = { objects, observed, credentials, gateways: gateways.state, shards };
     return observed;
   }
 
@@ -288,17 +288,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     { pods }: ClusterObjects,
     credentials: ClusterCredentials,
   ): ReplicaEndpoint | undefined {
-    const pod = pods.find(({ metadata }) => metadata.name === podName);
-    const address = pod === undefined ? undefined : podAddress(pod);
-    if (pod === undefined || address === undefined) return undefined;
-    const secret = firstSecret(credentials.clusterSecret ?? '');
-    return {
-      address,
-      port: PORTS.admin,
-      host: podHost(podName, this.#cluster.metadata.name, this.#cluster.metadata.namespace),
-      secret,
-      authority: authorityFor(pod, credentials.tls),
-    };
+    return replicaEndpoint(this.#cluster.metadata, podName, pods, credentials);
   }
 
   // --- ClusterWriter ------------------------------------------------------------------------------------
@@ -349,6 +339,11 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     return refusals.map(({ kind, name, message }) => ({ kind, name, message }));
   }
 
+  async applyShards(decision: Decision): Promise<readonly ApplyRefusal[]> {
+    const { shards } = await this.#lastObservation();
+    return await shards.apply(decision.shards ?? []);
+  }
+
   async reportVolumeClaims(orders: Decision['orders']): Promise<void> {
     const { objects, observed } = await this.#lastObservation();
     const reported = observed.orders?.volumeClaims;
@@ -365,7 +360,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const { objects, credentials, observed } = await this.#lastObservation();
     const cluster = this.#clusterOf(objects);
     const { users: before = [], ...rest } = status;
-    if (isNotPrimary(status)) return rest;
+    if (isNotPrimary(status) || isSplitTarget(observed.reports)) return rest;
     const isUnused = cluster.spec.users === undefined && before.length === 0;
     if (isUnused || cluster.spec.paused || cluster.spec.hibernated === true || observed.deleting)
       return status;
@@ -389,7 +384,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const report = observed.reports.get(status.leader ?? '');
     if (report === undefined || spec.paused || spec.hibernated === true || observed.deleting) return status;
     const { settings: before, ...rest } = status;
-    if (isNotPrimary(status)) return rest;
+    if (isNotPrimary(status) || isSplitTarget(observed.reports)) return rest;
     const settings = await applySettings(spec, report.managedSettings, async (wanted) => {
       const leader = this.#endpoint(status.leader ?? '', objects, credentials);
       if (leader === undefined) throw new ReplicaFailure('not-leader', 'the cluster has no leader');
@@ -428,11 +423,12 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
   }
 
   async execute(action: Action): Promise<void> {
-    const { objects, credentials } = await this.#lastObservation();
+    const { objects, credentials, shards } = await this.#lastObservation();
     await executeAction(action, {
       ...this.#dependencies,
       cluster: this.#cluster.metadata,
       endpointOf: (pod) => this.#endpoint(pod, objects, credentials),
+      changeShards: async (change) => await shards.execute(change),
       startRestore: async () => await this.#startRestore(),
       startPromotion: async (promotion) => {
         const cluster = this.#clusterOf(objects);
@@ -446,14 +442,8 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const { api } = this.#dependencies;
     const { objects, credentials } = await this.#lastObservation();
     const cluster = this.#clusterOf(objects);
-    const { bootstrap } = cluster.spec;
-    const { generation } = cluster.metadata;
-    const source = seedSource(cluster);
     const input = this.#input(cluster, objects, { ...NOTHING_DECIDED, ...credentials });
-    const pod =
-      source === undefined
-        ? bootstrap && restorePod(input, bootstrap.recovery, generation)
-        : seedPod(input, source, generation);
+    const pod = firstDataPod(cluster, input);
     if (pod === undefined) return;
     try {
       await api.create(PERSISTENT_VOLUME_CLAIM, firstClaim(input));
@@ -489,9 +479,19 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
   }
 }
 
+function firstDataPod(cluster: PaxosCluster, input: DesiredStateInput): KubeObject | undefined {
+  const { bootstrap } = cluster.spec;
+  const { generation } = cluster.metadata;
+  const split = seedingSplit(cluster);
+  if (split !== undefined) return shardSeedPod(input, split, generation);
+  const source = seedSource(cluster);
+  if (source !== undefined) return seedPod(input, source, generation);
+  return bootstrap && restorePod(input, bootstrap.recovery, generation);
+}
+
 function plannedSpec(cluster: PaxosCluster): Observed['spec'] {
   const { spec } = cluster;
-  const seeds = seedSource(cluster) !== undefined;
+  const seeds = (seedSource(cluster) ?? seedingSplit(cluster)) !== undefined;
   return {
     replicas: spec.replicas,
     paused: spec.paused,
@@ -500,6 +500,7 @@ function plannedSpec(cluster: PaxosCluster): Observed['spec'] {
     replacement: spec.replacement,
     restores: spec.bootstrap !== undefined || seeds,
     seeds,
+    isShard: spec.shardOf !== undefined,
     storageClassName: spec.storage.storageClassName,
   };
 }

@@ -13,6 +13,7 @@ import type { CachedObjects, LooseObject } from './cluster-objects.ts';
 import type { GatewayCertificates } from './gateway-certificates.ts';
 import { templateSpec } from './pod-specs.ts';
 import { dataOf } from './secret-data.ts';
+import { rootName } from '../desired/sharding/shard-labels.ts';
 
 /** The first cluster version with resumable connections. Its images are the first with the gateway. */
 const CLUSTER_VERSION_MIN = 5;
@@ -48,8 +49,8 @@ export function observeGateways(
   const { name, namespace, generation } = cluster.metadata;
   const daemonSet = cached.find(DAEMON_SET, { namespace, name: gatewayName(name) });
   const exist = daemonSet !== undefined;
-  const policy = cached.find(NETWORK_POLICY, { namespace, name: gatewayName(name) });
-  const havePolicy = policy?.metadata.labels?.[CLUSTER_LABEL] === name;
+  const policy = cached.find(NETWORK_POLICY, { namespace, name: gatewayName(rootName(cluster)) });
+  const havePolicy = policy?.metadata.labels?.[CLUSTER_LABEL] === rootName(cluster);
   if (cluster.spec.gateway === undefined) return { state: { exist, havePolicy } };
   const obstacle =
     (cached.isForbidden(DAEMON_SET, namespace) ? NO_PERMISSION : undefined) ??
@@ -83,8 +84,11 @@ export function gatewayTlsObstacle(
   cached: CachedObjects,
   { metadata, spec }: PaxosCluster,
 ): TlsObstacle | undefined {
-  const live = cached.find(DAEMON_SET, { namespace: metadata.namespace, name: gatewayName(metadata.name) });
-  if (live === undefined || spec.gateway === undefined) return undefined;
+  const live = cached.find(DAEMON_SET, {
+    namespace: metadata.namespace,
+    name: gatewayName(rootName({ metadata, spec })),
+  });
+  if (live === undefined || (spec.gateway ?? spec.shardOf) === undefined) return undefined;
   const status: DaemonSetStatus = live['status'] ?? {};
   const isRolledOut =
     status.observedGeneration === live.metadata.generation &&

@@ -10,6 +10,7 @@ import {
   SWITCHOVER_ANNOTATION,
 } from '../resource/annotations.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import type { SplitSpec } from '../resource/spec/shards.ts';
 import type { StandbySource } from '../resource/spec/standby.ts';
 import { activePods, archivePodsOf, creationFailureOf, exitCodeOf, troubleOf } from './archive-pods.ts';
 import type { CachedObjects, ClusterObjects } from './cluster-objects.ts';
@@ -29,11 +30,17 @@ export function seedSource({ metadata, spec, status }: PaxosCluster): StandbySou
   return other !== undefined || spec.standby?.seed === false ? undefined : spec.standby?.source;
 }
 
+/** The split from which a new shard gets its first data. Its source does not run during hibernation. */
+export function seedingSplit({ spec, status }: PaxosCluster): SplitSpec | undefined {
+  return status.clusterId === undefined && spec.hibernated !== true ? spec.shardOf?.split : undefined;
+}
+
 export async function observeStandby(
   { cached, secrets, clockMs }: StandbyTools,
   { metadata, spec }: PaxosCluster,
   objects: ClusterObjects,
-): Promise<ObservedStandby> {
+): Promise<ObservedStandby | undefined> {
+  if (spec.shardOf !== undefined) return undefined;
   const { name, namespace, annotations } = metadata;
   const source = spec.standby?.source;
   const [pod] = activePods(objects, 'replicator');

@@ -28,6 +28,7 @@ import { type PodSpec, podSpec, podSpecs, secretVolumes, type Workload } from '.
 import { statusOf } from './read-objects.ts';
 import { dataOf, lackingText, type SecretData } from './secret-data.ts';
 import { timeText } from './status-record.ts';
+import { podsOfShards } from './sharding/siblings.ts';
 
 const TLS_KEYS = ['tls.crt', 'tls.key', 'ca.crt'];
 /** The releases whose replicas cannot accept both TLS and plaintext. */
@@ -42,6 +43,8 @@ export interface ObservedTls extends ClusterTls {
    * the Secret is deleted, so the operator does not restart pods that could not start again.
    */
   readonly trusted?: string | undefined;
+  /** The certificate that new pods get, in PEM. */
+  readonly certificate?: string | undefined;
   /** What to do if pods with an earlier Secret, which is gone or unusable, do not answer. */
   readonly unverifiable?: string | undefined;
   /** A message for each Secret that is missing, is incomplete or cannot be maintained. */
@@ -94,6 +97,7 @@ export class LiveTls {
       isRequired: clients !== undefined && all.some((each) => each?.allowPlaintext === false),
       authority: files?.['ca.crt'] ?? this.#publishedAuthority(),
       trusted: files?.['ca.crt'],
+      certificate: files?.['tls.crt'],
       unverifiable: await this.#unverifiable(secretName),
       managedSecrets: this.#managed?.secretNames ?? [],
       status: {
@@ -134,7 +138,8 @@ export class LiveTls {
     return chooseTls({
       wanted: this.#wanted,
       template: this.#present[0],
-      pods: pods.map(tlsOfPod),
+      // Shards connect to each other, so they pass through each phase together.
+      pods: [...pods, ...podsOfShards(this.#tools.cached, this.#cluster)].map(tlsOfPod),
       // During a recovery, pods copy data from each other without a fallback to plaintext.
       isComplete:
         isObserved && pods.length >= replicasOf(statefulSet) && this.#cluster.status.recovery?.done !== false,

@@ -49,6 +49,7 @@ import {
 } from './retained-objects.ts';
 import { isMounted, mustGrow } from './read-objects.ts';
 import type { ApplyRefusal } from './refusals.ts';
+import { shardLabelPatch } from './sharding/siblings.ts';
 
 /** Pods can use objects of these kinds that a user has created. */
 const SHARED_KINDS: readonly Kind[] = [SECRET, SERVICE_ACCOUNT];
@@ -219,6 +220,12 @@ export class ObjectWriter {
       refusals.push(
         await this.#attempt(refused, what, 'follower', async () => await labelFollower(api, pod)),
       );
+    }
+    for (const pod of objects.pods) {
+      const patch = shardLabelPatch({ metadata, spec }, pod);
+      if (patch === undefined) continue;
+      const label = async (): Promise<void> => await patchMetadata(api, kindOf(pod), pod, patch);
+      refusals.push(await this.#attempt(refused, { kind: pod.kind, name: pod.metadata.name }, patch, label));
     }
     return refusals.filter((refusal) => refusal !== undefined);
   }

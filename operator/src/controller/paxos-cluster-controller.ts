@@ -2,7 +2,7 @@
  * Reconciles every `PaxosCluster` when one of its objects changes, and at the time that the last reconcile
  * asked for.
  */
-import { ARCHIVE_LABEL, CLUSTER_LABEL } from '../desired/labels.ts';
+import { ARCHIVE_LABEL, CLUSTER_LABEL, MANAGED_BY, SHARD_OF_LABEL } from '../desired/labels.ts';
 import type { OperatorPods } from '../desired/desired-state-input.ts';
 import { ServerSideApplier } from '../kube/server-side-apply.ts';
 import { DAEMON_SET, DEPLOYMENT } from '../kube/builtin-kinds.ts';
@@ -38,7 +38,6 @@ import { type ClusterNetwork, DEFAULT_NETWORK } from '../desired/cluster-network
 import { WatchPeriods } from './watch-periods.ts';
 
 const CONTROLLER_NAME = 'paxoscluster';
-const MANAGED_BY = { 'app.kubernetes.io/managed-by': 'paxoskv-operator' };
 /** The cache was stale. It catches up within milliseconds. */
 const AFTER_CONFLICT_MS = 200;
 /** After a replica or a PodDisruptionBudget refused an action. */
@@ -207,6 +206,10 @@ export class PaxosClusterController {
         : (metadata.labels?.[CLUSTER_LABEL] ?? metadata.labels?.[ARCHIVE_LABEL]);
     if (name === undefined || metadata.namespace === undefined) return;
     (this.#deferred ?? this.loop).add(keyOf({ namespace: metadata.namespace, name }));
+    // The status of a sharded cluster sums up those of its shards.
+    const root = kind === PAXOS_CLUSTER ? metadata.labels?.[SHARD_OF_LABEL] : undefined;
+    if (root !== undefined)
+      (this.#deferred ?? this.loop).add(keyOf({ namespace: metadata.namespace, name: root }));
   }
 
   async #reconcile(key: string): Promise<Reconciled> {

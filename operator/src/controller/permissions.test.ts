@@ -151,6 +151,24 @@ suite('the permissions of the operator', () => {
     );
     await eventually('one policy', () => server.list(NETWORK_POLICY, NAMESPACE).length === 1);
 
+    // A missing shard is created again, and adopted after it has lost its owner.
+    const wide = { namespace: NAMESPACE, name: 'wide' };
+    const shard = { namespace: NAMESPACE, name: 'wide-s1' };
+    make(wide, { shards: 2 });
+    const members = [
+      { shard: 0, name: wide.name, slots: '0-8191', ready: true },
+      { shard: 1, name: shard.name, slots: '8192-16383', ready: true },
+    ];
+    server.setStatus(PAXOS_CLUSTER, wide, {
+      shards: { desired: 2, count: 2, ready: 2, text: '2/2', members, countedAt: creationTimestamp },
+    });
+    await eventually('a shard', () => server.find(PAXOS_CLUSTER, shard));
+    server.patch(PAXOS_CLUSTER, shard, { metadata: { ownerReferences: null } });
+    await eventually(
+      'an owner of the shard',
+      () => server.get(PAXOS_CLUSTER, shard).metadata.ownerReferences,
+    );
+
     // A repeated event updates the existing Event object.
     const events = new EventRecorder({ api, controller: reporter, observer: () => {} });
     t.after(() => events.stop());

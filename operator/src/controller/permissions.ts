@@ -40,8 +40,8 @@ const APPLIED = ['create', 'patch', 'delete'] as const;
 
 /** In each managed namespace. */
 export const CLUSTER_PERMISSIONS: readonly Permission[] = [
-  // The operator writes only the status.
-  { kind: PAXOS_CLUSTER, verbs: ['get', ...WATCHED] },
+  // The operator manages the resources of shards. Of all others, it writes only the status.
+  { kind: PAXOS_CLUSTER, verbs: ['get', ...WATCHED, ...APPLIED] },
   { kind: PAXOS_CLUSTER, subresource: 'status', verbs: ['patch'] },
   // The StatefulSet creates the replica pods. The operator labels and restarts them, and creates the restore
   // pod.

@@ -14,7 +14,14 @@ import {
   type PlannedEvent,
 } from '../plan/decision.ts';
 import type { Observed, RecordedStatus } from '../plan/observed.ts';
-import { type ApplyRefusal, isHeldBack, Refused, withBudget, withRefusals } from './refusals.ts';
+import {
+  type ApplyRefusal,
+  isHeldBack,
+  Refused,
+  withBudget,
+  withRefusals,
+  withShardRefusal,
+} from './refusals.ts';
 
 export interface ClusterReader {
   /** Reads objects from the caches and queries the replicas. Returns undefined if the cluster is gone. */
@@ -34,6 +41,8 @@ export interface ClusterWriter {
    * refuses.
    */
   applyObjects(decision: Decision & { readonly podCount: number }): Promise<readonly ApplyRefusal[]>;
+  /** Copies the spec to the resources of the shards. Returns what the API server refuses. */
+  applyShards?(decision: Decision): Promise<readonly ApplyRefusal[]>;
   /** Sends the users in the spec to the leader, and returns the status with the result for each user. */
   applyUsers(status: RecordedStatus): Promise<RecordedStatus>;
   /** Sends the settings in the spec to the leader, and returns the status with the result. */
@@ -67,7 +76,10 @@ export async function reconcileCluster(
   if (decision.actions.some(isIntent)) return await recordIntent(reader, writer);
   const { status, events, actionEvent, requeueAfterMs } = decision;
   const podCount = await safePodCount(decision, observed, reader);
-  const refusals = podCount === undefined ? [] : await writer.applyObjects({ ...decision, podCount });
+  const refusals = [
+    ...(podCount === undefined ? [] : await writer.applyObjects({ ...decision, podCount })),
+    ...((await writer.applyShards?.(decision)) ?? []),
+  ];
   if (decision.podCount === undefined && !observed.deleting)
     await writer.reportVolumeClaims?.(decision.orders);
   const actions = decision.actions.filter((action) => !isHeldBack(action, refusals, observed, status));
@@ -76,7 +88,7 @@ export async function reconcileCluster(
   const withSettings = (await writer.applySettings?.(withUsers)) ?? withUsers;
   const { done, refused, failure } = await carryOut(actions, reader, writer);
   const outcome = withRefusals(
-    withBudget(withSettings, refused),
+    withShardRefusal(withBudget(withSettings, refused), refused),
     failure === undefined ? refusals : [...refusals, failure.refusal],
     observed,
   );

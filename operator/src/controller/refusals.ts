@@ -3,7 +3,7 @@
  * immutable field. Work that does not depend on the object continues, and the status quotes the server's
  * message.
  */
-import type { Action } from '../plan/decision.ts';
+import { type Action, isShardAction } from '../plan/decision.ts';
 import { type Observed, ordinalOf, type RecordedCondition, type RecordedStatus } from '../plan/observed.ts';
 
 /**
@@ -84,6 +84,21 @@ export function withBudget(status: RecordedStatus, refused: Refused | undefined)
       ? { ...condition, reason: 'WaitingForBudget', message: cutText(message) }
       : condition;
   });
+  return { ...status, conditions };
+}
+
+/** Reports why a shard or the API server has refused the next step of the shards. */
+export function withShardRefusal(status: RecordedStatus, refused: Refused | undefined): RecordedStatus {
+  if (refused === undefined || !isShardAction(refused.action)) return status;
+  const conditions = status.conditions.map((condition): RecordedCondition =>
+    condition.type === 'ShardsReady'
+      ? {
+          ...condition,
+          reason: 'ShardStepRefused',
+          message: cutText(`${condition.message}: ${refused.reason}`),
+        }
+      : condition,
+  );
   return { ...status, conditions };
 }
 

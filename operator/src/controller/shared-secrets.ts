@@ -29,6 +29,7 @@ import { NamedSecrets } from './named-secrets.ts';
 import { podSpecs, secretVolumes, type Workload } from './pod-specs.ts';
 import { dataOf, lackingText } from './secret-data.ts';
 import { DEFAULT_NETWORK } from '../desired/cluster-network.ts';
+import { rootName } from '../desired/sharding/shard-labels.ts';
 
 const SECRET_BYTES = 32;
 
@@ -138,8 +139,10 @@ export class SharedSecrets {
   }
 
   async #clusterSecret(cluster: PaxosCluster, workload: Workload): Promise<StoredValue> {
-    const secretName = clusterSecretName(cluster.metadata.name);
+    const secretName = clusterSecretName(rootName(cluster));
     const key = CLUSTER_SECRET_KEY;
+    if (cluster.spec.shardOf !== undefined)
+      return await this.#namedValue(cluster.metadata.namespace, secretName, key);
     return await this.#generated.valueOf(cluster, {
       secretName,
       key,
@@ -178,10 +181,16 @@ export class SharedSecrets {
   }
 
   async #namedPassword(namespace: string, secretName: string | undefined): Promise<StoredValue> {
-    if (secretName === undefined) return {};
-    const data = await this.#named.read(namespace, secretName);
-    const value = data?.[PASSWORD_KEY];
-    return value === undefined ? { lacking: lackingText(secretName, [PASSWORD_KEY], data) ?? '' } : { value };
+    return secretName === undefined ? {} : await this.#namedValue(namespace, secretName, PASSWORD_KEY);
+  }
+
+  /** The cache has the Secrets that were generated for shard 0, so the other shards see a change at once. */
+  async #namedValue(namespace: string, secretName: string, key: string): Promise<StoredValue> {
+    const data =
+      dataOf(this.#cached.find(SECRET, { namespace, name: secretName })) ??
+      (await this.#named.read(namespace, secretName));
+    const value = data?.[key];
+    return value === undefined ? { lacking: lackingText(secretName, [key], data) ?? '' } : { value };
   }
 
   /** Deleting the generated Secret of a user is the documented way to ask for a new password. */

@@ -5,9 +5,16 @@
 import { authSecretName } from '../desired/auth-secret.ts';
 import { podSelectorText } from '../desired/labels.ts';
 import { ownAuthSecretName, serviceBindingName } from '../desired/names.ts';
-import type { RecordedStandby, RecordedStatus, RecordedUsage, RecordedMember } from '../plan/observed.ts';
+import type {
+  RecordedShards,
+  RecordedStandby,
+  RecordedStatus,
+  RecordedUsage,
+  RecordedMember,
+} from '../plan/observed.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import { roundedQuantity } from '../resource/quantity.ts';
+import type { ShardsStatus } from '../resource/status/shards.ts';
 import { lagText, type StandbyStatus } from '../resource/status/standby.ts';
 import type { MemberStatus, PaxosClusterStatus } from '../resource/status/status.ts';
 import type { UsageStatus } from '../resource/status/usage.ts';
@@ -47,6 +54,7 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     ...(status.backup === undefined ? {} : { backup: status.backup }),
     ...(status.restore === undefined ? {} : { restore: status.restore }),
     ...(status.standby === undefined ? {} : { standby: readStandby(status.standby) }),
+    ...(status.shards === undefined ? {} : { shards: readShards(status.shards) }),
     conditions: (status.conditions ?? []).map((condition) => ({
       type: condition.type,
       status: condition.status,
@@ -104,6 +112,14 @@ function writtenStandby({ lag, ...rest }: RecordedStandby): StandbyStatus {
     ...rest,
     ...(lag && { lag: { seconds: lag.seconds, text: lagText(lag.seconds), time: timeText(lag.reportedMs) } }),
   };
+}
+
+function readShards({ countedAt, ...rest }: ShardsStatus): RecordedShards {
+  return { ...rest, countedMs: Date.parse(countedAt) };
+}
+
+function writtenShards({ countedMs, ...rest }: RecordedShards): ShardsStatus {
+  return { ...rest, countedAt: timeText(countedMs) };
 }
 
 function readUsage({
@@ -177,6 +193,7 @@ export function writtenStatus(
     backup: status.backup,
     restore: status.restore,
     standby: status.standby && writtenStandby(status.standby),
+    shards: status.shards && writtenShards(status.shards),
     binding: isHeldUp || isBoundToAuth ? last?.binding : { name: serviceBindingName(metadata.name) },
     conditions: status.conditions.map(({ sinceMs, ...condition }) => ({
       ...condition,

@@ -6,11 +6,13 @@ import {
   readServiceName,
   replicationName,
   serviceHost,
+  shardsServiceName,
   certManagerSecretName,
 } from './names.ts';
 import { inheritedMetadata, ownedMetadata, type OwnedObject } from './owned-object.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { DEFAULT_NETWORK } from './cluster-network.ts';
+import { possibleShardNames } from './sharding/shard-labels.ts';
 
 const IP_ADDRESS = /^[\d.]+$|:/;
 
@@ -71,8 +73,11 @@ function certificateHosts({ metadata, spec }: Pick<DesiredStateInput, 'metadata'
   const services = [cluster, leaderServiceName(cluster)];
   if (spec.readService !== undefined) services.push(readServiceName(cluster));
   if (spec.standby?.access !== undefined) services.push(replicationName(cluster));
+  if (spec.shards !== undefined) services.push(shardsServiceName(cluster));
+  // With the names of all possible shards, no split has to wait for a new certificate.
+  const groups = spec.shards === undefined ? [cluster] : possibleShardNames(cluster);
   const hosts = [
-    `*.${serviceHost(peerServiceName(cluster), namespace)}`,
+    ...groups.map((group) => `*.${serviceHost(peerServiceName(group), namespace)}`),
     ...services.flatMap((service) => serviceHosts(service, namespace)),
     // For clients in the pod, and for forwarded ports.
     'localhost',

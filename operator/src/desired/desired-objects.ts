@@ -14,6 +14,7 @@ import {
   readServiceName,
   replicationName,
   replicatorName,
+  shardsServiceName,
   certManagerSecretName,
   userSecretName,
 } from './names.ts';
@@ -31,13 +32,15 @@ import { statefulSet } from './stateful-set.ts';
 import { userSecrets } from './user-secrets.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { withAppProtocols } from './app-protocols.ts';
+import { moverDeployment } from './sharding/movers.ts';
+import { shardsService } from './sharding/shards-service.ts';
 
 /** In the order of creation: pods come after the objects that they need and the policy that protects them. */
 export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
   const objects = [
     // Pods need these to start.
     serviceAccount(input),
-    input.clusterSecret === undefined
+    input.clusterSecret === undefined || input.spec.shardOf !== undefined
       ? undefined
       : withoutGenerated(clusterSecret(input, input.clusterSecret), CLUSTER_SECRET_KEY),
     withoutGenerated(authSecret(input), PASSWORD_KEY),
@@ -53,6 +56,7 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
       leaderService(input),
       readService(input),
       accessService(input),
+      shardsService(input),
     ].map((service) => service && withAppProtocols(service, input.tls)),
     podDisruptionBudget(input),
     statefulSet(input),
@@ -63,6 +67,7 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
     monitor(input),
     ...archiverObjects(input),
     replicatorDeployment(input),
+    moverDeployment(input),
     ...gatewayObjects(input),
   ];
   return objects.filter((object) => object !== undefined);
@@ -104,6 +109,7 @@ export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
       ? []
       : [{ apiVersion: 'v1', kind: 'Secret', name: ownPassword }]),
     { apiVersion: 'v1', kind: 'Service', name: readServiceName(name) },
+    { apiVersion: 'v1', kind: 'Service', name: shardsServiceName(name) },
     { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', name },
     { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', name },
     ...(served.certificate && !isCertificateMounted

@@ -14,6 +14,7 @@ const GATEWAY_LABEL = 'paxoskv.dev/gateway-of';
 /** On the pods and resources of shards. The value is the name of the cluster with `spec.shards`. */
 export const SHARD_OF_LABEL = 'paxoskv.dev/shard-of';
 export const SHARD_LABEL = 'paxoskv.dev/shard';
+export const MANAGED_BY = { 'app.kubernetes.io/managed-by': 'paxoskv-operator' } as const;
 export const LEADER_ROLE = 'leader';
 export const FOLLOWER_ROLE = 'follower';
 

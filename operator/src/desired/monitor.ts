@@ -5,6 +5,7 @@ import { CLUSTER_LABEL, podSelector } from './labels.ts';
 import { serviceHost } from './names.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
+import { rootName, shardLabels } from './sharding/shard-labels.ts';
 
 /** Only this Service has the admin port. */
 const PEER_SERVICE_LABEL = { 'paxoskv.dev/service': 'peers' };
@@ -18,6 +19,15 @@ const SERIES_LABELS = [CLUSTER_LABEL];
 /** Adds the same label to the series of the cluster's other pods, which lack `CLUSTER_LABEL`. */
 export function clusterRelabelings(cluster: string): object[] {
   return [{ action: 'replace', targetLabel: 'paxoskv_dev_cluster', replacement: cluster }];
+}
+
+/** Adds `paxoskv_dev_shard_of` and `paxoskv_dev_shard` to the series of a shard. */
+export function shardRelabelings(cluster: Pick<DesiredStateInput, 'metadata' | 'spec'>): object[] {
+  return Object.entries(shardLabels(cluster)).map(([label, replacement]) => ({
+    action: 'replace',
+    targetLabel: label.replaceAll(/\W/g, '_'),
+    replacement,
+  }));
 }
 
 /** Undefined if the spec asks for none, or if its kind does not exist. */
@@ -54,7 +64,13 @@ function monitorOf(input: DesiredStateInput, kind: string, spec: object): OwnedO
 }
 
 function endpoint({ metadata, spec, tls }: DesiredStateInput): object {
-  const plain = { port: 'admin', path: '/metrics', interval: spec.monitoring.interval };
+  const relabelings = shardRelabelings({ metadata, spec });
+  const plain = {
+    port: 'admin',
+    path: '/metrics',
+    interval: spec.monitoring.interval,
+    ...(relabelings.length > 0 && { relabelings }),
+  };
   if (tls.clients === undefined) return { ...plain, scheme: 'http' };
   const name = tls.clients.secretName;
   return {
@@ -63,7 +79,7 @@ function endpoint({ metadata, spec, tls }: DesiredStateInput): object {
     tlsConfig: {
       ca: { secret: { name, key: 'ca.crt' } },
       // Prometheus connects to IP addresses, which the certificate does not have.
-      serverName: serviceHost(metadata.name, metadata.namespace),
+      serverName: serviceHost(rootName({ metadata, spec }), metadata.namespace),
     },
   };
 }

@@ -11,6 +11,7 @@ import { ORDERS_KEY } from './orders.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { accessSecretName } from './standby/access.ts';
 import type { TlsSettings } from './tls-settings.ts';
+import { rootName } from './sharding/shard-labels.ts';
 
 const directoryOf = (mount: string): string => `/run/paxoskv/${mount}`;
 
@@ -37,7 +38,7 @@ export function mounts(input: DesiredStateInput): Mount[] {
   const standbySecret = accessSecretName(input);
   return [
     ordersMount(metadata.name),
-    clusterSecretMount(metadata.name),
+    clusterSecretMount(rootName(input)),
     ...(password === undefined ? [] : [secretMount('auth', password, { 'password-file': PASSWORD_KEY })]),
     ...(tls.pods === undefined ? [] : tlsMounts(tls.pods)),
     ...(sentinelPassword === undefined
@@ -50,9 +51,9 @@ export function mounts(input: DesiredStateInput): Mount[] {
 }
 
 /** For a client of the admin ports, which needs neither the password nor the authority of clients. */
-export function adminClientMounts({ metadata, tls }: DesiredStateInput): Mount[] {
+export function adminClientMounts({ metadata, spec, tls }: DesiredStateInput): Mount[] {
   return [
-    clusterSecretMount(metadata.name),
+    clusterSecretMount(rootName({ metadata, spec })),
     ...(tls.clients === undefined ? [] : [certificateMount(tls.clients)]),
   ];
 }

@@ -7,12 +7,13 @@ import type {
   V1NetworkPolicyIngressRule,
   V1NetworkPolicyPeer,
 } from '@kubernetes/client-node';
-import { archivePodSelector, gatewayPodSelector, podSelector } from './labels.ts';
+import { archivePodSelector, gatewayPodSelector, podSelector, SHARD_OF_LABEL } from './labels.ts';
 import type { Manifest } from './manifest.ts';
 import { ownedMetadata, type Owned } from './owned-object.ts';
 import { CLIENT_PORTS, PEER_PORTS, policyPorts, type PortName } from './ports.ts';
 import { sentinelPorts } from './sentinel.ts';
 import type { OperatorPods, DesiredStateInput } from './desired-state-input.ts';
+import { isSharded, rootName } from './sharding/shard-labels.ts';
 
 /** Kubernetes sets this label. */
 const NAMESPACE_NAME_LABEL = 'kubernetes.io/metadata.name';
@@ -36,7 +37,7 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
   if (!enabled) return undefined;
   const pods = podSelector(metadata.name);
   const archiver = { podSelector: { matchLabels: archivePodSelector(metadata.name, 'archiver') } };
-  const gateways = { podSelector: { matchLabels: gatewayPodSelector(metadata.name) } };
+  const gateways = { podSelector: { matchLabels: gatewayPodSelector(rootName(input)) } };
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -52,9 +53,20 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
         // Without their own policy, the gateways would let every pod in.
         ...allow(input.gateways?.havePolicy === true ? [gateways] : [], ['redis']),
         ...standbyRules(input),
+        ...shardRules(input),
       ],
     },
   };
+}
+
+/** The label covers the replicas, seed pods and movers. A new pod of shard 0 does not have it yet. */
+function shardRules(input: DesiredStateInput): Manifest<V1NetworkPolicyIngressRule>[] {
+  if (!isSharded(input)) return [];
+  const selectors = [podSelector(rootName(input)), { [SHARD_OF_LABEL]: rootName(input) }];
+  return allow(
+    selectors.map((matchLabels) => ({ podSelector: { matchLabels } })),
+    ['admin'],
+  );
 }
 
 function standbyRules({

@@ -14,6 +14,7 @@ import { probes } from './probes.ts';
 import { sentinelOptions, sentinelPorts } from './sentinel.ts';
 import { withSpreading } from './spreading.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
+import { shardTemplateLabels } from './sharding/shard-labels.ts';
 
 const POD_NAME = { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 /** The default container of `kubectl exec` and `kubectl logs`. */
@@ -44,6 +45,7 @@ export function podTemplate(input: DesiredStateInput): Manifest<Required<V1PodTe
         ...labels,
         ...added?.labels,
         ...objectLabels(metadata.name),
+        ...shardTemplateLabels(input),
         ...(input.servingLabel.inTemplate ? SERVING : {}),
       },
       annotations: { ...inherited.annotations, ...annotations, ...added?.annotations, ...DEFAULT_CONTAINER },

@@ -7,7 +7,13 @@ import { connectionEntries, redisUri, secretOf } from './auth-secret.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { externalAddress } from './external-addresses.ts';
 import { TRACKING_LABEL } from './labels.ts';
-import { leaderServiceName, readServiceName, serviceBindingName, serviceHost } from './names.ts';
+import {
+  leaderServiceName,
+  readServiceName,
+  serviceBindingName,
+  serviceHost,
+  shardsServiceName,
+} from './names.ts';
 import { ownedMetadata, type Owned } from './owned-object.ts';
 import { PORTS } from './ports.ts';
 
@@ -41,6 +47,10 @@ export function serviceBinding(input: DesiredStateInput): Owned<V1Secret> | unde
       ssl: String(tls.isRequired),
       'write-uri': inside(leaderServiceName(name)),
       'read-uri': spec.readService && inside(readServiceName(name)),
+      'cluster-uri':
+        spec.shards === undefined
+          ? undefined
+          : redisUri(tls.isRequired, login, serviceHost(shardsServiceName(name), namespace), PORTS.cluster),
       'external-uri': outside(spec.service),
       'external-write-uri': outside(spec.writeService),
       'external-read-uri': outside(spec.readService),

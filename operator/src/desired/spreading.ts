@@ -10,10 +10,11 @@ import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { podSelector } from './labels.ts';
 import type { Manifest } from './manifest.ts';
+import { shardsSelector } from './sharding/shard-labels.ts';
 
 type Pod = Manifest<V1PodSpec>;
 
-const HOSTNAME = 'kubernetes.io/hostname';
+export const HOSTNAME = 'kubernetes.io/hostname';
 export const ZONE = 'topology.kubernetes.io/zone';
 /** The default constraints up to release 0.3.0, which have no effect on nodes without zones. */
 const EARLIER_KEYS = [ZONE, HOSTNAME];
@@ -29,6 +30,10 @@ export function withSpreading({ metadata, spec, earlierSpreading }: DesiredState
     ...constraint,
   }));
   if (given !== undefined) return { ...pod, topologySpreadConstraints };
+  const ofShards = {
+    labelSelector: { matchLabels: shardsSelector({ metadata, spec }) },
+    topologyKey: HOSTNAME,
+  };
   const own = pod.affinity?.podAntiAffinity;
   const podAntiAffinity = {
     ...own,
@@ -37,6 +42,8 @@ export function withSpreading({ metadata, spec, earlierSpreading }: DesiredState
       { weight: 100, podAffinityTerm: { labelSelector, topologyKey: ZONE } },
       // The scheduler normalizes the weights, so this term counts fully where zones make no difference.
       { weight: 10, podAffinityTerm: { labelSelector, topologyKey: HOSTNAME } },
+      // Among the nodes that are equally good for its own shard, a pod prefers those with few other shards.
+      ...(spec.shardOf === undefined ? [] : [{ weight: 1, podAffinityTerm: ofShards }]),
     ],
   };
   return { ...pod, topologySpreadConstraints, affinity: { ...pod.affinity, podAntiAffinity } };

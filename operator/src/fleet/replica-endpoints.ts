@@ -9,6 +9,7 @@ import { trustedSecretName } from '../desired/tls-settings.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
+import { rootName } from '../desired/sharding/shard-labels.ts';
 
 /**
  * The operator does not watch these Secrets, and a page retries every second or two while it gets no answer.
@@ -59,7 +60,7 @@ export class ReplicaEndpoints {
     if (pods.length === 0) return 'none of its pods has an IP address';
     const trusted = trustedSecretName(parsed.cluster);
     const authority = trusted === undefined ? undefined : await this.#authority(name.namespace, trusted);
-    const secret = this.#secret(name);
+    const secret = this.#secret({ ...name, name: rootName(parsed.cluster) });
     return pods
       .toSorted((a, b) => rankOf(a) - rankOf(b))
       .map((pod) => ({

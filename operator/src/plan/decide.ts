@@ -10,6 +10,7 @@ import { shouldHibernate } from './hibernation.ts';
 import type { Observed } from './observed.ts';
 import { type Plan, type ClusterState, clusterStateOf } from './cluster-state.ts';
 import { replaceMember } from './replacement/replace-member.ts';
+import { withShards } from './sharding/decide-shards.ts';
 import { requestActions } from './standby/requests.ts';
 import { statusOf } from './status.ts';
 import { proposeBootstrap } from './steps/bootstrap.ts';
@@ -40,6 +41,10 @@ const WAITING_MS = 2_000;
 const RESTING_MS = 4_000;
 
 export function decide(observed: Observed): Decision {
+  return withShards(decideForReplicas(observed), observed);
+}
+
+function decideForReplicas(observed: Observed): Decision {
   const state = clusterStateOf(observed);
   const isReadOnly = observed.deleting || observed.spec.paused || observed.faults.length > 0;
   const takesNoStep = isReadOnly || shouldHibernate(observed);

@@ -15,8 +15,25 @@ import type {
   RefusedRecovery,
   ReplacementLatch,
 } from './observed.ts';
+import type { ShardOrigin } from '../resource/spec/shards.ts';
+
+export type ShardAction =
+  | { readonly kind: 'createShard'; readonly origin: ShardOrigin }
+  /** Deletes the target of an aborted split, with its volumes. */
+  | {
+      readonly kind: 'discardShard';
+      readonly resource: ObjectIdentity;
+      readonly claims: readonly ObjectIdentity[];
+    }
+  | {
+      readonly kind: 'logShardStep';
+      readonly shard: number;
+      readonly clusterId: string;
+      readonly step: ReplicationStep;
+    };
 
 export type Action =
+  | ShardAction
   /** Intents: the reconcile writes them to the status and does nothing else. */
   | { readonly kind: 'recordBootstrap'; readonly latch: BootstrapLatch }
   | { readonly kind: 'recordRecovery'; readonly latch: RecoveryLatch }
@@ -119,6 +136,8 @@ export interface Decision {
   readonly cutOff: readonly string[];
   /** The pods that the Service for reads can rely on while the labels change. */
   readonly servingFollowers: readonly string[];
+  /** The existing shards, which get the spec even while the cluster is paused. */
+  readonly shards?: readonly ShardOrigin[];
   /** Executed in this order. */
   readonly actions: readonly Action[];
   /** Written if it differs from the observed one. */
@@ -142,6 +161,10 @@ export interface Step {
   readonly refusal?: RefusedRecovery;
   /** Recorded in the status. */
   readonly restore?: RestoreStatus;
+}
+
+export function isShardAction(action: Action): action is ShardAction {
+  return action.kind === 'createShard' || action.kind === 'discardShard' || action.kind === 'logShardStep';
 }
 
 export function isIntent({ kind }: Action): boolean {

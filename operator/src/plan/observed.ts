@@ -15,6 +15,8 @@ import type { TlsStatus } from '../resource/status/tls.ts';
 import type { UserStatus } from '../resource/status/users.ts';
 import type { Condition as ResourceCondition, ConditionType } from '../resource/status/conditions.ts';
 import type { BackupStatus, RestoreStatus } from '../resource/status/backup.ts';
+import type { ShardOrigin } from '../resource/spec/shards.ts';
+import type { ShardsStatus } from '../resource/status/shards.ts';
 
 /** The part of a `PaxosCluster`'s spec that decisions depend on. */
 export interface PlannedSpec {
@@ -27,6 +29,8 @@ export interface PlannedSpec {
   readonly restores?: boolean;
   /** Whether that pod seeds a standby. */
   readonly seeds?: boolean;
+  /** Whether the cluster is a shard of another one, and so must never start empty. */
+  readonly isShard?: boolean;
   readonly replacement?: PaxosClusterSpec['replacement'];
   readonly storageClassName?: string | undefined;
 }
@@ -117,6 +121,41 @@ export interface ObservedStandby {
   /** The annotation `paxoskv.dev/promote`. */
   readonly promotionRequest?: string | undefined;
   readonly promotionPod?: PromotionPod | undefined;
+}
+
+export interface ObservedShards {
+  /** `spec.shards`, or 0 without it. */
+  readonly desired: number;
+  /** Every possible shard, indexed by its number. */
+  readonly all: readonly ObservedShard[];
+}
+
+export interface ObservedShard {
+  readonly shard: number;
+  readonly name: string;
+  /** The admin addresses that its replicas have or will have. */
+  readonly endpoints: readonly string[];
+  readonly volumes: readonly ObservedVolume[];
+  readonly resource?: ShardResource | undefined;
+  /** An earlier resource with its name is being deleted. */
+  readonly isLeaving: boolean;
+  /** Why the resource with its name cannot be used. */
+  readonly fault?: string | undefined;
+  readonly certificateFault?: string | undefined;
+  /** The result of a linearizable read. */
+  readonly replication?: ReplicationStatus | undefined;
+  readonly figures?: { readonly keys: number; readonly dataBytes: number } | undefined;
+  /** Whether its seed pod runs. */
+  readonly isSeeding?: boolean;
+  readonly hasMover?: boolean;
+  readonly moverTrouble?: string | undefined;
+}
+
+export interface ShardResource extends Omit<ShardOrigin, 'shard'> {
+  readonly uid: string;
+  readonly status: RecordedStatus;
+  /** Whether its status describes the current spec of the whole cluster. */
+  readonly isCurrent: boolean;
 }
 
 export interface PromotionPod extends ObjectIdentity {
@@ -355,6 +394,10 @@ export interface RecordedStandby extends Omit<StandbyStatus, 'lag'> {
   readonly lag?: { readonly seconds: number; readonly reportedMs: number };
 }
 
+export interface RecordedShards extends Omit<ShardsStatus, 'countedAt'> {
+  readonly countedMs: number;
+}
+
 export interface PodFailure extends ContainerFailure {
   readonly pod: string;
 }
@@ -397,6 +440,7 @@ export interface RecordedStatus {
   readonly backup?: BackupStatus;
   readonly restore?: RestoreStatus;
   readonly standby?: RecordedStandby;
+  readonly shards?: RecordedShards;
 }
 
 /** In bytes. A field is undefined if it is not set. */
@@ -447,7 +491,12 @@ export interface Observed {
   readonly archiver?: ObservedArchiver | undefined;
   /** Undefined without `spec.gateway`. */
   readonly gateways?: ObservedGateways | undefined;
-  readonly standby?: ObservedStandby;
+  /** Undefined for a shard of another cluster, which is a standby only during its split. */
+  readonly standby?: ObservedStandby | undefined;
+  /** Undefined unless this is shard 0, or is to become it. */
+  readonly shards?: ObservedShards | undefined;
+  /** Another shard is being updated, or a split is in progress. */
+  readonly awaitsTurn?: boolean;
   readonly status: RecordedStatus;
   readonly statefulSet: ObservedStatefulSet | undefined;
   readonly pods: readonly ObservedPod[];

@@ -82,13 +82,15 @@ function activityOf(find: Conditions, conditions: readonly Condition[]): Summary
     ({ type, reason }) => type !== 'Progressing' && reason === progressing?.reason,
   );
   if (progressing !== undefined && (isStep || isHibernationReason(progressing.reason))) return progressing;
-  return find('Degraded', 'True') ?? progressing;
+  return find('Degraded', 'True') ?? progressing ?? find('ShardsReady', 'False');
 }
 
 /** Problems that the replicas' clients do not notice at present. */
 function warningOf(find: Conditions, observed: Observed): Summary | undefined {
   const [failure] = recentFailures(observed);
+  const shards = find('ShardsReady', 'True');
   return (
+    (shards?.reason === 'ShardWarning' ? shards : undefined) ??
     find('StandbyReady', 'False') ??
     find('GatewaysReady', 'False') ??
     find('BackupsReady', 'False') ??

@@ -1,5 +1,6 @@
 /** The operator's requests to the admin ports of replicas and archivers. */
-import type { ReplicationStep } from '../../../node/lib/admin-api/replication.ts';
+import { parseReplicationStatus } from '../../../node/lib/admin-api/replication-responses.ts';
+import type { ReplicationStatus, ReplicationStep } from '../../../node/lib/admin-api/replication.ts';
 import { ResponseFields, MalformedResponse } from '../../../node/lib/admin-api/response-fields.ts';
 import { parseArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
 import { BUSY_HEADER } from '../../../node/lib/admin-api/busy-header.ts';
@@ -16,7 +17,7 @@ import {
   type ReplicaStatus,
 } from '../../../node/lib/admin-api/replica-status.ts';
 import { parseJsonBody } from '../../../node/lib/admin-api/response-body.ts';
-import type { ArchiverReport, ReplicaReport } from '../plan/observed.ts';
+import type { ArchiverReport, ObservedShard, ReplicaReport } from '../plan/observed.ts';
 import { BusyReplicaPoller } from './busy-replica-poller.ts';
 
 /** A replica responds from memory. If it takes longer than this, it is either busy or down. */
@@ -193,13 +194,26 @@ export class ReplicaClient {
     if (refusal !== undefined) throw new ReplicaFailure('step-refused', `${endpoint.host}: ${refusal}`);
   }
 
+  /** A linearizable read. Returns undefined if the replica or its quorum does not respond. */
+  async replication(endpoint: ReplicaEndpoint): Promise<ReplicationStatus | undefined> {
+    const limit = { timeoutMs: this.#timeouts.statusMs };
+    return await this.#status(endpoint, parseReplicationStatus, limit, '/v1/replication');
+  }
+
+  /** Unlike `status`, this does not wait for a busy replica. */
+  async figures(endpoint: ReplicaEndpoint): Promise<ObservedShard['figures']> {
+    const status = await this.#status(endpoint, parseReplicaStatus, { timeoutMs: this.#timeouts.statusMs });
+    return status && { keys: status.keys, dataBytes: status.usage?.dataBytes ?? 0 };
+  }
+
   async #status<Status>(
     endpoint: ReplicaEndpoint,
     parse: (body: unknown) => Status,
     limit: Limit,
+    path = '/v1/status',
   ): Promise<Status | undefined> {
     try {
-      const { status, body } = await this.#send(endpoint, 'GET', '/v1/status', undefined, limit);
+      const { status, body } = await this.#send(endpoint, 'GET', path, undefined, limit);
       return status === 200 ? parse(body) : undefined;
     } catch (error) {
       if (error instanceof ReplicaFailure || error instanceof MalformedResponse) return undefined;

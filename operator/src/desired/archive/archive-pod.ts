@@ -9,6 +9,7 @@ import { type InheritedMetadata, inheritedMetadata } from '../owned-object.ts';
 import { ifGiven, podBasics, podTemplate, RESTRICTED } from '../pod-template.ts';
 import { PORTS } from '../ports.ts';
 import type { ArchiveAccess } from './location.ts';
+import { shardTemplateLabels } from '../sharding/shard-labels.ts';
 
 /**
  * Omits the labels that users select replicas by. An anti-affinity rule that matched this pod would keep a
@@ -25,6 +26,7 @@ export function archivePodMetadata(
     'app.kubernetes.io/part-of': 'paxoskv',
     'app.kubernetes.io/managed-by': 'paxoskv-operator',
     ...archivePodSelector(metadata.name, component),
+    ...shardTemplateLabels({ metadata, spec }),
   };
   return { labels, annotations: { ...inherited.annotations, ...spec.pod.annotations } };
 }
@@ -121,7 +123,10 @@ export function besideArchiver(claim: string): Manifest<V1Affinity> {
 }
 
 /** The value of `--endpoints` for the cluster's own replicas. */
-export function adminEndpoints({ metadata: { name, namespace }, spec }: DesiredStateInput): string {
+export function adminEndpoints({
+  metadata: { name, namespace },
+  spec,
+}: Pick<DesiredStateInput, 'metadata' | 'spec'>): string {
   const endpointOf = (ordinal: number): string =>
     `${podHost(podName(name, ordinal), name, namespace)}:${PORTS.admin}`;
   return Array.from({ length: spec.replicas }, (_, ordinal) => endpointOf(ordinal)).join(',');

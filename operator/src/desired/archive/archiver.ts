@@ -6,7 +6,7 @@ import type { V1Deployment, V1NetworkPolicy, V1Secret, V1Service } from '@kubern
 import type { BackupSpec } from '../../resource/spec/backup.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { archivePodSelector } from '../labels.ts';
-import { clusterRelabelings } from '../monitor.ts';
+import { clusterRelabelings, shardRelabelings } from '../monitor.ts';
 import { adminClientMounts, secretMount } from '../mounts.ts';
 import { archiverName } from '../names.ts';
 import { adminPeers } from '../network-policy.ts';
@@ -60,6 +60,7 @@ export function archiverObjects(input: DesiredStateInput): OwnedObject[] {
     tokenSecret(input),
     ...(networkPolicy.enabled ? [policy(input)] : []),
     archiverDeployment(input, backup, { overlaps: true, provesItself: true }),
+    ...services(input),
     ...monitoring(input),
   ];
 }
@@ -147,9 +148,11 @@ export function archiverDeployment(
 
 function policy(input: DesiredStateInput): Owned<V1NetworkPolicy> {
   const rule = { ...ifGiven('from', adminPeers(input)), ports: [{ port: ARCHIVER_PORT, protocol: 'TCP' }] };
+  const movers = { podSelector: { matchLabels: archivePodSelector(input.metadata.name, 'replicator') } };
+  const ingress = input.spec.shardOf?.split === undefined ? [rule] : [rule, { ...rule, from: [movers] }];
   return {
     ...objectOf(input, 'NetworkPolicy'),
-    spec: { podSelector: selectorOf(input), policyTypes: ['Ingress'], ingress: [rule] },
+    spec: { podSelector: selectorOf(input), policyTypes: ['Ingress'], ingress },
   };
 }
 
@@ -157,20 +160,27 @@ function policy(input: DesiredStateInput): Owned<V1NetworkPolicy> {
 function monitoring(input: DesiredStateInput): OwnedObject[] {
   const { monitor, labels, interval } = input.spec.monitoring;
   const selector = selectorOf(input);
-  const relabelings = clusterRelabelings(input.metadata.name);
+  const relabelings = [...clusterRelabelings(input.metadata.name), ...shardRelabelings(input)];
   const endpoints = [{ port: PORT_NAME, path: '/metrics', interval, relabelings }];
   if (monitor === 'PodMonitor' && input.served.podMonitor)
     return [{ ...objectOf(input, monitor, labels), spec: { selector, podMetricsEndpoints: endpoints } }];
   if (monitor !== 'ServiceMonitor' || !input.served.serviceMonitor) return [];
+  return [{ ...objectOf(input, monitor, labels), spec: { selector, endpoints } }];
+}
+
+/** A ServiceMonitor needs it, and so do the movers of a split, which wait until the new shard is archived. */
+function services(input: DesiredStateInput): Owned<V1Service>[] {
+  const { spec, served } = input;
+  const isMonitored = spec.monitoring.monitor === 'ServiceMonitor' && served.serviceMonitor;
+  if (!isMonitored && spec.shardOf?.split === undefined) return [];
   const ports = [
     { name: PORT_NAME, port: ARCHIVER_PORT, targetPort: PORT_NAME, protocol: 'TCP', appProtocol: 'http' },
   ];
   return [
     {
       ...objectOf(input, 'Service'),
-      spec: { clusterIP: 'None', selector: selector.matchLabels, ports },
-    } satisfies Owned<V1Service>,
-    { ...objectOf(input, monitor, labels), spec: { selector, endpoints } },
+      spec: { clusterIP: 'None', selector: selectorOf(input).matchLabels, ports },
+    },
   ];
 }
 

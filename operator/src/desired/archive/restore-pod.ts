@@ -13,6 +13,9 @@ import { sourceAccess, sourceAffinity } from '../standby/source.ts';
 import { claimSpec } from '../stateful-set.ts';
 import { type ArchiveContainer, archivePodMetadata, archivePodSpec } from './archive-pod.ts';
 import { type ArchiveAccess, archiveAccess, claimMount, givenOptions } from './location.ts';
+import { isSharded } from '../sharding/shard-labels.ts';
+import { splitSourceAccess } from '../sharding/split-source.ts';
+import type { SplitSpec } from '../../resource/spec/shards.ts';
 
 /** `paxosctl seed` reports only its progress there. */
 export const SEED_STATUS_PORT = 9479;
@@ -42,7 +45,12 @@ export function restorePod(
 ): Owned<V1Pod> {
   return fillingPod(input, generation, {
     command: 'restore',
-    options: { time, backup, cluster: clusterId },
+    options: {
+      time,
+      backup,
+      cluster: clusterId,
+      shard: isSharded(input) ? (input.spec.shardOf?.shard ?? 0) : undefined,
+    },
     access: archiveAccess(source, 'from'),
     affinity: sourceAffinity({ archive: source }),
   });
@@ -58,6 +66,19 @@ export function seedPod(input: DesiredStateInput, source: StandbySource, generat
     },
     access: sourceAccess(source),
     affinity: sourceAffinity(source),
+  });
+}
+
+export function shardSeedPod(input: DesiredStateInput, split: SplitSpec, generation: number): Owned<V1Pod> {
+  return fillingPod(input, generation, {
+    command: 'seed',
+    options: {
+      shard: input.spec.shardOf?.shard,
+      'listen-host': input.network.listenHost,
+      'status-port': SEED_STATUS_PORT,
+    },
+    access: splitSourceAccess(input, split),
+    affinity: {},
   });
 }
 

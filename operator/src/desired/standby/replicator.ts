@@ -32,14 +32,25 @@ const EARLY_EVICTION = ['not-ready', 'unreachable'].map((taint) => ({
 
 export function replicatorDeployment(input: DesiredStateInput): Owned<V1Deployment> | undefined {
   if (input.spec.standby?.source === undefined) return undefined;
+  return followDeployment(input, podSpec(input, followContainer(input)), 1);
+}
+
+export function followContainer(input: DesiredStateInput): ArchiveContainer {
   const probe = { timeoutSeconds: 5, failureThreshold: 6 };
-  const pod = podSpec(input, {
+  return {
     name: 'replicator',
     command: ['paxosctl', 'follow'],
     args: givenOptions({ 'listen-host': input.network.listenHost, 'status-port': STATUS_PORT }),
     livenessProbe: { ...probe, httpGet: { path: '/livez', port: STATUS_PORT }, periodSeconds: 20 },
     readinessProbe: { ...probe, httpGet: { path: '/readyz', port: STATUS_PORT }, periodSeconds: 2 },
-  });
+  };
+}
+
+export function followDeployment(
+  input: DesiredStateInput,
+  pod: Manifest<V1PodSpec>,
+  replicas: number,
+): Owned<V1Deployment> {
   const matchLabels = archivePodSelector(input.metadata.name, 'replicator');
   const metadata = ownedMetadata(input, replicatorName(input.metadata.name));
   return {
@@ -47,7 +58,7 @@ export function replicatorDeployment(input: DesiredStateInput): Owned<V1Deployme
     kind: 'Deployment',
     metadata: { ...metadata, labels: { ...metadata.labels, ...matchLabels } },
     spec: {
-      replicas: input.podCount > 0 && input.voterCount > 0 ? 1 : 0,
+      replicas: input.podCount > 0 && input.voterCount > 0 ? replicas : 0,
       strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
       revisionHistoryLimit: 1,
       selector: { matchLabels },

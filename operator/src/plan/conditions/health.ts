@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import type { Condition } from '../decision.ts';
 import type { Observed, RecordedCondition, RecordedStatus } from '../observed.ts';
+import { SHARDS_BLOCKED } from '../sharding/shard-steps.ts';
 import { dated } from '../status.ts';
 import { summaryOf } from '../summary.ts';
 
@@ -29,7 +30,10 @@ export function withHealth(status: RecordedStatus, observed: Observed): Recorded
   const troubles = others.filter(({ type, status: is }) =>
     type === 'Degraded' ? is === 'True' : (type === 'SpecValid' || type === 'SecretsReady') && is === 'False',
   );
-  const lasting = troubles.find((trouble) => lasts(trouble, observed));
+  const shards = others.find(({ type, status: is }) => type === 'ShardsReady' && is === 'False');
+  const lasting =
+    troubles.find((trouble) => lasts(trouble, observed)) ??
+    (shards?.reason === SHARDS_BLOCKED ? shards : undefined);
   const stalled: Condition =
     lasting === undefined
       ? {
@@ -39,7 +43,7 @@ export function withHealth(status: RecordedStatus, observed: Observed): Recorded
           message: 'no persistent failure was detected',
         }
       : { ...lasting, type: 'Stalled', status: 'True' };
-  const ready = readiness(others, lasting ?? unfinished(others, observed) ?? troubles[0]);
+  const ready = readiness(others, lasting ?? unfinished(others, observed) ?? troubles[0] ?? shards);
   return {
     ...status,
     conditions: [...others, dated(ready, observed), dated(stalled, observed)],

@@ -36,10 +36,9 @@ function nextStep(observed: Observed, clusterId: string | undefined): Step | und
     return running(
       `${pod.name} has copied ${PERCENT_STEP * Math.floor(pod.percent / PERCENT_STEP)}% of the primary's data`,
     );
+  const seeding = observed.spec.isShard === true ? 'seeding the shard' : 'seeding the standby';
   if (pod.trouble === undefined)
-    return running(
-      `${pod.name} is ${observed.spec.seeds === true ? 'seeding the standby' : 'restoring the archive'}`,
-    );
+    return running(`${pod.name} is ${observed.spec.seeds === true ? seeding : 'restoring the archive'}`);
   const message = statusMessage(`${pod.name}: ${pod.trouble}`);
   return { ...failed(message), restore: { phase: 'Failed', message } };
 }
@@ -54,6 +53,10 @@ export function refuseEmptyCluster({ spec, status, name }: Observed): Step | und
     return failed(
       `the restored volume was lost before its replica started: delete this PaxosCluster and ${claims}, and create it again`,
     );
+  if (spec.restores !== true && spec.isShard === true) {
+    const message = `the volumes of this shard are empty, and a shard never starts without its data: restore ${claims}, or restore a backup into a new PaxosCluster`;
+    return { ...failed(message), reason: 'ShardDataLost' };
+  }
   if (spec.restores !== true) return undefined;
   return failed(`existing volumes hold no cluster and are blocking the restore: delete ${claims}`);
 }

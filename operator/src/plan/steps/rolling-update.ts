@@ -62,6 +62,8 @@ function rollServing(
   view: ClusterView,
   outdated: readonly ObservedPod[],
 ): Step | undefined {
+  if (observed.awaitsTurn === true)
+    return wait('WaitingForTurn', 'shards restart their pods one shard at a time, and not during a split');
   if (view.changeUnderWay)
     return wait(
       'ChangingMembers',

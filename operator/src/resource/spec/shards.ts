@@ -37,6 +37,13 @@ const SPLIT = record('The split that creates this shard, until it has completed.
 
 export type SplitSpec = ValueOf<typeof SPLIT>;
 
+/** Where a shard gets its first data. With neither a split nor a time, it has only its retained volumes. */
+export interface ShardOrigin {
+  readonly shard: number;
+  readonly split?: SplitSpec | undefined;
+  readonly restoreTime?: string | undefined;
+}
+
 export const SHARD_OF = record(
   'The operator sets this field on the resources that it creates for spec.shards, and overwrites their spec. Do not set it yourself.',
   {

@@ -1,0 +1,32 @@
+/** What the reconcile of one shard needs to know about the others. */
+import { SHARD_LABEL, SHARD_OF_LABEL } from '../../desired/labels.ts';
+import { isSharded, rootName, shardLabels, shardsSelector } from '../../desired/sharding/shard-labels.ts';
+import { POD } from '../../kube/builtin-kinds.ts';
+import type { PaxosCluster } from '../../resource/paxos-cluster.ts';
+import type { PaxosClusterStatus } from '../../resource/status/status.ts';
+import { type CachedObjects, type LooseObject, PAXOS_CLUSTER } from '../cluster-objects.ts';
+
+/** Whether the shard must leave its serving pods alone, because another one updates or a split runs. */
+export function awaitsTurn(cached: CachedObjects, cluster: PaxosCluster): boolean {
+  if (!isSharded(cluster)) return false;
+  const root = cached.find(PAXOS_CLUSTER, { namespace: cluster.metadata.namespace, name: rootName(cluster) });
+  const { shards } = (root?.['status'] ?? {}) as PaxosClusterStatus;
+  return shards !== undefined && shards.updating !== (cluster.spec.shardOf?.shard ?? 0);
+}
+
+/** The replica pods of all shards, or none for an unsharded cluster. */
+export function podsOfShards(cached: CachedObjects, cluster: PaxosCluster): LooseObject[] {
+  if (!isSharded(cluster)) return [];
+  return cached.select(POD, { namespace: cluster.metadata.namespace, labels: shardsSelector(cluster) });
+}
+
+/** A merge patch of a pod's metadata, or undefined if its labels are up to date. */
+export function shardLabelPatch(
+  cluster: Parameters<typeof shardLabels>[0],
+  { metadata }: LooseObject,
+): object | undefined {
+  const wanted = shardLabels(cluster);
+  const keys = [SHARD_OF_LABEL, SHARD_LABEL];
+  if (keys.every((key) => metadata.labels?.[key] === wanted[key])) return undefined;
+  return { labels: Object.fromEntries(keys.map((key) => [key, wanted[key] ?? null])) };
+}

@@ -1,0 +1,18 @@
+/** The forms that a step of the shards can take. */
+import type { ReplicationStep } from '../../../../node/lib/admin-api/replication.ts';
+import type { Action, Step } from '../decision.ts';
+import type { Responding } from './shard-survey.ts';
+
+export const SHARDS_BLOCKED = 'ShardsBlocked';
+
+export function splitting(message: string, ...actions: Action[]): Step {
+  return { reason: 'Splitting', message, actions };
+}
+
+export function blocked(message: string): Step {
+  return { reason: SHARDS_BLOCKED, message, actions: [], needsPerson: true };
+}
+
+export function logAt({ shard, replication }: Responding, step: ReplicationStep): Action {
+  return { kind: 'logShardStep', shard, clusterId: replication.cluster, step };
+}

@@ -1,0 +1,117 @@
+/** What the shards report about each other: which of them own hash slots, and which split is in progress. */
+import {
+  type Handover,
+  isInProgress,
+  type ReplicationStatus,
+} from '../../../../node/lib/admin-api/replication.ts';
+import type { ShardStart, Split } from '../../../../node/lib/sharding/ownership.ts';
+import { parseRestoredShards, type RestoredShards } from '../../../../node/lib/sharding/restored-shards.ts';
+import type { ConditionType } from '../../resource/status/conditions.ts';
+import type {
+  Observed,
+  ObservedShard,
+  ObservedShards,
+  RecordedCondition,
+  RecordedStatus,
+} from '../observed.ts';
+
+/** A shard whose quorum has responded. */
+export type Responding = ObservedShard & { readonly replication: ReplicationStatus };
+
+export interface OpenSplit extends Split {
+  readonly source: Responding;
+  readonly handover: Handover;
+}
+
+export interface ShardSurvey extends ObservedShards {
+  /** The shards that own hash slots, in the order of their numbers. It is empty until sharding is enabled. */
+  readonly owners: readonly (ObservedShard & ShardStart)[];
+  /** The other shards that have a resource, which are usually the targets of splits. */
+  readonly candidates: readonly ObservedShard[];
+  readonly split: OpenSplit | undefined;
+  readonly needsJoin: boolean;
+  /** Set from the restore of shard 0 until it has joined the other restored shards. */
+  readonly restored: RestoredShards | undefined;
+}
+
+/** `own` is the next status of shard 0, and still has the last `status.shards`. */
+export function surveyShards(observed: ObservedShards, own: RecordedStatus): ShardSurvey {
+  const all = observed.all.map((each) =>
+    each.shard === 0 && each.resource !== undefined
+      ? { ...each, resource: { ...each.resource, status: own, isCurrent: true } }
+      : each,
+  );
+  const starts = firstSlotsOf(all, own);
+  const isRestoring = all[0]?.replication?.ownership?.needsJoin === true && own.recovery === undefined;
+  return {
+    desired: observed.desired,
+    all,
+    owners: all.flatMap((each) => {
+      const firstSlot = starts.get(each.shard);
+      return firstSlot === undefined ? [] : [{ ...each, firstSlot }];
+    }),
+    candidates: all.filter(
+      ({ shard, resource }) => shard > 0 && resource !== undefined && !starts.has(shard),
+    ),
+    split: all.filter(isResponding).flatMap(openSplitOf)[0],
+    needsJoin: all.some(({ replication }) => replication?.ownership?.needsJoin === true),
+    restored: isRestoring ? parseRestoredShards(own.restore?.message ?? '') : undefined,
+  };
+}
+
+/**
+ * A new shard counts once another one lists it, which means that its source has dropped the range. It never
+ * disappears after that, so the last status stands in for the shards that do not respond.
+ */
+function firstSlotsOf(all: readonly ObservedShard[], { shards }: RecordedStatus): Map<number, number> {
+  const starts = new Map(shards?.members.map(({ shard, slots }) => [shard, Number.parseInt(slots, 10)]));
+  if (all[0]?.replication?.ownership === null && starts.size <= 1) return new Map();
+  for (const { shard: reporter, replication } of all)
+    for (const { shard, firstSlot } of replication?.ownership?.shards ?? [])
+      if (shard === 0 || shard !== reporter) starts.set(shard, firstSlot);
+  return starts;
+}
+
+/** A target shows the handover of its source, which is not its own. */
+function openSplitOf(source: Responding): OpenSplit[] {
+  const { handover, target } = source.replication;
+  if (target !== null || !isInProgress(handover) || handover.split === null) return [];
+  return handover.split.shard === source.shard ? [] : [{ ...handover.split, source, handover }];
+}
+
+export function isResponding(shard: ObservedShard | undefined): shard is Responding {
+  return shard?.replication !== undefined;
+}
+
+export function hasData({ resource, volumes }: ObservedShard): boolean {
+  return (
+    resource?.status.clusterId !== undefined ||
+    volumes.some(({ clusterId, deleting }) => clusterId !== undefined && !deleting)
+  );
+}
+
+export function conditionOf({ resource }: ObservedShard, type: ConditionType): RecordedCondition | undefined {
+  return resource?.status.conditions.find((each) => each.type === type);
+}
+
+/** Returns undefined if the shard is healthy and matches the spec. */
+export function whyNotReady(shard: ObservedShard): string | undefined {
+  const { resource, replication, fault } = shard;
+  if (resource === undefined) return fault ?? 'its PaxosCluster does not exist';
+  const { summary } = resource.status;
+  if (conditionOf(shard, 'Ready')?.status !== 'True')
+    return summary === undefined ? 'it is starting' : `${summary.reason}: ${summary.message}`;
+  if (replication?.ownership?.needsJoin === true) return 'it has not joined the other shards yet';
+  return resource.isCurrent ? undefined : 'it does not have the current spec yet';
+}
+
+export function hasShardedData(reports: Observed['reports']): boolean {
+  return [...reports.values()].some(({ replication }) => (replication?.ownership ?? null) !== null);
+}
+
+/** Until it takes its hash slots, a new shard gets its users and settings from the log of its source. */
+export function isSplitTarget(reports: Observed['reports']): boolean {
+  return [...reports.values()].some(
+    ({ role, replication }) => role === 'leader' && (replication?.target ?? null) !== null,
+  );
+}
