@@ -173,6 +173,12 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     });
   }
 
+  it('leaves room in the name for the suffix of a shard', async () => {
+    assert.ok((await tryToCreate(cluster('a'.repeat(36), { shards: 2 }))).accepted);
+    const { stderr } = await tryToCreate(cluster('a'.repeat(37), { shards: 2 }));
+    assert.match(stderr, /spec\.shards.*more than 36 characters/s);
+  });
+
   it('tells the truth in columns', async () => {
     await make('shown', {});
     const status = {
@@ -200,7 +206,7 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     const patched = await patchStatus('shown', status);
     assert.ok(patched.accepted, patched.stderr);
     const [header, row] = (await mustKubectl(['-n', namespace, 'get', 'pxc', 'shown'])).split('\n');
-    assert.match(header ?? '', /^NAME +READY +AVAILABLE +LEADER +REASON +AGE +ROLE +LAG *$/);
+    assert.match(header ?? '', /^NAME +READY +AVAILABLE +LEADER +REASON +AGE +ROLE +LAG +SHARDS *$/);
     assert.match(row ?? '', /^shown +2\/3 +True +shown-1 +Serving +\d+s *$/);
     const wide = await mustKubectl(['-n', namespace, 'get', 'pxc', 'shown', '-o', 'wide']);
     assert.match(wide, /QUORUM +PROGRESSING +DEGRADED +UPDATED +IMAGE +CLUSTER-ID/);

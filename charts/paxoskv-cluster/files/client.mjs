@@ -5,7 +5,8 @@ import { readFileSync } from 'node:fs';
 import net from 'node:net';
 import tls from 'node:tls';
 
-const PORT = 6379;
+// In a sharded cluster, only the cluster port serves database 0.
+const PORT = process.env.SHARDED === undefined ? 6379 : 5379;
 const DEADLINE_MS = 120_000;
 const TRY_MS = 5_000;
 const PAUSE_MS = 1_000;
@@ -13,7 +14,8 @@ const PAUSE_MS = 1_000;
 const { HOST: host = '', PASSWORD: passwords = '', CERTIFICATES: directory } = process.env;
 // During a rotation there are two passwords, and both are valid.
 const [password] = passwords.split('\n');
-const key = `helm-test:${randomUUID()}`;
+// This hash tag selects hash slot 0, which always stays on shard 0.
+const key = `helm-test:{06S}:${randomUUID()}`;
 const value = randomUUID();
 const exchange = [
   ...(password === '' ? [] : [[['AUTH', password], '+OK\r\n']]),

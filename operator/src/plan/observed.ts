@@ -145,9 +145,7 @@ export interface ObservedShard {
   /** The result of a linearizable read. */
   readonly replication?: ReplicationStatus | undefined;
   readonly figures?: { readonly keys: number; readonly dataBytes: number } | undefined;
-  /** Whether its seed pod runs. */
-  readonly isSeeding?: boolean;
-  readonly hasMover?: boolean;
+  /** Why none of its movers runs. */
   readonly moverTrouble?: string | undefined;
 }
 

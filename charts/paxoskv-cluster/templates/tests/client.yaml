@@ -44,7 +44,11 @@ spec:
           {{- .Files.Get "files/client.mjs" | nindent 10 }}
       env:
         - name: HOST
-          value: {{ include "paxoskv-cluster.name" . }}.{{ .Release.Namespace }}.svc
+          value: {{ include "paxoskv-cluster.name" . }}{{ if .Values.shards }}-leader{{ end }}.{{ .Release.Namespace }}.svc
+        {{- if .Values.shards }}
+        - name: SHARDED
+          value: 'true'
+        {{- end }}
         {{- if $auth }}
         - name: PASSWORD
           valueFrom:

@@ -107,7 +107,7 @@ export class LiveShards {
     return {
       resource: this.#resourceOf(parsed.cluster),
       ...(isOwn && { replication, figures }),
-      ...(objects && this.#splitPodsOf(objects)),
+      moverTrouble: objects && this.#moverTroubleOf(objects),
     };
   }
 
@@ -123,19 +123,15 @@ export class LiveShards {
     };
   }
 
-  #splitPodsOf(objects: ClusterObjects): Partial<ObservedShard> {
+  #moverTroubleOf(objects: ClusterObjects): string | undefined {
     const { cached, clockMs } = this.#tools;
     const { name, namespace = '' } = objects.resource.metadata;
     const movers = activePods(objects, 'replicator');
-    const hasMover = movers.some(isRunning);
+    if (movers.some(isRunning)) return undefined;
     const trouble =
       creationFailureOf(cached.find(DEPLOYMENT, { namespace, name: replicatorName(name) })) ??
       (movers[0] && troubleOf(movers[0], clockMs()));
-    return {
-      hasMover,
-      isSeeding: activePods(objects, 'restore').some(isRunning),
-      moverTrouble: hasMover || trouble === undefined ? undefined : `no mover runs: ${trouble}`,
-    };
+    return trouble && `no mover runs: ${trouble}`;
   }
 
   /** Copies the spec to the existing shards. The uid keeps a stale cache from creating a deleted one again. */

@@ -5,11 +5,18 @@ import type { SplitStatus } from '../../resource/status/shards.ts';
 import type { Step } from '../decision.ts';
 import type { ObservedShard } from '../observed.ts';
 import { blocked, logAt, splitting } from './shard-steps.ts';
-import { hasData, isResponding, type OpenSplit, type ShardSurvey, whyNotReady } from './shard-survey.ts';
+import {
+  conditionOf,
+  hasData,
+  isResponding,
+  type OpenSplit,
+  type ShardSurvey,
+  whyNotReady,
+} from './shard-survey.ts';
 
 /** The first cluster version with shards. */
 const CLUSTER_VERSION_MIN = 5;
-/** An open split retains the source's log and holds up updates, so its target must start within this time. */
+/** An open split retains the source's log and holds up updates, so a failing target gets only this time. */
 export const TARGET_START_MS_MAX = 900_000;
 /** Each attempt costs the source a backup, so attempts begin at least this far apart. */
 export const RETRY_MS_MIN = 120_000;
@@ -47,9 +54,12 @@ export function superviseSplit({ split, all }: ShardSurvey, nowMs: number): Step
   const { source, handover } = split;
   const target = all[split.shard];
   const { message } = splitStatus(split, target);
-  const isWorking = target?.hasMover === true || target?.isSeeding === true;
+  const isStuck =
+    target?.resource === undefined ||
+    target.moverTrouble !== undefined ||
+    conditionOf(target, 'Stalled')?.status === 'True';
   // The movers abort a split that does not converge, so this covers only the time before they run.
-  if (handover.phase === 'given' || isWorking || nowMs - handover.openedAtMs < TARGET_START_MS_MAX)
+  if (handover.phase === 'given' || !isStuck || nowMs - handover.openedAtMs < TARGET_START_MS_MAX)
     return splitting(
       `moving the hash slots ${rangeText(split.slots)} from ${source.name} to ${target?.name}: ${message}`,
     );

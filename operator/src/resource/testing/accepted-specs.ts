@@ -1,4 +1,5 @@
 /** Valid specs, and changes of existing objects, for tests of the parser and of a real API server. */
+import { ACCEPTED_SHARD_UPDATES, ACCEPTED_SHARDS, REFUSED_SHARD_UPDATES } from './shard-specs.ts';
 import { ACCEPTED_STANDBYS } from './standby-specs.ts';
 
 const WORKERS = { key: 'pool', operator: 'In', values: ['workers'] };
@@ -49,6 +50,7 @@ export const EXTERNAL_SERVICES = {
 
 export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
   ...ACCEPTED_STANDBYS,
+  ...ACCEPTED_SHARDS,
   { what: 'nothing at all', spec: {} },
   { what: 'a pod template', spec: { podTemplate: { spec: POD_ADDITIONS } } },
   { what: 'external addresses', spec: EXTERNAL_SERVICES },
@@ -242,6 +244,7 @@ const TLS_OF_ITS_OWN = { tls: { secretName: 'mine' } };
 const TLS_AND_PLAINTEXT = { tls: { managed: true, allowPlaintext: true } };
 
 export const REFUSED_UPDATES: readonly RefusedUpdate[] = [
+  ...REFUSED_SHARD_UPDATES,
   {
     what: 'a restore into an existing cluster',
     before: {},
@@ -287,6 +290,7 @@ export const REFUSED_UPDATES: readonly RefusedUpdate[] = [
 ];
 
 export const ACCEPTED_UPDATES: readonly Update[] = [
+  ...ACCEPTED_SHARD_UPDATES,
   {
     what: 'a volume that grows',
     before: { storage: { size: '1Gi' } },

@@ -2,6 +2,7 @@
 import { REFUSED_ADDITIONS } from './refused-additions.ts';
 import { REFUSED_BACKUPS } from './refused-backups.ts';
 import { REFUSED_GATEWAYS } from './refused-gateways.ts';
+import { REFUSED_SHARDS } from './shard-specs.ts';
 import { REFUSED_STANDBYS } from './standby-specs.ts';
 
 /** An invalid spec, and the expected error. */
@@ -571,6 +572,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
   ...REFUSED_BACKUPS,
   ...REFUSED_GATEWAYS,
   ...REFUSED_STANDBYS,
+  ...REFUSED_SHARDS,
 
   // --- Names ---
   {
