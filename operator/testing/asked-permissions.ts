@@ -48,7 +48,10 @@ export class AskedPermissions {
     const live = name === undefined ? undefined : this.#server.find(kind, name);
     const isNew = name !== undefined && live === undefined;
     const isGivenAway =
-      live !== undefined && contentType === APPLY && ownersOf(live) !== ownersOf(body as KubeObject);
+      live !== undefined &&
+      !isStatus &&
+      contentType === APPLY &&
+      ownersOf(live) !== ownersOf(body as KubeObject);
     const verbs: Record<ApiRequest['method'], readonly Verb[]> = {
       GET: [name !== undefined ? 'get' : query['watch'] === 'true' ? 'watch' : 'list'],
       POST: ['create'],

@@ -79,10 +79,10 @@ test('desiredObjects() omits the generated values of Secrets', () => {
   assert.deepEqual(keysOf('demo-auth'), ['type', 'provider', 'host', 'port', 'username', 'uri']);
 });
 
-/** Without the objects of the archiver, the gateways and a standby, which have their own tests. */
+/** Without the objects of the archiver, the gateways, a standby and shards, which have their own tests. */
 function surplusOf(...given: Parameters<typeof inputExample>): string[] {
   return surplusObjects(inputExample(...given))
-    .filter(({ name }) => !/^demo-(?:archiver|gateway|replicat)/.test(name))
+    .filter(({ name }) => !/^demo-(?:archiver|gateway|replicat|shards)/.test(name))
     .map(({ kind, name }) => `${kind} ${name}`);
 }
 
