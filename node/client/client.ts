@@ -1,9 +1,10 @@
 /** `paxoskv/client` offers over HTTP what Redis clients lack. It runs in both Node.js and browsers. */
 import { checkDatabase } from './database.ts';
 import { type ClientOptions, Endpoints, type ReplicaStatus } from './endpoints.ts';
-import { type Bytes, copyBytes, type Entry, makeEntry, parseEntry } from './entry.ts';
+import { type Bytes, copyBytes, type Entry, makeEntry } from './entry.ts';
 import { hasCode, PaxosKVError } from './error.ts';
 import { KeyApi } from './key-api.ts';
+import { collectPages, type Listing } from './listing.ts';
 import {
   type Holder,
   waitForHolderChange,
@@ -19,13 +20,14 @@ import { type Change, watch, type WatchOptions } from './watch.ts';
 
 export { type Outcome, PaxosKVError } from './error.ts';
 export type { Condition, Operation } from './transaction.ts';
-export type { KeyEvent } from './watch.ts';
+export type { KeyEvent, Position } from './watch.ts';
 export type {
   Bytes,
   Change,
   ClientOptions,
   Entry,
   Holder,
+  Listing,
   Lock,
   LockOptions,
   ReplicaStatus,
@@ -83,19 +85,10 @@ export class Client {
     return (await unlessAbsent(this.#keys.delete(key))) !== undefined;
   }
 
-  /**
-   * Returns all keys with a prefix, in byte order. No entry is older than `revision`, so a watch from
-   * `revision + 1` misses no change.
-   */
-  async list(prefix: Bytes): Promise<{ readonly entries: Entry[]; readonly revision: number }> {
+  /** Returns all keys with a prefix, in byte order. */
+  async list(prefix: Bytes): Promise<Listing> {
     this.#requireOpen();
-    const entries: Entry[] = [];
-    let revision: number | undefined;
-    for await (const page of this.#keys.pages(prefix, { values: true })) {
-      revision ??= page.revision;
-      entries.push(...page.items.map(parseEntry));
-    }
-    return { entries, revision: revision as number };
+    return await collectPages(this.#keys.pages(prefix, { values: true }));
   }
 
   async transaction(transaction: Transaction): Promise<TransactionResult> {

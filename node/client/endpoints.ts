@@ -5,6 +5,7 @@
 import { toBase64, toLatin1 } from './entry.ts';
 import { checkDuration, type Outcome, PaxosKVError } from './error.ts';
 import { type FailoverPolicy, withFailover } from './failover.ts';
+import { Moved, type MovedJson, RangeRequired, Routes } from './routes.ts';
 import { transferMs } from './transfer-time.ts';
 import { type ApiRequest, type ApiResponse, parseJson } from './transport.ts';
 
@@ -32,6 +33,14 @@ export interface ReplicaStatus {
   readonly clusterRole?: 'primary' | 'giving' | 'standby' | 'fenced';
 }
 
+interface ProblemJson extends MovedJson {
+  readonly type: string;
+  readonly detail: string;
+  readonly outcome?: Outcome;
+  readonly ranges?: readonly string[];
+}
+
+const PROBLEM_TYPE = 'application/problem+json';
 const TIMEOUT_MS = 30_000;
 /** A replica responds within 1.8 s, even without a quorum. Large values get more: see `transferMs`. */
 const ATTEMPT_TIMEOUT_MS = 5_000;
@@ -43,8 +52,8 @@ const TIMER_ERROR_MS = 5;
 export class Endpoints {
   readonly urls: readonly string[];
   readonly timeoutMs: number;
+  readonly routes: Routes;
   readonly #headers: Record<string, string> = {};
-  #current = 0;
 
   constructor({ endpoints, user, password, timeoutMs = TIMEOUT_MS }: ClientOptions) {
     // `fetch` would reject both of these with an error that reveals the password.
@@ -61,28 +70,32 @@ export class Endpoints {
         `endpoints must be a list of URLs such as http://127.0.0.1:8379: it is ${JSON.stringify(endpoints)}`,
       );
     this.urls = [...new Set(endpoints.map((url: string) => url.replace(/\/$/, '')))];
+    this.routes = new Routes(this.urls);
     this.timeoutMs = checkDuration('timeoutMs', timeoutMs, 1);
     if (user !== undefined) this.#headers['Authorization'] = `Basic ${toBase64(`${user}:${password ?? ''}`)}`;
     else if (password !== undefined) this.#headers['Authorization'] = `Bearer ${toLatin1(password)}`;
   }
 
-  get current(): string {
-    return this.urls[this.#current] as string;
-  }
-
-  /** A policy that takes the endpoints in turn, starting with the current one, until `check` throws. */
+  /** A policy that takes a hash slot's endpoints in turn and follows redirections, until `check` throws. */
   roundRobin(
+    slot: number | undefined,
     check: (failure: PaxosKVError, url: string) => void,
     signal?: AbortSignal,
   ): FailoverPolicy<string> {
-    let url = this.current;
+    let route = this.routes.of(slot);
+    let url = route.current;
+    let wasMoved = false;
     return {
       signal,
       select: () => url,
       onFailure: (error) => {
         check(asFailure(url, error), url);
-        url = this.#advancePast(url);
-        return RETRY_DELAY_MS * (0.5 + Math.random());
+        if (error instanceof Moved) route = this.routes.learn(url, error.to);
+        // Shards that disagree for a moment must not cause a busy loop.
+        const isImmediate = error instanceof Moved && !wasMoved;
+        wasMoved = error instanceof Moved;
+        url = wasMoved ? route.current : route.advancePast(url);
+        return isImmediate ? 0 : RETRY_DELAY_MS * (0.5 + Math.random());
       },
     };
   }
@@ -94,13 +107,13 @@ export class Endpoints {
   async send(request: ApiRequest, deadlineMs = performance.now() + this.timeoutMs): Promise<ApiResponse> {
     const isWrite = request.headers?.['Idempotency-Key'] !== undefined;
     let outcome: Outcome = 'not-done';
-    const policy = this.roundRobin((failure, url) => {
+    const policy = this.roundRobin(request.slot, (failure, url) => {
       if (failure.outcome === 'done') throw failure;
       if (failure.code === 'unavailable') {
         if (isWrite && failure.outcome === 'unknown') outcome = 'unknown';
         if (performance.now() + TIMER_ERROR_MS < deadlineMs) return;
         // The next request must not start at this endpoint either.
-        this.#advancePast(url);
+        this.routes.of(request.slot).advancePast(url);
       }
       throw new PaxosKVError(failure.code, failure.message, outcome);
     });
@@ -127,13 +140,6 @@ export class Endpoints {
     } finally {
       clearTimeout(timer);
     }
-  }
-
-  /** Returns the endpoint after `url`. If `url` is the current endpoint, later requests start there too. */
-  #advancePast(url: string): string {
-    const next = (this.urls.indexOf(url) + 1) % this.urls.length;
-    if (this.current === url) this.#current = next;
-    return this.urls[next] as string;
   }
 
   async #fetchWhole(
@@ -167,20 +173,36 @@ export class Endpoints {
 
   /** Resolves when the headers of a successful response have arrived. */
   async #fetch(url: string, { path, headers, ...rest }: ApiRequest, signal: AbortSignal): Promise<Response> {
-    const response = await fetch(url + path, { ...rest, headers: { ...this.#headers, ...headers }, signal });
+    const options = { ...rest, headers: { ...this.#headers, ...headers }, signal };
+    // `fetch` would follow the redirection of a shard without the credentials. It does follow those of proxies.
+    let response = await fetch(url + path, { ...options, redirect: 'manual' });
+    if (isProxyRedirection(response)) {
+      await response.body?.cancel();
+      response = await fetch(url + path, options);
+    }
     // A web server may return its index page for every unknown path.
     if (response.ok && response.headers.get('Content-Type')?.startsWith('text/html') !== true)
       return response;
     const { status } = response;
     const text = await response.text();
-    if (response.headers.get('Content-Type') !== 'application/problem+json') {
+    if (response.headers.get('Content-Type') !== PROBLEM_TYPE) {
       const message = `${url} returned status ${status} with a response that is not from a PaxosKV replica: ${text.slice(0, 100)}`;
       throw new PaxosKVError(status >= 500 ? 'unavailable' : 'bad-response', message, 'unknown');
     }
-    const { type, detail, outcome } = JSON.parse(text) as { type: string; detail: string; outcome?: Outcome };
+    const { type, detail, outcome, ranges, ...moved } = JSON.parse(text) as ProblemJson;
+    if (status === 307) throw new Moved(`${url}: ${detail}`, moved);
+    if (ranges !== undefined) throw new RangeRequired(`${url}: ${detail}`, ranges);
     const code = status === 503 || status === 504 ? 'unavailable' : type.slice(type.lastIndexOf('/') + 1);
     throw new PaxosKVError(code, `${url}: ${detail}`, outcome);
   }
+}
+
+/** A browser hides the status and the headers of a redirection. */
+function isProxyRedirection({ type, status, headers }: Response): boolean {
+  return (
+    type === 'opaqueredirect' ||
+    (status >= 300 && status < 400 && headers.get('Content-Type') !== PROBLEM_TYPE)
+  );
 }
 
 /** In some browsers, a `ReadableStream` is not iterable. */

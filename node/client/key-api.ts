@@ -4,8 +4,9 @@
  */
 import { pathInDatabase } from './database.ts';
 import { type Bytes, copyBytes, type EntryJson, percentEncode } from './entry.ts';
+import { firstSlotOf, rangesOf, slotOf } from './hash-slots.ts';
 import { transact, type Transaction, type TransactionResult } from './transaction.ts';
-import { type ApiResponse, parseJson, type Transport } from './transport.ts';
+import { type ApiRequest, type ApiResponse, parseJson, type Transport } from './transport.ts';
 
 /** The most keys or elements that a replica returns in one page. */
 export const PAGE_ITEMS_MAX = 1_000;
@@ -29,6 +30,8 @@ export interface PutOptions extends WriteOptions {
 
 export interface KeyPage {
   readonly revision: number;
+  /** The range of hash slots that the page and its revision belong to, in a listing of several shards. */
+  readonly slots?: string;
   readonly items: readonly EntryJson[];
   /** The path of the next page, unless this is the last one. */
   readonly next?: string;
@@ -52,7 +55,7 @@ export class KeyApi {
   }
 
   async get(key: Bytes): Promise<StoredValue> {
-    const response = await this.#transport.read({ path: this.#pathOf(key) });
+    const response = await this.#transport.read(this.#locate(key));
     const expiresAt = response.header('paxoskv-expires-at');
     const expiresAtMs = expiresAt === undefined ? undefined : Number(expiresAt);
     return { value: response.body, revision: revisionOf(response), expiresAtMs };
@@ -69,7 +72,7 @@ export class KeyApi {
     ];
     const response = await this.#transport.write({
       method: 'PUT',
-      path: this.#pathOf(key, parameters),
+      ...this.#locate(key, parameters),
       headers: preconditionHeader(ifRevision),
       body: copyBytes(value),
     });
@@ -79,19 +82,33 @@ export class KeyApi {
   /** Returns the revision of the deletion. */
   async delete(key: Bytes, { ifRevision }: WriteOptions = {}): Promise<number> {
     const headers = preconditionHeader(ifRevision);
-    return revisionOf(await this.#transport.write({ method: 'DELETE', path: this.#pathOf(key), headers }));
+    return revisionOf(await this.#transport.write({ method: 'DELETE', ...this.#locate(key), headers }));
   }
 
   /**
    * Yields the keys with a prefix in byte order, and requests each page only when it is needed. With
-   * `values`, the items include their values and expiry times.
+   * `values`, the items include their values and expiry times. Shards are listed one after another.
    */
   async *pages(prefix: Bytes, { values = false } = {}): AsyncGenerator<KeyPage> {
     const content = values ? '&values=true&deadlines=true' : '';
     const first = `/v1/kv?prefix=${percentEncode(prefix)}&limit=${PAGE_ITEMS_MAX}${content}`;
-    let path: string | undefined = pathInDatabase(first, this.#database);
+    yield* this.#pagesFrom(pathInDatabase(first, this.#database), slotOf(prefix, this.#database));
+  }
+
+  /** If a split divides the range between two pages, each part continues after the same key. */
+  async *#pagesFrom(first: string, slot: number): AsyncGenerator<KeyPage> {
+    let path: string | undefined = first;
     while (path !== undefined) {
-      const page = parseJson(await this.#transport.read({ path })) as KeyPage;
+      let page: KeyPage;
+      try {
+        page = parseJson(await this.#transport.read({ path, slot })) as KeyPage;
+      } catch (error) {
+        const ranges = rangesOf(error);
+        if (ranges === undefined) throw error;
+        for (const range of ranges)
+          yield* this.#pagesFrom(`${path.replace(/&slots=[^&]*/, '')}&slots=${range}`, firstSlotOf(range));
+        return;
+      }
       yield page;
       path = page.next;
     }
@@ -101,8 +118,9 @@ export class KeyApi {
     return await transact(this.#transport, this.#database, transaction);
   }
 
-  #pathOf(key: Bytes, parameters?: readonly string[]): string {
-    return pathInDatabase(keyPath(key, this.#addressing, parameters), this.#database);
+  #locate(key: Bytes, parameters?: readonly string[]): Pick<ApiRequest, 'path' | 'slot'> {
+    const path = pathInDatabase(keyPath(key, this.#addressing, parameters), this.#database);
+    return { path, slot: slotOf(key, this.#database) };
   }
 }
 

@@ -10,15 +10,18 @@ import { type ApiRequest, type ApiResponse, parseJson, type Transport } from './
 const SESSIONS_MAX = 64;
 
 interface Session {
-  /** The ID is undefined until the session is opened. */
-  id: string | undefined;
+  /** Each shard has its own sessions. `slot` is a hash slot of that shard. */
+  readonly opened: Map<number | undefined, { readonly id: string; readonly slot: number | undefined }>;
   sequence: number;
 }
 
 export class Sessions implements Transport {
   readonly #endpoints: Endpoints;
   /** This is a stack, so that only as many sessions are opened as are needed at the same time. */
-  readonly #idle: Session[] = Array.from({ length: SESSIONS_MAX }, () => ({ id: undefined, sequence: 0 }));
+  readonly #idle: Session[] = Array.from({ length: SESSIONS_MAX }, () => ({
+    opened: new Map(),
+    sequence: 0,
+  }));
   readonly #waiting: ((session: Session) => void)[] = [];
 
   constructor(endpoints: Endpoints) {
@@ -47,13 +50,15 @@ export class Sessions implements Transport {
   /** Waits for all writes, and then tries once to end each session. The cluster evicts unused ones anyway. */
   async close(): Promise<void> {
     const sessions = await Promise.all(Array.from({ length: SESSIONS_MAX }, () => this.#acquire()));
-    const ending = sessions.map(async ({ id }) => {
-      if (id !== undefined)
-        await this.#endpoints.attempt(this.#endpoints.current, {
+    const ending = sessions.map(async ({ opened }) => {
+      const requests = Array.from(opened.values(), ({ id, slot }) =>
+        this.#endpoints.attempt(this.#endpoints.routes.of(slot).current, {
           method: 'DELETE',
           path: `/v1/sessions/${id}`,
-        });
-      this.#release({ id: undefined, sequence: 0 });
+        }),
+      );
+      await Promise.all(requests);
+      this.#release({ opened: new Map(), sequence: 0 });
     });
     await Promise.all(ending);
   }
@@ -64,17 +69,24 @@ export class Sessions implements Transport {
     request: ApiRequest,
     deadlineMs: number,
   ): Promise<ApiResponse | undefined> {
-    if (session.id === undefined) {
-      const open = { method: 'POST', path: '/v1/sessions', attemptTimeoutMs: request.attemptTimeoutMs };
-      session.id = (parseJson(await this.#endpoints.send(open, deadlineMs)) as { id: string }).id;
+    const { slot, attemptTimeoutMs } = request;
+    const { routes } = this.#endpoints;
+    let id = session.opened.get(routes.of(slot).shard)?.id;
+    if (id === undefined) {
+      const open = { method: 'POST', path: `/v1/sessions?slot=${slot ?? 0}`, slot, attemptTimeoutMs };
+      ({ id } = parseJson(await this.#endpoints.send(open, deadlineMs)) as { id: string });
+      session.opened.set(routes.of(slot).shard, { id, slot });
     }
+    // A redirection keeps the key. If the request was executed before a split, the new shard has its reply.
     session.sequence += 1;
-    const headers = { ...request.headers, 'Idempotency-Key': `${session.id}/${session.sequence}` };
+    const headers = { ...request.headers, 'Idempotency-Key': `${id}/${session.sequence}` };
     try {
       return await this.#endpoints.send({ ...request, headers }, deadlineMs);
     } catch (error) {
       if (!hasCode(error, 'session-gone') || error.outcome !== 'not-done') throw error;
-      session.id = undefined;
+      // After a redirection, the session may still be valid at the shard that opened it.
+      const { shard } = routes.of(slot);
+      if (session.opened.get(shard)?.id === id) session.opened.delete(shard);
       return undefined;
     }
   }

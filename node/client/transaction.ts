@@ -1,6 +1,7 @@
 /** A transaction checks conditions on keys and then runs one of two lists of operations, at one revision. */
 import { pathInDatabase } from './database.ts';
 import { type Bytes, type Entry, type EntryJson, parseEntry, jsonFields } from './entry.ts';
+import { slotOf } from './hash-slots.ts';
 import { parseJson, type Transport } from './transport.ts';
 
 /** `revision` is the revision of the key's last change. 0 means that the key does not exist. */
@@ -46,10 +47,10 @@ export async function transact(
     success: transaction.success?.map(operationJson),
     failure: transaction.failure?.map(operationJson),
   });
-  const request = { method: 'POST', path: pathInDatabase('/v1/txn', database), body, attemptTimeoutMs };
-  const onlyReads = [...(transaction.success ?? []), ...(transaction.failure ?? [])].every(
-    (operation) => 'get' in operation,
-  );
+  const operations = [...(transaction.success ?? []), ...(transaction.failure ?? [])];
+  const slot = slotOf(transaction.compare?.[0]?.key ?? keyOf(operations[0]), database);
+  const request = { method: 'POST', path: pathInDatabase('/v1/txn', database), body, slot, attemptTimeoutMs };
+  const onlyReads = operations.every((operation) => 'get' in operation);
   const { succeeded, revision, results } = parseJson(
     await (onlyReads ? transport.read(request) : transport.write(request)),
   ) as ResultJson;
@@ -57,6 +58,12 @@ export async function transact(
     .flatMap(({ get }) => get ?? [])
     .map((json) => (json.revision === null ? undefined : parseEntry(json)));
   return { succeeded, revision, entries };
+}
+
+function keyOf(operation: Operation | undefined): Bytes {
+  if (operation === undefined) return '';
+  if ('get' in operation) return operation.get;
+  return 'delete' in operation ? operation.delete : operation.put;
 }
 
 function conditionJson({ key, ...test }: Condition): object {

@@ -9,6 +9,8 @@ export interface ApiRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array<ArrayBuffer> | string;
+  /** The hash slot whose shard serves the request, if the cluster is sharded. It saves a redirection. */
+  readonly slot?: number | undefined;
   /** Shortens the timeout of each attempt, so that the next endpoint is tried sooner. */
   readonly attemptTimeoutMs?: number | undefined;
 }

@@ -10,6 +10,8 @@ export interface WatchStreamOptions {
   readonly database?: number;
   /** The first revision to report. By default, the watch starts with the next change. */
   readonly from?: number | undefined;
+  /** Restricts a prefix to this range of hash slots. */
+  readonly slots?: string | undefined;
   /** Whether events include the previous value of their key. */
   readonly previous?: boolean;
   /** A connection is given up after this time without any data. */
@@ -31,6 +33,8 @@ export interface EventJson extends Omit<EntryJson, 'type' | 'revision'> {
 export interface ChangeJson {
   readonly revision: number;
   readonly events: readonly EventJson[];
+  /** A client that merges the watches of several shards adds the range that `revision` belongs to. */
+  readonly slots?: string;
 }
 
 export type WatchMessage =
@@ -48,7 +52,8 @@ export class WatchStream {
   constructor(target: WatchTarget, options: WatchStreamOptions) {
     const keys =
       'key' in target ? `key=${percentEncode(target.key)}` : `prefix=${percentEncode(target.prefix)}`;
-    const path = `/v1/watch?${keys}${options.previous === true ? '&prev=true' : ''}`;
+    const range = options.slots === undefined ? '' : `&slots=${options.slots}`;
+    const path = `/v1/watch?${keys}${range}${options.previous === true ? '&prev=true' : ''}`;
     this.#path = pathInDatabase(path, options.database ?? 0);
     this.#options = options;
     this.from = options.from;
@@ -60,7 +65,7 @@ export class WatchStream {
     signal?.throwIfAborted();
     const connection = new AbortController();
     const abort = (): void => connection.abort();
-    signal?.addEventListener('abort', abort);
+    signal?.addEventListener('abort', abort, { once: true });
     try {
       const path = this.from === undefined ? this.#path : `${this.#path}&from=${this.from}`;
       const chunks = withIdleTimeout(await open(path, connection.signal), idleTimeoutMs, abort);
@@ -69,6 +74,8 @@ export class WatchStream {
         const message = { event, data: JSON.parse(data) as unknown } as WatchMessage;
         if (message.event === 'created') this.from = message.data.from;
         if (message.event === 'bookmark' || message.event === 'change') this.from = message.data.revision + 1;
+        // The history of a new shard may begin after the last bookmark.
+        if (message.event === 'ended' && message.data.code === 'moved') this.from = message.data.resumeFrom;
         yield message;
         if (message.event === 'ended') return;
       }

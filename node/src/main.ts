@@ -66,6 +66,7 @@ import { REVIEW_INTERVAL_MS as MASTER_REVIEW_INTERVAL_MS } from './sentinel/limi
 import { MasterAgreement } from './sentinel/master-agreement.ts';
 import { SentinelServer } from './sentinel/server.ts';
 import { PollingDirectory } from './sharding/polling-directory.ts';
+import { relayMessages } from './sharding/shard-relay.ts';
 import { PAXOSKV_VERSION } from '../lib/release.ts';
 import { memoryLowNotices, memoryResizedText } from './process/memory-notices.ts';
 import { RefusalLog } from './process/refusal-log.ts';
@@ -475,7 +476,7 @@ async function disconnectClients(clientServers: readonly Closable[]): Promise<nu
 }
 
 function makeDirectory({ clients, replication }: AssembledReplica): PollingDirectory {
-  return new PollingDirectory({
+  const directory = new PollingDirectory({
     replica: clients,
     replication,
     routing: clients.availability,
@@ -484,6 +485,8 @@ function makeDirectory({ clients, replication }: AssembledReplica): PollingDirec
     tls: access.tls,
     observe,
   });
+  relayMessages(clients.broker, directory, observe);
+  return directory;
 }
 
 function makeAdminServer(
@@ -496,7 +499,7 @@ function makeAdminServer(
     replica: { status: () => (identityGuard ?? started.replica.clients).status() },
     admin: started.replica.admin,
     replication: started.replica.replication,
-    shardRoutes: new ShardRoutes({ directory, replica: started.replica.clients }),
+    shardRoutes: new ShardRoutes({ directory, replica: started.replica.clients, observer: observe }),
     host: options.addresses.host,
     listenHost: options.listenHost,
     listenPort: options.listenPorts.adminPort,

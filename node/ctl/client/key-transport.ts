@@ -8,16 +8,28 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { problemOf, Refusal } from './problem.ts';
 
-/** Sends a request to one HTTP port. Throws `Refusal`, or `CommandFailure` if there is no response. */
+/** An outdated shard may name the former owner of a key, which then names the present one. */
+const REDIRECTIONS_MAX = 5;
+
+/**
+ * Sends a request to one HTTP port, and follows its redirection to another shard. Throws `Refusal`, or
+ * `CommandFailure` if there is no response.
+ */
 export async function sendToReplica(
   connections: Connections,
   endpoint: Endpoint,
   request: ApiRequest,
   signal: AbortSignal,
 ): Promise<ApiResponse> {
-  const { status, headers, body } = await connections.send('client', endpoint, { ...request, signal });
-  if (status >= 300) throw new Refusal(endpoint, problemOf(status, body));
-  return { status, body, header: (name) => headers[name]?.toString() };
+  let current = endpoint;
+  for (let redirections = 0; ; redirections += 1) {
+    const { status, headers, body } = await connections.send('client', current, { ...request, signal });
+    if (status < 300) return { status, body, header: (name) => headers[name]?.toString() };
+    const refusal = new Refusal(current, problemOf(status, body));
+    const [next] = refusal.movedTo;
+    if (next === undefined || redirections === REDIRECTIONS_MAX) throw refusal;
+    current = next;
+  }
 }
 
 /** The transport of commands that make a single request. It reports an outage at once instead of waiting. */

@@ -1,4 +1,5 @@
 /** Converts an error response into the failure of a command, with an exit code and a hint. */
+import { movedEndpoints } from '../../client/routes.ts';
 import { parseProblem, type Problem } from '../../lib/admin-api/problem.ts';
 import { parseJsonBody } from '../../lib/admin-api/response-body.ts';
 import type { Endpoint } from './endpoint.ts';
@@ -15,15 +16,25 @@ export class Refusal extends CommandFailure {
   readonly detail: string;
   /** Whether the request may succeed after an election or a restart. A standby keeps refusing it. */
   readonly isTransient: boolean;
+  /** The HTTP ports of the shard to which the request was redirected. */
+  readonly movedTo: readonly Endpoint[];
+  /** The ranges of hash slots into which the request must be divided. */
+  readonly ranges: readonly string[] | undefined;
 
   constructor(endpoint: Endpoint, { status, name, detail, members }: Problem) {
     const [exitCode, hint] = exitCodeAndHint(status, members['outcome']);
     super(exitCode, `${endpoint} refused: ${detail}`, HINTS.get(name) ?? hint, { problem: name });
     this.status = status;
     this.detail = detail;
+    this.movedTo = movedEndpoints(endpoint, name === 'moved' ? textsOf(members['addresses']) : []);
+    this.ranges = name === 'range-required' ? textsOf(members['ranges']) : undefined;
     const isLasting = name === 'not-primary' && members['role'] !== 'giving';
-    this.isTransient = (status === 503 || status === 504) && !isLasting;
+    this.isTransient = (status === 503 || status === 504 || name === 'moved') && !isLasting;
   }
+}
+
+function textsOf(value: unknown): string[] {
+  return Array.isArray(value) ? value.map(String) : [];
 }
 
 export function isRefusal(error: unknown, ...statuses: readonly number[]): error is Refusal {

@@ -1,5 +1,6 @@
 /** `paxosctl del PREFIX --prefix`: deletes all keys with a prefix, page by page. */
 import { decodeBytes, type EntryJson } from '../../client/entry.ts';
+import { slotOf } from '../../client/hash-slots.ts';
 import { KeyApi } from '../../client/key-api.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
@@ -13,6 +14,8 @@ import { Progress } from '../../lib/cli/progress.ts';
 const BATCH_KEYS_MAX = 250;
 /** The total length of the keys in one request. It fits the replica's limit even if every byte is escaped. */
 const BATCH_LENGTH_MAX = 512 * 1024;
+/** With shards, most keys need a request of their own. Concurrent ones share a write to the disk. */
+const CONCURRENT_REQUESTS = 32;
 
 /** `text` is the prefix as the user typed it. Without `--yes`, this counts the keys and throws. */
 export async function deletePrefix(invocation: Invocation, prefix: Buffer, text: string): Promise<ExitCode> {
@@ -22,8 +25,8 @@ export async function deletePrefix(invocation: Invocation, prefix: Buffer, text:
   const isConfirmed = line.has('yes');
   let keys = 0;
   try {
-    for await (const { items } of api.pages(prefix)) {
-      if (isConfirmed) await deleteAll(api, items);
+    for await (const { items, slots } of api.pages(prefix)) {
+      if (isConfirmed) await (slots === undefined ? deleteAll(api, items) : deleteBySlot(api, items));
       keys += items.length;
       progress.show(undefined, `${keys} keys`);
     }
@@ -34,6 +37,15 @@ export async function deletePrefix(invocation: Invocation, prefix: Buffer, text:
   if (!isConfirmed) throw refused(`${keys} keys ${begin}: none was deleted`, 'add --yes to delete them');
   output.result({ prefix: text, deleted: keys }, `deleted ${keys} keys`);
   return keys === 0 ? EXIT.no : EXIT.ok;
+}
+
+/** In a sharded cluster, a transaction must stay within one hash slot. */
+async function deleteBySlot(api: KeyApi, items: readonly EntryJson[]): Promise<void> {
+  const groups = [
+    ...Map.groupBy(items, ({ key, keyEncoding }) => slotOf(decodeBytes(key, keyEncoding))).values(),
+  ];
+  while (groups.length > 0)
+    await Promise.all(groups.splice(0, CONCURRENT_REQUESTS).map((group) => deleteAll(api, group)));
 }
 
 async function deleteAll(api: KeyApi, items: readonly EntryJson[]): Promise<void> {

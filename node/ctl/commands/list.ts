@@ -17,7 +17,7 @@ export const LIST: Command = {
     'Prints one key per line. A key that has control characters or starts with a double quote is printed ' +
     'as a JSON string. A key that is not UTF-8 is printed in base64, with the prefix "base64:".\n' +
     'With --output json, each line is an object that includes the key and its revision. For a collection, ' +
-    'the object also includes the type.',
+    'the object also includes the type. In a sharded cluster, the keys are listed shard by shard.',
   options: [
     { name: 'limit', value: 'N', help: 'list at most N keys' },
     { name: 'types', help: 'print the type and a tab before each key' },

@@ -21,6 +21,7 @@ export const WATCH: Command = {
   options: [
     { name: 'prefix', help: 'KEY is a prefix; "" matches every key' },
     { name: 'from', value: 'REVISION', help: 'start with this revision (default: the next one)' },
+    { name: 'slots', value: 'FIRST-LAST', help: 'with --prefix, watch only this range of hash slots' },
     { name: 'limit', value: 'N', help: 'exit after N changes' },
     { name: 'prev', help: 'also print the previous values' },
     {
@@ -43,6 +44,7 @@ export const WATCH: Command = {
     const watcher = new Watcher(invocation, line.has('prefix') ? { prefix: bytes } : { key: bytes }, {
       database: databaseOf(line),
       from,
+      slots: line.has('slots') ? encodeURIComponent(line.text('slots') ?? '') : undefined,
       previous: line.has('prev'),
       idleTimeoutMs: line.durationMs('silence') ?? 0,
     });

@@ -2,22 +2,31 @@
 import type { Express, Request, RequestHandler, Response } from 'express';
 import { parseClusterId } from '../../lib/admin-api/request-fields.ts';
 import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
-import { catchUp, type CheckedTarget } from '../auth/replica-as-user.ts';
-import { busy, notFound, sendProblem } from '../http/transport/problem.ts';
+import { catchUp } from '../auth/replica-as-user.ts';
+import type { Observer } from '../events/replica-events.ts';
+import { type BodyRead, BodyReader } from '../http/transport/body.ts';
+import { busy, failed, notFound, sendProblem } from '../http/transport/problem.ts';
 import { integerParameter, parseQuery, splitTarget } from '../http/transport/query.ts';
 import { sendJson } from '../http/transport/responses.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
+import type { ReplicaApi } from '../replica/replica-api.ts';
+import { BATCH_MESSAGES_MAX } from '../sharding/message-outbox.ts';
 import type { PollingDirectory } from '../sharding/polling-directory.ts';
+import { decodeMessages } from '../sharding/relayed-messages.ts';
+import { publishForeign } from '../sharding/shard-relay.ts';
 import { identityMismatch, routingTag } from '../sharding/shard-report.ts';
 
 /** Twice the longest wait that a replica asks for. */
 const WAIT_MS_MAX = 10_000;
+/** The largest message has 16 MiB. */
+const MESSAGES_BYTES_MAX = 17 * 1024 * 1024;
 
 const UNJOINED = busy('this replica has not joined a cluster');
 
 export interface ShardRouteParts {
   readonly directory: PollingDirectory;
-  readonly replica: CheckedTarget;
+  readonly replica: ReplicaApi;
+  readonly observer: Observer;
 }
 
 export class ShardRoutes {
@@ -50,6 +59,10 @@ export class ShardRoutes {
       .get(this.#requireIdentity)
       .get(({ params }, response) => this.#sendScript(params.sha1, response))
       .all(onlyReads);
+    routes
+      .route('/v1/shard/messages')
+      .post(this.#requireIdentity, receivingMessages(this.#parts))
+      .all(onlyMethods('POST'));
   }
 
   close(): void {
@@ -110,5 +123,24 @@ export class ShardRoutes {
     if (detail === undefined) return next();
     request.resume();
     sendProblem(response, { status: 409, name: 'other-shard', title: 'Not the expected shard', detail });
+  };
+}
+
+/** The sender waits for the response, so each shard has at most one batch here. */
+function receivingMessages({ replica, observer }: ShardRouteParts): RequestHandler {
+  const bodies = new BodyReader(observer, { bytesMax: () => MESSAGES_BYTES_MAX });
+  return (request, response, next) => {
+    const publish: BodyRead = (problem, body) => {
+      if (problem !== undefined) return sendProblem(response, problem);
+      try {
+        publishForeign(replica, decodeMessages(body, BATCH_MESSAGES_MAX), (failure) => {
+          if (failure === undefined) response.writeHead(204).end();
+          else sendProblem(response, failed(failure));
+        });
+      } catch (error) {
+        next(error);
+      }
+    };
+    bodies.read(request, publish, 'value');
   };
 }

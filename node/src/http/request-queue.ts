@@ -22,6 +22,8 @@ import {
 } from '../replica/replica-api.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
 import type { ResponseMemory } from './transport/response-memory.ts';
+import { STALL_MS_MAX } from '../flow/limits.ts';
+import { ShardRouting, UNROUTABLE } from './sharding/shard-routing.ts';
 
 export type Answered = (outcome: Outcome) => void;
 
@@ -41,6 +43,9 @@ export const CALLS_WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
 /** A call that is made within this time after the queue was full is assumed to have waited since then. */
 const RESUMED_MS_MAX = 100;
+
+/** A held call is tried again this often. The handover of a range takes a few round trips. */
+const HELD_RETRY_MS = 25;
 
 interface Call {
   readonly login: Login;
@@ -65,6 +70,7 @@ export interface RequestOrigin {
 
 export class RequestQueue implements ReplySink, InputGate {
   onOpen: (() => void) | undefined;
+  readonly routing: ShardRouting;
   readonly #replica: ReplicaApi;
   readonly #inFlight = new Map<number, Call>();
   #waiting = 0;
@@ -81,7 +87,13 @@ export class RequestQueue implements ReplySink, InputGate {
   readonly #observer: Observer | undefined;
   readonly #responses: ResponseMemory | undefined;
 
-  constructor(replica: ReplicaApi, observer: Observer | undefined, responses?: ResponseMemory) {
+  constructor(
+    replica: ReplicaApi,
+    observer: Observer | undefined,
+    responses?: ResponseMemory,
+    routing = new ShardRouting(),
+  ) {
+    this.routing = routing;
     this.#responses = responses;
     this.#replica = replica;
     this.#observer = observer;
@@ -151,7 +163,10 @@ export class RequestQueue implements ReplySink, InputGate {
       settle: (_token, outcome) => answer(outcome),
       takeSteps: (_token, read) => offer(read, takeSteps),
     };
-    this.#answer(call, new ReplicaAsUser(this.#replica, login).readStale(code, args, sink));
+    const outcome =
+      this.routing.intercept(code, args) ??
+      new ReplicaAsUser(this.#replica, login).readStale(code, args, sink);
+    this.#answer(call, this.routing.translate(outcome));
   }
 
   #newCall({
@@ -176,7 +191,19 @@ export class RequestQueue implements ReplySink, InputGate {
   settle(token: number, outcome: Outcome): void {
     const call = this.#callOf(token);
     this.#inFlight.delete(token);
-    this.#answer(call, outcome);
+    this.#answerOrHold(call, this.routing.translate(outcome));
+  }
+
+  /** A held call counts as waiting, so the same limits bound its memory. */
+  #answerOrHold(call: Call, outcome: Outcome): void {
+    if (outcome !== UNROUTABLE || this.#isClosed || performance.now() - call.sinceMs >= STALL_MS_MAX)
+      return this.#answer(call, outcome);
+    const bytes = bytesOf(call);
+    this.#count(1, bytes);
+    setTimeout(() => {
+      this.#submit(call);
+      this.#count(-1, bytes);
+    }, HELD_RETRY_MS);
   }
 
   #waitingSinceMs(nowMs: number): number {
@@ -191,6 +218,8 @@ export class RequestQueue implements ReplySink, InputGate {
         call,
         `${CALLS_WAITING_BYTES_MAX} bytes of requests are already waiting, which is the limit`,
       );
+    const intercepted = this.routing.intercept(call.code, call.args);
+    if (intercepted !== undefined) return this.#answerOrHold(call, intercepted);
     const queue = this.#replica.admission[call.write ? 'writes' : 'reads'];
     const resume = (): void => {
       if (!queue.admits(share)) return;

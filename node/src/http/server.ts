@@ -22,6 +22,7 @@ import { TraceContexts, TracedBodyReader } from './trace-context.ts';
 import { application } from './transport/routes.ts';
 import { WATCH_PATH, WatchRoute } from './watch/watch-route.ts';
 import { addSessionRoutes } from './keys/session-routes.ts';
+import { type HttpSharding, ShardRouting } from './sharding/shard-routing.ts';
 import { addStatusRoute } from './status-route.ts';
 import { addTxnRoute } from './keys/txn-route.ts';
 import { ClientMemory } from '../flow/memory/client-memory.ts';
@@ -35,6 +36,8 @@ export interface HttpApiServerOptions {
   readonly availability?: AvailabilityApi;
   /** By default the cluster is always a primary. */
   readonly replication?: Pick<ReplicationApi, 'isPrimary' | 'onChange'>;
+  /** By default the cluster is never sharded. */
+  readonly sharding?: HttpSharding;
   /** Receives the changes of the replica's store. */
   readonly hub: WatchHub;
   readonly listenHost: string;
@@ -73,7 +76,7 @@ export class HttpApiServer {
     this.#options = options;
     const { passwords, tls, observer, memory = new ClientMemory(CLIENTS_BYTES_DEFAULT, REAL_LOOP) } = options;
     const responses = new ResponseMemory(observer, memory);
-    const calls = new RequestQueue(options.replica, observer, responses);
+    const calls = new RequestQueue(options.replica, observer, responses, new ShardRouting(options.sharding));
     this.#calls = calls;
     const origins = options.traced === true ? new TraceContexts(calls) : undefined;
     const bytesMax = (kind: BodyKind): number =>

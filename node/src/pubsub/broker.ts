@@ -28,6 +28,14 @@ export interface MessageLog {
   isReplaying(): boolean;
   /** Called when a subscriber has received a message from the current slot. */
   delivered(): void;
+  /** True if this process, as the leader, has proposed the current slot. */
+  isOwnSlot?(): boolean;
+}
+
+/** Takes messages to the other shards. */
+export interface MessageOutlet {
+  readonly wantsKeyEvents: boolean;
+  send(message: ChannelMessage): void;
 }
 
 export class Broker {
@@ -41,6 +49,7 @@ export class Broker {
   readonly #log: MessageLog;
   #store: Store;
   #isMonitored = false;
+  #outlet: MessageOutlet | undefined;
 
   constructor(store: Store, peers: Peers, log: MessageLog) {
     this.#store = store;
@@ -84,6 +93,18 @@ export class Broker {
     this.#review();
   }
 
+  setOutlet(outlet: MessageOutlet | undefined): void {
+    this.#outlet = outlet;
+    this.#review();
+  }
+
+  /** Only the process that has ordered the messages may call this, so that none is relayed twice. */
+  relay(messages: readonly ChannelMessage[]): void {
+    if (this.#outlet === undefined) return;
+    for (const message of messages)
+      if (!message.isSharded && message.isForeign !== true) this.#outlet.send(message);
+  }
+
   subscribe(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
     this.subscriptions.add(kind, name, subscriber);
     this.exchange.changed(kind, name);
@@ -113,12 +134,11 @@ export class Broker {
     this.redirects.linkDown();
   }
 
-  /**
-   * The enabled classes of keyspace notifications. Empty while no client of this replica could receive one.
-   */
+  /** The enabled classes of keyspace notifications. Empty while nobody could receive one from here. */
   #eventClasses(): string {
     const { channel, pattern } = this.subscriptions.localCounts;
-    return channel + pattern === 0 ? '' : eventClassesOf(this.#store.state.definitions);
+    const isWanted = channel + pattern > 0 || this.#outlet?.wantsKeyEvents === true;
+    return isWanted ? eventClassesOf(this.#store.state.definitions) : '';
   }
 
   #review(): void {
@@ -142,7 +162,9 @@ export class Broker {
     // A subscriber behind a gateway has a position, and must receive everything after it.
     const isSilent = this.#log.isReplaying() && this.logged.readers.size === 0;
     if (isSilent && !this.logged.isOn) return;
-    for (const message of messagesOf(effects, this.#eventClasses())) {
+    const messages = messagesOf(effects, this.#eventClasses());
+    if (this.#outlet !== undefined && this.#log.isOwnSlot?.() === true) this.relay(messages);
+    for (const message of messages) {
       this.logged.record(message);
       if (!isSilent && this.deliver(message)) this.#log.delivered();
     }

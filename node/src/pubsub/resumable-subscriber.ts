@@ -36,6 +36,7 @@ export interface BookmarkedOutput extends Omit<Subscriber, 'receive'> {
 }
 
 export class ResumableSubscriber implements Subscriber, HistoryReader {
+  readonly seesAllShards = true;
   readonly #broker: Broker;
   readonly #output: BookmarkedOutput;
   /** Only patterns have a glob. */

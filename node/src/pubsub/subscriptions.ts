@@ -5,9 +5,12 @@ import type { ChannelMessage, TopicKind } from '../kv/keyspace/channel-message.t
 import type { SubscriberCounts } from '../kv/state/subscriber-counts.ts';
 import { Glob, globBytes } from '../redis/glob.ts';
 import { ENTRY_BYTES } from './limits.ts';
+import { isUnloggedChannel } from './unlogged-channels.ts';
 
 /** These methods are called from within the replica, and must not re-enter it. */
 export interface Subscriber {
+  /** True behind a gateway, where a client expects the keyspace notifications of all shards. */
+  readonly seesAllShards?: boolean;
   /** `pattern` is the one that has matched, if any. */
   receive(message: ChannelMessage, pattern: string | undefined): void;
   /** Invalidates keys for client-side caching. Null means all keys. */
@@ -119,13 +122,11 @@ export class Subscriptions implements SubscriberCounts {
   /** Delivers a message to this replica's subscribers, and returns the number of deliveries. */
   deliver(message: ChannelMessage): number {
     const direct = this.local(message.isSharded ? 'shard' : 'channel', message.channel);
-    let count = direct.size;
-    for (const subscriber of direct) subscriber.receive(message, undefined);
+    let count = deliverTo(direct, message, undefined);
     if (message.isSharded || this.localCounts.pattern === 0) return count;
     for (const [pattern, { local, glob }] of this.#topics.pattern) {
       if (local === undefined || !matchesChannel(glob as Glob, message.channel)) continue;
-      count += local.size;
-      for (const subscriber of local) subscriber.receive(message, pattern);
+      count += deliverTo(local, message, pattern);
     }
     return count;
   }
@@ -145,6 +146,22 @@ export class Subscriptions implements SubscriberCounts {
       this.#bytes -= topicBytes(kind, name);
     if (kind !== 'redirect' && kind !== 'gateway') this.onCountChange?.(kind, name, change);
   }
+}
+
+function deliverTo(
+  subscribers: ReadonlySet<Subscriber>,
+  message: ChannelMessage,
+  pattern: string | undefined,
+): number {
+  // A cluster client subscribes to the keyspace notifications of each shard, and must not get them twice.
+  const isForAll = message.isForeign !== true || !isUnloggedChannel(message.channel);
+  let count = 0;
+  for (const subscriber of subscribers) {
+    if (!isForAll && subscriber.seesAllShards !== true) continue;
+    subscriber.receive(message, pattern);
+    count += 1;
+  }
+  return count;
 }
 
 /** The counts that scripts see hold a second copy of the name. */

@@ -47,7 +47,7 @@ export class PollingDirectory implements ShardDirectory {
   constructor(options: PollingDirectoryOptions) {
     this.#options = options;
     this.#client = new ShardClient(options);
-    options.replication.onOwnershipChange?.(() => this.review());
+    options.replication.onOwnershipChange(() => this.review());
     options.routing.onChange(() => this.review());
     this.review();
   }

@@ -34,6 +34,12 @@ export function closing(resumeFrom: number): WatchEnd {
   return { code: 'closing', detail, resumeFrom };
 }
 
+/** A new shard has replayed the history of its source, so the revision is valid at both. */
+export function moved(resumeFrom: number): WatchEnd {
+  const detail = `the hash slots of this shard have changed: watch again from revision ${resumeFrom}, and the response will say where to continue without a gap`;
+  return { code: 'moved', detail, resumeFrom };
+}
+
 /**
  * The reason for ending all watches of a connection. It is not a `WatchEnd`, since the hub knows no
  * passwords.

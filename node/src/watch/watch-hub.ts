@@ -27,7 +27,7 @@ import type { StoreListener } from '../kv/store.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 import type { Store } from '../kv/store.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';
-import { compacted, closing, slow, swapped, tooMany } from './end-reasons.ts';
+import { compacted, closing, moved, slow, swapped, tooMany } from './end-reasons.ts';
 import { ChangeHistory } from './change-history.ts';
 import { BYTES_PER_CHANGE, CHANGES_PER_TURN_MAX, SCANNED_PER_TURN_MAX, type WatchLimits } from './limits.ts';
 import {
@@ -78,7 +78,7 @@ export class WatchHub implements ChangeListener, StoreListener {
   #isClosed = false;
   #queuedBytes = 0;
   #eventsSent = 0;
-  readonly #ended = { compacted: 0, slow: 0, closing: 0, 'too-many': 0 };
+  readonly #ended = { compacted: 0, slow: 0, closing: 0, 'too-many': 0, moved: 0 };
 
   constructor(options: WatchHubOptions) {
     this.#options = options;
@@ -288,6 +288,7 @@ export class WatchHub implements ChangeListener, StoreListener {
     queued.isShared = matched.length > 1;
     for (let index = 0; index < matched.length; index += 1) {
       const watch = matched[index] as Watch;
+      if (watch.slots !== undefined && kind !== 'clear' && !watch.wants(key)) continue;
       if (isKept) this.#queue(watch, queued);
       else this.#endAsCompacted(watch, revision);
     }
@@ -423,6 +424,12 @@ export class WatchHub implements ChangeListener, StoreListener {
   sentThrough(watch: Watch): number | undefined {
     const through = this.#through(watch);
     return through === undefined || through < watch.from - 1 ? undefined : through;
+  }
+
+  /** Ends the watches whose keys are no longer all in this shard. */
+  endMoved(hasMoved: (watch: Watch) => boolean): void {
+    for (const watch of this.#watches) if (hasMoved(watch)) this.#end(watch, moved(this.#resumeFrom(watch)));
+    this.#flushTouched();
   }
 
   /** Ends every watch, and refuses new ones. */

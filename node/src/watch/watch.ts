@@ -1,4 +1,6 @@
 /** One watch: its request, its subscriber, its progress, and its queued events. Only the hub modifies it. */
+import { containsSlot, type SlotRange } from '../../lib/sharding/ownership.ts';
+import { keySlot } from '../redis/key-slot.ts';
 import type { ChangeEvent } from './change-event.ts';
 
 export interface WatchRequest {
@@ -6,6 +8,8 @@ export interface WatchRequest {
   /** A key or a key prefix, with one byte per character (latin1). The empty prefix matches all keys. */
   readonly key: string;
   readonly isPrefix: boolean;
+  /** Restricts a prefix to the keys in these hash slots. */
+  readonly slots?: SlotRange | undefined;
   /**
    * The first revision to deliver. If undefined, the watch starts after the revision that is applied here
    * now.
@@ -18,7 +22,7 @@ export interface WatchRequest {
 }
 
 /** Why a watch ended, or did not begin. */
-export type EndCode = 'compacted' | 'slow' | 'closing' | 'too-many';
+export type EndCode = 'compacted' | 'slow' | 'closing' | 'too-many' | 'moved';
 
 export interface WatchEnd {
   readonly code: EndCode;
@@ -65,6 +69,7 @@ export class Watch {
   readonly database: number;
   readonly key: string;
   readonly isPrefix: boolean;
+  readonly slots: SlotRange | undefined;
   readonly previous: boolean;
   readonly tag: number;
   readonly subscriber: Subscriber;
@@ -88,6 +93,7 @@ export class Watch {
     this.database = request.database;
     this.key = request.key;
     this.isPrefix = request.isPrefix;
+    this.slots = request.slots;
     this.previous = request.previous;
     this.tag = request.tag;
     this.from = from;
@@ -97,6 +103,7 @@ export class Watch {
   /** The key must be of the watch's database. An undefined key means all keys. */
   wants(key: string | undefined): boolean {
     if (key === undefined) return true;
+    if (this.slots !== undefined && !containsSlot(this.slots, keySlot(key))) return false;
     return this.isPrefix ? key.startsWith(this.key) : key === this.key;
   }
 }

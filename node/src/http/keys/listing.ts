@@ -1,10 +1,13 @@
 /** `GET /v1/kv?prefix=…`: keys in byte order, page by page. Each page is one read. */
 import type { ServerResponse } from 'node:http';
 import { InvalidInput } from '../../../lib/errors.ts';
+import { containsSlot, rangeText, type SlotRange } from '../../../lib/sharding/ownership.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { keySlot } from '../../redis/key-slot.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { replyOf } from '../transport/responses.ts';
 import type { RequestQueue } from '../request-queue.ts';
+import { parseScope } from '../sharding/scope.ts';
 import { keyProblem } from './key.ts';
 import { setBytes } from './bytes-in-json.ts';
 import { LongValues } from './long-values.ts';
@@ -24,6 +27,8 @@ export const LISTING_PARAMETERS = [
   'deadlines',
   'consistency',
   'db',
+  'shard',
+  'slots',
 ] as const;
 
 /**
@@ -38,7 +43,7 @@ type Page = readonly [
 ];
 
 /** Any of these parameters marks the request as a listing. */
-const OWN_PARAMETER = /(?:^|&)(?:prefix|after|limit|values|deadlines)(?:=|&|$)/;
+const OWN_PARAMETER = /(?:^|&)(?:prefix|after|limit|values|deadlines|shard|slots)(?:=|&|$)/;
 
 export function isListing(query: string): boolean {
   return OWN_PARAMETER.test(query);
@@ -55,6 +60,7 @@ interface Listing extends ReadOptions {
   readonly values: boolean;
   /** Whether to include the expiry times of the keys that have one. */
   readonly deadlines: boolean;
+  readonly slots?: SlotRange | undefined;
 }
 
 /** Responds with a listing. Throws `InvalidInput` that names the parameter if the query is invalid. */
@@ -71,7 +77,11 @@ export function answerListing(calls: RequestQueue, query: string, response: Serv
     throw new InvalidInput('deadlines', 'true', 'requires values=true');
   }
   const after = parameters.get('after') ?? '';
-  const problem = keyProblem(listing.prefix) ?? keyProblem(after);
+  const { routing } = calls;
+  const { database, prefix } = listing;
+  const selection = { database, key: prefix, isPrefix: true, ...parseScope(parameters, database) };
+  const problem =
+    keyProblem(prefix) ?? keyProblem(after) ?? routing.redirectionOf(routing.slotsOf(selection)?.first);
   if (problem !== undefined) {
     sendProblem(response, problem);
     return;
@@ -81,14 +91,19 @@ export function answerListing(calls: RequestQueue, query: string, response: Serv
   read(calls, listing, response, INTERNAL.list, args, (outcome) => {
     const reply = replyOf(outcome, response);
     if (reply === undefined) return;
+    // This runs in the same turn as the read, so the page is from the range that is checked here.
+    const refusal = routing.refusalOf(selection);
+    if (refusal !== undefined) return sendProblem(response, refusal);
     const longValues = new LongValues();
-    longValues.send(response, pageBody(reply, listing, longValues));
+    longValues.send(response, pageBody(reply, { ...listing, slots: routing.rangeOf(selection) }, longValues));
   });
 }
 
 function pageBody(reply: Reply, listing: Listing, longValues: LongValues): Record<string, unknown> {
   const [rows, revision, more] = reply as unknown as Page;
-  const items = rows.map(([key, value, modifyRevision, expiresAtMs = 0, type]) => {
+  const { slots } = listing;
+  const wanted = slots === undefined ? rows : rows.filter(([key]) => containsSlot(slots, keySlot(key)));
+  const items = wanted.map(([key, value, modifyRevision, expiresAtMs = 0, type]) => {
     const item: Record<string, unknown> = {};
     setBytes(item, 'key', key);
     item['revision'] = modifyRevision;
@@ -104,6 +119,7 @@ function pageBody(reply: Reply, listing: Listing, longValues: LongValues): Recor
   const last = rows.at(-1);
   return {
     revision,
+    ...(slots === undefined ? {} : { slots: rangeText(slots) }),
     items,
     ...(more === 1 && last !== undefined ? { next: nextPage(listing, last[0]) } : {}),
   };
@@ -113,6 +129,7 @@ function pageBody(reply: Reply, listing: Listing, longValues: LongValues): Recor
 function nextPage(listing: Listing, after: string): string {
   return (
     `/v1/kv?prefix=${percentEncode(listing.prefix)}&after=${percentEncode(after)}` +
-    `&limit=${listing.limit}${listing.values ? '&values=true' : ''}${listing.deadlines ? '&deadlines=true' : ''}${readOptionsSuffix(listing)}`
+    `&limit=${listing.limit}${listing.values ? '&values=true' : ''}${listing.deadlines ? '&deadlines=true' : ''}${readOptionsSuffix(listing)}` +
+    (listing.slots === undefined ? '' : `&slots=${rangeText(listing.slots)}`)
   );
 }

@@ -1,8 +1,10 @@
 /** Error responses in the format `application/problem+json` (RFC 9457). */
 import type { ServerResponse } from 'node:http';
+import type { Request } from 'express';
 import type { InvalidInput } from '../../../lib/errors.ts';
 import { NO_SUCH_DATABASE } from '../../kv/error-replies.ts';
-import type { ErrorReply } from '../../redis/reply.ts';
+import { CROSS_SLOT } from '../../kv/sharding/refusals.ts';
+import { ErrorReply } from '../../redis/reply.ts';
 import { type Failure, failureText, NotPrimary } from '../../replica/replica-api.ts';
 
 const TYPE_BASE = 'https://paxoskv.dev/problems/';
@@ -20,6 +22,17 @@ export interface Problem {
   /** Extension members, beyond those that RFC 9457 defines. */
   readonly more?: Readonly<Record<string, unknown>>;
   readonly headers?: Readonly<Record<string, string>>;
+  /** The `HOST:PORT` at which the client should repeat its request. */
+  readonly redirectTo?: string;
+}
+
+/** An outcome for which the server has already chosen the response. */
+export class ProblemReply extends ErrorReply {
+  readonly problem: Problem;
+  constructor(problem: Problem) {
+    super(`ERR ${problem.detail}`);
+    this.problem = problem;
+  }
 }
 
 /** Ends the response with the problem. If the response has already begun, destroys the connection instead. */
@@ -29,6 +42,12 @@ export function sendProblem(response: ServerResponse, problem: Problem): void {
     return;
   }
   const body = problemBody(problem);
+  if (problem.redirectTo !== undefined) {
+    const { protocol, originalUrl } = response.req as Request;
+    // A request through a proxy may name the origin as well.
+    const target = originalUrl.replace(/^\w+:\/\/[^/]*/, '');
+    response.setHeader('Location', `${protocol}://${problem.redirectTo}${target}`);
+  }
   response.writeHead(problem.status, {
     'Content-Type': 'application/problem+json',
     'Content-Length': Buffer.byteLength(body),
@@ -104,6 +123,8 @@ export function failed(failure: Failure): Problem {
 
 /** Converts a Redis-style error reply of the store. This attempt was definitely not executed. */
 export function refused(reply: ErrorReply): Problem {
+  if (reply instanceof ProblemReply) return reply.problem;
+  if (reply.message === CROSS_SLOT.message) return SEVERAL_SLOTS;
   if (reply.message === NO_SUCH_DATABASE.message) return DATABASE_OUT_OF_RANGE;
   const word = reply.message.slice(0, reply.message.indexOf(' '));
   const refusal = REFUSALS.get(word) ?? { status: 400, name: 'refused', title: 'Refused by the store' };
@@ -127,10 +148,20 @@ const DATABASE_OUT_OF_RANGE: Problem = {
   more: { outcome: 'not-done' },
 };
 
+const SEVERAL_SLOTS: Problem = {
+  status: 400,
+  name: 'cross-slot',
+  title: 'Keys in different hash slots',
+  detail:
+    'in a sharded cluster, all keys of a transaction must be in one hash slot: give them the same hash tag, as in {order:7} and {order:7}:items. The name of a lock needs a hash tag too',
+  more: { outcome: 'not-done' },
+};
+
 const SESSION_GONE = { status: 410, name: 'session-gone', title: 'No such session' } as const;
 
 const REFUSALS: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
   ['WRONGTYPE', { status: 409, name: 'wrong-type', title: 'The key holds another type' }],
+  ['CLUSTERDOWN', { status: 503, name: 'not-done', title: 'Not done' }],
   ['NOAUTH', { status: 401, name: 'unauthorized', title: 'Unauthorized' }],
   ['NOPERM', { status: 403, name: 'no-permission', title: 'Permission denied' }],
   ['OOM', { status: 507, name: 'out-of-space', title: 'Data quota exceeded' }],

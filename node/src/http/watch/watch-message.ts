@@ -2,8 +2,9 @@
 import { InvalidInput } from '../../../lib/errors.ts';
 import { DATABASES_MAX } from '../../kv/limits.ts';
 import { bytesOf, KEY_BYTES_MAX } from '../keys/key.ts';
+import { parseScope, type Scope } from '../sharding/scope.ts';
 
-export interface CreateMessage {
+export interface CreateMessage extends Scope {
   readonly type: 'create';
   /** The number that the client assigns to the watch. It must not be in use on this connection. */
   readonly watch: number;
@@ -21,7 +22,19 @@ export type ClientMessage =
   | { readonly type: 'progress' };
 
 const MEMBERS: Readonly<Record<ClientMessage['type'], readonly string[]>> = {
-  create: ['type', 'watch', 'key', 'keyEncoding', 'prefix', 'prefixEncoding', 'from', 'prev', 'db'],
+  create: [
+    'type',
+    'watch',
+    'key',
+    'keyEncoding',
+    'prefix',
+    'prefixEncoding',
+    'from',
+    'prev',
+    'db',
+    'shard',
+    'slots',
+  ],
   cancel: ['type', 'watch'],
   progress: ['type'],
 };
@@ -69,7 +82,20 @@ function create(record: Readonly<Record<string, unknown>>, watch: number): Creat
   const from = record['from'] === undefined ? undefined : integer(record, 'from', 1);
   const database = record['db'] === undefined ? 0 : integer(record, 'db', 0);
   if (database >= DATABASES_MAX) throw new InvalidInput('db', database, `must be less than ${DATABASES_MAX}`);
-  return { type: 'create', watch, database, key, isPrefix, from, previous };
+  const scope = new Map<string, string>();
+  const { shard, slots } = record;
+  if (shard !== undefined) scope.set('shard', JSON.stringify(shard));
+  if (slots !== undefined) scope.set('slots', typeof slots === 'string' ? slots : JSON.stringify(slots));
+  return {
+    type: 'create',
+    watch,
+    database,
+    key,
+    isPrefix,
+    from,
+    previous,
+    ...parseScope(scope, database, isPrefix),
+  };
 }
 
 function integer(record: Readonly<Record<string, unknown>>, name: string, min: number): number {

@@ -20,6 +20,7 @@ import type { WatchHub } from '../../watch/watch-hub.ts';
 import { type Subscriber, Watch, type WatchEnd, type WatchRequest } from '../../watch/watch.ts';
 import { loginOf } from '../client-guard.ts';
 import type { RequestQueue } from '../request-queue.ts';
+import { parseScope, type Scope } from '../sharding/scope.ts';
 import { isOfHost } from '../transport/cross-origin.ts';
 import { keyProblem } from '../keys/key.ts';
 import { isWebSocketUpgrade } from '../transport/listener.ts';
@@ -41,7 +42,7 @@ import { type StreamRefusal, WatchStream } from './watch-stream.ts';
 import { WatchJson } from './watch-json.ts';
 
 export const WATCH_PATH = '/v1/watch';
-export const WATCH_PARAMETERS = ['key', 'prefix', 'from', 'prev', 'db'] as const;
+export const WATCH_PARAMETERS = ['key', 'prefix', 'from', 'prev', 'db', 'shard', 'slots'] as const;
 
 /** The largest value that an integer parameter can have, which is far above any revision. */
 const REVISION_MAX = 10 ** 15 - 1;
@@ -81,6 +82,7 @@ export class WatchRoute {
       );
     passwords?.onChange(review);
     replica.definitions.onChange('user', review);
+    calls.routing.onChange(() => hub.endMoved((watch) => calls.routing.refusalOf(watch) !== undefined));
     this.#context = {
       hub,
       connections: new WatchConnections(memoryBytes),
@@ -178,7 +180,7 @@ export class WatchRoute {
         begin: (watchRequest, subscriber, done) =>
           this.#begin(loginOf(request), watchRequest, subscriber, (outcome) => {
             if (outcome instanceof Watch || 'resumeFrom' in outcome) done(outcome);
-            else done({ code: outcome.name, detail: outcome.detail });
+            else done({ code: outcome.name, detail: outcome.detail, ...directionsOf(outcome) });
           }),
       });
     });
@@ -193,32 +195,40 @@ export class WatchRoute {
    */
   #begin(
     login: ClientLogin,
-    request: WatchRequest,
+    request: WatchRequest & Scope,
     subscriber: Subscriber,
     done: (outcome: Watch | WatchEnd | Problem) => void,
   ): void {
     const hub = this.#hub;
     const { database, from } = request;
+    const { routing } = this.#calls;
+    const redirection = routing.redirectionOf(routing.slotsOf(request)?.first);
+    if (redirection !== undefined) return done(redirection);
+    const create = (): void => done(hub.create({ ...request, slots: routing.rangeOf(request) }, subscriber));
+    const isServed = this.#replication.isPrimary && routing.refusalOf(request) === undefined;
     const isKnown =
       from !== undefined && from <= hub.revision + 1 && database < databaseCountOf(this.#replica.definitions);
-    if (isKnown && this.#replication.isPrimary && this.#refusalOf(login, [request]) === undefined) {
-      done(hub.create(request, subscriber));
-      return;
-    }
-    const { code, args } = inDatabase(database, 'read', INTERNAL.watch, ['']);
+    if (isKnown && isServed && this.#refusalOf(login, [request]) === undefined) return create();
+    // The read only waits, so it must not name a key that another shard may own.
+    const { code, args } =
+      routing.isSharded && database === 0
+        ? { code: INTERNAL.nop, args: [] }
+        : inDatabase(database, 'read', INTERNAL.watch, ['']);
     this.#calls.read(login, code, args, (read) => {
       const outcome = this.#refusalOf(login, [request]) ?? read;
+      const elsewhere = routing.refusalOf(request);
       if (outcome instanceof Failure) done(failed(outcome));
       else if (outcome instanceof ErrorReply) done(refused(outcome));
+      else if (elsewhere !== undefined) done(elsewhere);
       // This runs in the same turn as the read, so the hub has seen every change in the store.
       else if (from !== undefined && from > hub.revision + 1) done(futureRevision(from, hub.revision));
-      else done(hub.create(request, subscriber));
+      else create();
     });
   }
 }
 
 /** Throws `InvalidInput` that names the parameter. */
-function parseWatchQuery(query: string, lastEventId: string | string[] | undefined): WatchRequest {
+function parseWatchQuery(query: string, lastEventId: string | string[] | undefined): WatchRequest & Scope {
   const parameters = parseQuery(query, WATCH_PARAMETERS);
   const key = parameters.get('key');
   const prefix = parameters.get('prefix');
@@ -234,7 +244,13 @@ function parseWatchQuery(query: string, lastEventId: string | string[] | undefin
     from: lastEventId === undefined ? from : afterLastEvent(String(lastEventId)),
     previous: booleanParameter(parameters, 'prev'),
     tag: 0,
+    ...parseScope(parameters, databaseParameter(parameters), prefix !== undefined),
   };
+}
+
+/** A WebSocket cannot be redirected, so its refusal says where the client should watch instead. */
+function directionsOf({ name, more }: Problem): Problem['more'] {
+  return name === 'moved' || name === 'range-required' ? more : undefined;
 }
 
 function afterLastEvent(id: string): number {

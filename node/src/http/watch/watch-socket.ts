@@ -10,6 +10,7 @@ import type { ChangeEvent } from '../../watch/change-event.ts';
 import { tooMany } from '../../watch/end-reasons.ts';
 import { WATCHES_PER_CONNECTION_MAX } from '../../watch/limits.ts';
 import { type Subscriber, Watch, type WatchEnd, type WatchRequest } from '../../watch/watch.ts';
+import type { Scope } from '../sharding/scope.ts';
 import type { WatchConnection } from './watch-connections.ts';
 import {
   HEARTBEAT_MS,
@@ -39,7 +40,7 @@ export interface WatchSocketOptions extends WatchContext {
   readonly login: ClientLogin;
   /** Starts a watch, either immediately or once its start revision is known. See `WatchRoute`. */
   readonly begin: (
-    request: WatchRequest,
+    request: WatchRequest & Scope,
     subscriber: Subscriber,
     done: (outcome: Watch | WatchEnd | Refusal) => void,
   ) => void;
@@ -193,7 +194,7 @@ export class WatchSocket implements Subscriber, WatchConnection, BatchedWriter {
   }
 
   #create(message: CreateMessage): void {
-    const { watch: tag, database, key, isPrefix, from, previous } = message;
+    const { watch: tag, database, key, isPrefix, from, previous, shard, slots } = message;
     if (this.#watches.has(tag)) {
       throw new InvalidInput('watch', tag, 'must be unique among the watches of this connection');
     }
@@ -203,7 +204,7 @@ export class WatchSocket implements Subscriber, WatchConnection, BatchedWriter {
       return;
     }
     this.#watches.set(tag, 'beginning');
-    this.#options.begin({ database, key, isPrefix, from, previous, tag }, this, (outcome) => {
+    this.#options.begin({ database, key, isPrefix, from, previous, tag, shard, slots }, this, (outcome) => {
       if (outcome instanceof Watch) {
         if (this.#watches.get(tag) !== 'beginning') {
           // The watch was cancelled in the meantime, or the client has disconnected.

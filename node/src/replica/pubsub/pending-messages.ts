@@ -6,7 +6,7 @@
  */
 import { type MessageBatch, messageBytes } from '../../codec/pubsub-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
+import { type ChannelMessage, kindOfMessage } from '../../kv/keyspace/channel-message.ts';
 import { type Ballot, sameBallot } from '../../paxos/ballot.ts';
 import type { Broker } from '../../pubsub/broker.ts';
 import { FRAME_LIST_BYTES, REPEAT_MS } from '../../pubsub/limits.ts';
@@ -138,8 +138,8 @@ export class PendingMessages {
         sink.settle(token, outcome === 0 ? this.#broker.subscriptions.receivers(message) : outcome);
       };
       this.#inLog += 1;
-      const { isSharded, channel, payload } = message;
-      this.#write(INTERNAL.publish, [isSharded ? '1' : '0', channel, payload], { settle }, 0);
+      const { channel, payload } = message;
+      this.#write(INTERNAL.publish, [String(kindOfMessage(message)), channel, payload], { settle }, 0);
     }
   }
 

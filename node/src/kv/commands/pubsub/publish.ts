@@ -6,7 +6,7 @@
  */
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';
-import type { ChannelMessage } from '../../keyspace/channel-message.ts';
+import { type ChannelMessage, messageOfKind } from '../../keyspace/channel-message.ts';
 import { COPIED_BYTES } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -43,14 +43,14 @@ export const PUBLISH_COMMANDS: readonly Command[] = [
  * Logs a message that would otherwise bypass the log. Its replica has checked the publisher's permissions.
  */
 export const RELAYED_PUBLISH = storeCommand({
-  syntax: 'kv.publish is-sharded channel message',
+  syntax: 'kv.publish kind channel message',
   summary: 'Publish a message while message logging is on',
   group: 'internal',
   code: INTERNAL.publish,
   since: 5,
   flags: ['write'],
-  run: (store, [isSharded, channel, payload], context) =>
-    publish(store, context, { isSharded: isSharded === '1', channel, payload }),
+  run: (store, [kind, channel, payload], context) =>
+    publish(store, context, messageOfKind(Number(kind), channel, payload)),
 });
 
 export function isPublish(code: number): boolean {
