@@ -500,6 +500,7 @@ function makeAdminServer(
     admin: started.replica.admin,
     replication: started.replica.replication,
     shardRoutes: new ShardRoutes({ directory, replica: started.replica.clients, observer: observe }),
+    pacer: started.replica.pacer,
     host: options.addresses.host,
     listenHost: options.listenHost,
     listenPort: options.listenPorts.adminPort,

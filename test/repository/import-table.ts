@@ -186,7 +186,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/codec': [
     'type node/src/kv/eviction/usage-tracker.ts',
-    'type node/src/kv/keyspace/channel-message.ts',
+    'node/src/kv/keyspace/channel-message.ts',
     'node/src/paxos/',
     'node/lib/errors.ts',
     'node:zlib',
@@ -378,6 +378,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // Watches, independent of the server that delivers them.
   'node/src/watch': [
+    'node/lib/sharding/ownership.ts',
+    'node/src/redis/key-slot.ts',
     'type node/src/kv/',
     'type node/src/redis/',
     'node/src/kv/heap/value-type.ts',

@@ -30,6 +30,7 @@ import { addSettingsRoutes } from './settings-routes.ts';
 import type { ShardRoutes } from './shard-routes.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberRoutes } from './member-routes.ts';
+import { addSplitPaceRoute, type SplitPacer } from './split-pace-route.ts';
 import { guardWithStandbys } from './standby-guard.ts';
 import { livenessAnswer, type ProcessFacts, readinessAnswer, statusRecord } from './status.ts';
 import { addUsersRoute } from './users-route.ts';
@@ -39,6 +40,7 @@ export interface AdminServerOptions extends ProcessFacts, LogEntriesParts {
   readonly admin: ReplicaAdmin;
   readonly replication: ReplicationApi;
   readonly shardRoutes?: ShardRoutes;
+  readonly pacer?: SplitPacer;
   readonly metrics: Exposition;
   readonly logger: AdjustableLog;
   readonly backups: BackupSource;
@@ -106,6 +108,7 @@ export class AdminServer {
         addLogEntriesRoute(routes, options, options.console.replica);
         addReplicationRoutes(routes, options.console.replica, options.replication, observer);
         options.shardRoutes?.add(routes);
+        if (options.pacer !== undefined) addSplitPaceRoute(routes, options.replication, options.pacer);
         addUsersRoute(routes, options.console.replica, observer);
         addSettingsRoutes(routes, options.console.replica, observer);
       }),

@@ -30,7 +30,7 @@ export class WatchMetrics {
     });
     this.#ended = new Counter({
       name: 'paxoskv_watches_ended_total',
-      help: 'Watches ended or refused, by reason (compacted, slow, closing, too-many)',
+      help: 'Watches ended or refused, by reason (compacted, slow, closing, too-many, moved)',
       labelNames: ['reason'],
       registers,
     });

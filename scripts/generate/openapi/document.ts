@@ -47,6 +47,9 @@ const PARAMETERS = {
   expiresAtMs: [DEADLINE, 'The expiry time of the key; an alternative to ttl'],
   from: [INTEGER, 'The first revision to report'],
   prev: [BOOLEAN, 'Include the previous value in each change'],
+  shard: [INTEGER, 'In a sharded cluster, return only the keys of this shard'],
+  slots: [TEXT, 'Return only the keys in this range of hash slots, such as 0-8191; an alternative to shard'],
+  slot: [INTEGER, 'In a sharded cluster, open the session at the shard of this hash slot'],
   session: [TEXT, 'The id of the session'],
   'If-Match': [TEXT, 'Execute only if the key has this ETag; * matches any existing key'],
   'If-None-Match': [
@@ -82,7 +85,7 @@ function operation(
 ): Operation {
   const body = content === undefined ? {} : { requestBody: { required: true, content } as const };
   const failure = problem(
-    'An error. Status 503 means that the request was not executed, and 504 that the write may or may not take effect',
+    'An error. Status 503 means that the request was not executed, and 504 that the write may or may not take effect. In a sharded cluster, 307 redirects to another shard',
   );
   return { operationId, summary, parameters, ...body, responses: { ...responses, default: failure } };
 }
@@ -169,7 +172,7 @@ export const PATHS: Readonly<Record<string, Readonly<Record<string, Operation>>>
     ),
   },
   '/v1/sessions': {
-    post: operation('openSession', 'Open a session for Idempotency-Key', [], {
+    post: operation('openSession', 'Open a session for Idempotency-Key', inside('query', 'slot'), {
       201: { description: 'Opened', content: json(object({ id: TEXT })) },
     }),
   },

@@ -60,7 +60,7 @@ export const SCHEMAS: Properties = {
   },
   KeyPage: object(
     { revision: INTEGER, items: list(object({ ...KEY, revision: INTEGER }, CONTENT)) },
-    { next: NEXT },
+    { next: NEXT, slots: TEXT },
   ),
   CollectionPage: object(
     { type: TYPE, revision: INTEGER, length: INTEGER, elements: list(named('Element')) },

@@ -18,7 +18,7 @@ export function exampleMetrics(replica: StoreReplica, changes: Partial<MetricSou
       historyBytes: 1_000,
       queuedBytes: 300,
       eventsSent: 9,
-      ended: { compacted: 1, slow: 4, closing: 0, 'too-many': 0 },
+      ended: { compacted: 1, slow: 4, closing: 0, 'too-many': 0, moved: 0 },
     }),
     diskSpace: new DiskSpace(import.meta.dirname),
     certificateEndMs: () => 1_800_000_000_000,
