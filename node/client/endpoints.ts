@@ -108,7 +108,7 @@ export class Endpoints {
     const isWrite = request.headers?.['Idempotency-Key'] !== undefined;
     let outcome: Outcome = 'not-done';
     const policy = this.roundRobin(request.slot, (failure, url) => {
-      if (failure.outcome === 'done') throw failure;
+      if (failure.outcome === 'done' || failure instanceof RangeRequired) throw failure;
       if (failure.code === 'unavailable') {
         if (isWrite && failure.outcome === 'unknown') outcome = 'unknown';
         if (performance.now() + TIMER_ERROR_MS < deadlineMs) return;

@@ -66,8 +66,8 @@ async function acrossSplits(t: TestContext, cluster: ShardedCluster): Promise<vo
   const client = connect(t, [origin(cluster, 0)]);
   const lock = await client.lock(`${MOVES}lock`, { ttlMs: 600_000 });
   const successor = client.lock(`${MOVES}lock`);
-  const all = await client.watch({ prefix: 'w/' });
-  const one = await client.watch({ key: `w/${MOVES}` });
+  const all = take(await client.watch({ prefix: 'w/' }), 8);
+  const one = take(await client.watch({ key: `w/${MOVES}` }), 4);
   let printed = '';
   const printing = cluster.shard(0).paxosctl(['watch', 'w/', '--prefix', '--from=1', '--limit=8'], {
     onStart: ({ stdout }) => stdout.on('data', (text: string) => (printed += text)),
@@ -90,8 +90,8 @@ async function acrossSplits(t: TestContext, cluster: ShardedCluster): Promise<vo
   }
   await write(4);
   const expected = [MOVES, STAYS].flatMap((tag) => [1, 2, 3, 4].map((round) => `${tag}${round}`));
-  assert.deepEqual(valuesOf(await take(one, 4)), expected.slice(0, 4));
-  assert.deepEqual(valuesOf(await take(all, 8)).toSorted(), expected);
+  assert.deepEqual(valuesOf(await one), expected.slice(0, 4));
+  assert.deepEqual(valuesOf(await all).toSorted(), expected);
   assert.deepEqual(
     succeeded(await printing)
       .out.match(/\{.\}\d/g)

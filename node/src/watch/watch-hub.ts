@@ -201,6 +201,11 @@ export class WatchHub implements ChangeListener, StoreListener {
     if (live.length > 0) this.#scheduleTurn();
   }
 
+  /** Called when the revision has risen without a change that a watch may see. */
+  advance(revision: number): void {
+    this.#revision = revision;
+  }
+
   cleared(revision: number, database: number): void {
     this.#note('clear', '', '', undefined, revision, 0, 0, 0, 'string', database);
   }

@@ -84,7 +84,7 @@ test('bad parameters get a problem that names field, value and rule', async (t) 
     ['prefix=%4', 'query must have two hexadecimal digits after each %: it is "prefix=%4"'],
     [
       'prefx=a',
-      'query parameter must be one of prefix, after, limit, values, deadlines, consistency, db: it is "prefx"',
+      'query parameter must be one of prefix, after, limit, values, deadlines, consistency, db, shard, slots: it is "prefx"',
     ],
   ]) {
     const response = await fetch(server.url(`/v1/kv?${query}`));

@@ -135,7 +135,7 @@ test('bad requests get a problem before the stream begins', async (t) => {
     ['?key=a&prefix=b', 'query must have either key or prefix: it is "key=a&prefix=b"'],
     ['?key=a&from=0', 'from must be an integer from 1 to 999999999999999: it is "0"'],
     ['?key=a&prev=1', 'prev must be true or false: it is "1"'],
-    ['?kye=a', 'query parameter must be one of key, prefix, from, prev, db: it is "kye"'],
+    ['?kye=a', 'query parameter must be one of key, prefix, from, prev, db, shard, slots: it is "kye"'],
   ] as const) {
     const got = await problem(server, query);
     assert.deepEqual([got['status'], got['detail']], [400, detail]);

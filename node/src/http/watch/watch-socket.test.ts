@@ -108,7 +108,7 @@ test('bad messages are refused by member, value and rule, and the connection goe
     [{ type: 'create', watch: 1, key: 'a', from: 1.5 }, 'from must be an integer of at least 1: it is 1.5'],
     [
       { type: 'create', watch: 1, key: 'a', form: 1 },
-      'member must be one of type, watch, key, keyEncoding, prefix, prefixEncoding, from, prev, db: it is "form"',
+      'member must be one of type, watch, key, keyEncoding, prefix, prefixEncoding, from, prev, db, shard, slots: it is "form"',
     ],
     [{ type: 'cancel', watch: 1 }, 'watch must identify an open watch of this connection: it is 1'],
   ] as const) {
