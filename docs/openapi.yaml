@@ -64,6 +64,17 @@ paths:
             type: integer
             minimum: 0
             maximum: 1023
+        - name: shard
+          in: query
+          description: In a sharded cluster, return only the keys of this shard
+          schema:
+            type: integer
+            format: int64
+        - name: slots
+          in: query
+          description: Return only the keys in this range of hash slots, such as 0-8191; an alternative to shard
+          schema:
+            type: string
       responses:
         '200':
           description: A page of keys
@@ -74,7 +85,7 @@ paths:
         default:
           description: >-
             An error. Status 503 means that the request was not executed, and 504 that the write may or may
-            not take effect
+            not take effect. In a sharded cluster, 307 redirects to another shard
           content:
             application/problem+json:
               schema:
@@ -187,7 +198,7 @@ paths:
         default:
           description: >-
             An error. Status 503 means that the request was not executed, and 504 that the write may or may
-            not take effect
+            not take effect. In a sharded cluster, 307 redirects to another shard
           content:
             application/problem+json:
               schema:
@@ -275,7 +286,7 @@ paths:
         default:
           description: >-
             An error. Status 503 means that the request was not executed, and 504 that the write may or may
-            not take effect
+            not take effect. In a sharded cluster, 307 redirects to another shard
           content:
             application/problem+json:
               schema:
@@ -338,7 +349,7 @@ paths:
         default:
           description: >-
             An error. Status 503 means that the request was not executed, and 504 that the write may or may
-            not take effect
+            not take effect. In a sharded cluster, 307 redirects to another shard
           content:
             application/problem+json:
               schema:
@@ -376,7 +387,7 @@ paths:
         default:
           description: >-
             An error. Status 503 means that the request was not executed, and 504 that the write may or may
-            not take effect
+            not take effect. In a sharded cluster, 307 redirects to another shard
           content:
             application/problem+json:
               schema:
@@ -414,6 +425,17 @@ paths:
             type: integer
             minimum: 0
             maximum: 1023
+        - name: shard
+          in: query
+          description: In a sharded cluster, return only the keys of this shard
+          schema:
+            type: integer
+            format: int64
+        - name: slots
+          in: query
+          description: Return only the keys in this range of hash slots, such as 0-8191; an alternative to shard
+          schema:
+            type: string
         - name: Last-Event-ID
           in: header
           description: Resume after this revision
@@ -436,7 +458,7 @@ paths:
         default:
           description: >-
             An error. Status 503 means that the request was not executed, and 504 that the write may or may
-            not take effect
+            not take effect. In a sharded cluster, 307 redirects to another shard
           content:
             application/problem+json:
               schema:
@@ -445,7 +467,13 @@ paths:
     post:
       operationId: openSession
       summary: Open a session for Idempotency-Key
-      parameters: []
+      parameters:
+        - name: slot
+          in: query
+          description: In a sharded cluster, open the session at the shard of this hash slot
+          schema:
+            type: integer
+            format: int64
       responses:
         '201':
           description: Opened
@@ -461,7 +489,7 @@ paths:
         default:
           description: >-
             An error. Status 503 means that the request was not executed, and 504 that the write may or may
-            not take effect
+            not take effect. In a sharded cluster, 307 redirects to another shard
           content:
             application/problem+json:
               schema:
@@ -489,7 +517,7 @@ paths:
         default:
           description: >-
             An error. Status 503 means that the request was not executed, and 504 that the write may or may
-            not take effect
+            not take effect. In a sharded cluster, 307 redirects to another shard
           content:
             application/problem+json:
               schema:
@@ -509,7 +537,7 @@ paths:
         default:
           description: >-
             An error. Status 503 means that the request was not executed, and 504 that the write may or may
-            not take effect
+            not take effect. In a sharded cluster, 307 redirects to another shard
           content:
             application/problem+json:
               schema:
@@ -574,6 +602,8 @@ components:
         next:
           type: string
           description: Path and query of the next page; absent on the last one
+        slots:
+          type: string
     CollectionPage:
       type: object
       required:
@@ -993,6 +1023,19 @@ components:
         role:
           type: string
           description: 'The role of the cluster: primary, standby, giving or fenced'
+        shard:
+          type: integer
+          format: int64
+        slots:
+          type: string
+        addresses:
+          type: array
+          items:
+            type: string
+        ranges:
+          type: array
+          items:
+            type: string
         currentRevision:
           type:
             - integer

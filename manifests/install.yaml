@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 87202235afba8a152dec69de34a36561acc688663c10adaf31a4299803ffbab4
+# sha256 of the chart's files: 3a578f200aa6605267c10aa0aced13c4202bdd722a48aee4699c0b8235072dfc
 ---
 apiVersion: v1
 kind: Namespace
@@ -5457,6 +5457,9 @@ rules:
       - get
       - list
       - watch
+      - create
+      - patch
+      - delete
   - apiGroups:
       - paxoskv.dev
     resources:

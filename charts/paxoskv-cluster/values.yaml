@@ -142,5 +142,3 @@ backup: null
 bootstrap: null
 # -- Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role. Requires release 0.4.0 or later. Fields: source, seed, access, resources.
 standby: null
-# -- The operator sets this field on the resources that it creates for spec.shards, and overwrites their spec. Do not set it yourself. Fields: name, shard, split.
-shardOf: null

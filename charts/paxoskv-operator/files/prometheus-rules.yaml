@@ -518,7 +518,7 @@ groups:
   - name: paxoskv-standby
     rules:
       - alert: PaxosKVStandbyStopped
-        expr: max by (namespace, job, paxoskv_dev_cluster, cause) (paxoskv_replication_problem == 1 and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_replication_info{role="standby"} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)))
+        expr: max by (namespace, job, paxoskv_dev_cluster, cause) (paxoskv_replication_problem == 1 and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_replication_info{role="standby"} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))) unless on (namespace, job, paxoskv_dev_cluster) paxoskv_shards > 0
         for: 5m
         labels:
           severity: warning
@@ -527,7 +527,7 @@ groups:
           description: The cause is "{{ $labels.cause }}". The standby keeps its data, but receives no new writes. paxosctl status has the details.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVStandbyStopped.md
       - alert: PaxosKVStandbyLagging
-        expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_standby_lag_seconds and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 60 unless on (namespace, job, paxoskv_dev_cluster) ALERTS{alertname="PaxosKVStandbyStopped", alertstate="firing"}
+        expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_standby_lag_seconds and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 60 unless on (namespace, job, paxoskv_dev_cluster) paxoskv_shards > 0 unless on (namespace, job, paxoskv_dev_cluster) ALERTS{alertname="PaxosKVStandbyStopped", alertstate="firing"}
         for: 5m
         labels:
           severity: warning
@@ -545,7 +545,7 @@ groups:
           description: The cluster has stopped accepting writes, and does not know whether its standby has taken over. It waits until the standby answers.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVSwitchoverStuck.md
       - alert: PaxosKVTwoPrimaries
-        expr: count by (lineage) (group by (lineage, cluster_id) (paxoskv_replication_info{role="primary"} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))) > 1
+        expr: count by (lineage, shard) (group by (lineage, shard, cluster_id) (paxoskv_replication_info{role="primary"} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))) > 1
         for: 2m
         labels:
           severity: critical
@@ -553,3 +553,41 @@ groups:
           summary: Several clusters of the lineage {{ $labels.lineage }} accept writes
           description: '{{ $value }} clusters are primaries of the same data, which is diverging. Stop the one that was replaced by a forced promotion.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVTwoPrimaries.md
+  - name: paxoskv-shards
+    rules:
+      - alert: PaxosKVSplitStuck
+        expr: max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_split_given_hash_slots * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Shard {{ $labels.shard }} ({{ $labels.namespace }}/{{ $labels.job }}) cannot finish its split
+          description: It has stopped serving {{ $value }} hash slots, and does not know whether the new shard has taken them over.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVSplitStuck.md
+      - alert: PaxosKVSplitSlow
+        expr: max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (max_over_time(paxoskv_split_in_progress_seconds[15m]) * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: Shard {{ $labels.shard }} ({{ $labels.namespace }}/{{ $labels.job }}) has been splitting for a long time
+          description: The new shard does not start, or does not catch up. paxosctl shards status has the details.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVSplitSlow.md
+      - alert: PaxosKVShardNotJoined
+        expr: max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_shard_needs_join * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Shard {{ $labels.shard }} ({{ $labels.namespace }}/{{ $labels.job }}) has not joined the other shards
+          description: It was restored or recovered, and serves no hash slot until all shards have confirmed which ones it owns.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVShardNotJoined.md
+      - alert: PaxosKVShardHot
+        expr: max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (rate(process_cpu_seconds_total[5m]) * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0.8 > on (lineage) group_left () (2 * min by (lineage) (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (rate(process_cpu_seconds_total[5m]) * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))))
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: Shard {{ $labels.shard }} ({{ $labels.namespace }}/{{ $labels.job }}) is much busier than another shard
+          description: Its leader uses {{ $value | humanizePercentage }} of a core. A few keys or hash tags probably get most of the requests.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVShardHot.md

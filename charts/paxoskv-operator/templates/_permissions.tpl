@@ -2,7 +2,7 @@
 {{- define "paxoskv-operator.clusterRules" -}}
 - apiGroups: [paxoskv.dev]
   resources: [paxosclusters]
-  verbs: [get, list, watch]
+  verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [paxoskv.dev]
   resources: [paxosclusters/status]
   verbs: [patch]
