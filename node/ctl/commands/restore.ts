@@ -11,7 +11,6 @@ import { DiskFiles } from '../../src/storage/files/disk-files.ts';
 import { timeText } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
-import { shardFolder } from '../archive/shards/shard-folder.ts';
 import { shardNumberOf } from '../cluster/cluster-shards.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
@@ -155,11 +154,12 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
   const warn = (message: string): void => output.warn(message);
   return async () => {
     const { stateAt } = await import('../archive/point-in-time.ts');
-    const { requireAllShards, shardSources } = await import('../archive/shards/archived-shards.ts');
+    const { loneSource, requireAllShards, shardSources } =
+      await import('../archive/shards/archived-shards.ts');
     const isWhole = line.has('shard') && !line.has('alone');
     const sources = isWhole ? await shardSources(destination, target, warn) : undefined;
     const source =
-      sources === undefined ? { destination: shardFolder(destination, shard), target } : sources[shard];
+      sources === undefined ? await loneSource(destination, shard, target, warn) : sources[shard];
     if (source === undefined)
       throw refused(
         `the archive has no shard ${shard} at that time`,

@@ -1,5 +1,6 @@
 /** Starts shards from restored or recovered directories, and checks who serves which keys. */
 import assert from 'node:assert/strict';
+import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { freePortBase } from '../../../node/local/free-ports.ts';
@@ -11,12 +12,14 @@ import type { ReplyValue } from '../../testing/resp-connection.ts';
 import { Site } from '../../testing/standby.ts';
 import { untilSwept } from '../../testing/stepped-split.ts';
 
+const PARENT = archiveDirectory();
+
 /** Runs `paxosctl restore` or `paxosctl recover`, and starts the one replica that it creates. */
 export async function rebuilt(
   t: TestContext,
   ...args: readonly string[]
 ): Promise<{ site: Site; said: Said }> {
-  const [directory, portBase] = [archiveDirectory(), await freePortBase(1)];
+  const [directory, portBase] = [mkdtempSync(path.join(PARENT, 'shard-')), await freePortBase(1)];
   const place = [args[0] === 'recover' ? '--into' : '--dir', path.join(directory, 'replica-0')];
   const said = succeeded(await paxosctl([...args, ...place, ...addressesFor(portBase, 1)]));
   return { site: new Site(t, await RealCluster.start(t, 1, { directory, portBase })), said };

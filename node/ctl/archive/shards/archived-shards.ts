@@ -49,6 +49,21 @@ export async function shardSources(
   }));
 }
 
+/** Returns the source of one shard, regardless of the others. It skips the targets of failed splits. */
+export async function loneSource(
+  root: Destination,
+  shard: number,
+  target: RestoreTarget,
+  warn: Warn,
+): Promise<ShardSource> {
+  const destination = shardFolder(root, shard);
+  if (shard === 0 || target.cluster !== undefined) return { destination, target };
+  const candidates: string[] = [];
+  for (const { archive } of await listArchives(destination, warn))
+    if ((await archive.readShardRecord())?.isOwner !== false) candidates.push(archive.cluster);
+  return { destination, target: candidates.length === 1 ? { ...target, cluster: candidates[0] } : target };
+}
+
 /** The data of a shard may name another one that was not archived. Throws `CommandFailure`. */
 export function requireAllShards(
   state: ShardState | undefined,
