@@ -6,7 +6,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { Authority } from '../../node/src/tls/testing/certificates.ts';
 import { withoutS3 } from '../testing/s3-server.ts';
-import { Cluster } from './testing/cluster.ts';
+import { Cluster, inPod } from './testing/cluster.ts';
 import { NO_METADATA, startS3ForPods } from './testing/s3-for-pods.ts';
 import { SMALL_SPEC, story, type World } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
@@ -119,10 +119,6 @@ async function encryptedCluster(world: World, authority: Authority): Promise<Clu
 
 async function podIds(cluster: Cluster): Promise<string[]> {
   return (await cluster.pods()).map(({ metadata }) => metadata.uid);
-}
-
-function inPod({ namespace, name }: Cluster, script: string): Promise<string> {
-  return namespace.must('exec', `${name}-0`, '--container=node', '--', 'sh', '-ec', script);
 }
 
 /** Sets a thousand keys, and returns all keys. */

@@ -1,5 +1,6 @@
 /** A PaxosCluster and the status of its replicas. */
 import type { BackupStatus, RestoreStatus } from '../../../operator/src/resource/status/backup.ts';
+import type { ShardsStatus } from '../../../operator/src/resource/status/shards.ts';
 import type { StandbyStatus } from '../../../operator/src/resource/status/standby.ts';
 import type { UserStatus } from '../../../operator/src/resource/status/users.ts';
 import { type KubeObject, type Namespace, isReady, type Pod } from './kube.ts';
@@ -39,6 +40,7 @@ export interface PaxosCluster extends KubeObject {
     readonly backup?: BackupStatus;
     readonly restore?: RestoreStatus;
     readonly standby?: StandbyStatus;
+    readonly shards?: ShardsStatus;
     readonly selector?: string;
     readonly binding?: { readonly name: string };
   };
@@ -210,6 +212,11 @@ export class Cluster {
     if (stdout === '') throw new Error(`paxosctl status in ${pod}: ${stderr}`);
     return JSON.parse(stdout) as ReplicaRow[];
   }
+}
+
+/** Runs a shell script beside the first replica. */
+export function inPod({ namespace, name }: Cluster, script: string): Promise<string> {
+  return namespace.must('exec', `${name}-0`, '--container=node', '--', 'sh', '-ec', script);
 }
 
 export function conditionOf(cluster: PaxosCluster, type: string): Condition | undefined {

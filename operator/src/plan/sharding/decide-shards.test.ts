@@ -1,0 +1,217 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { restoredShardsText } from '../../../../node/lib/sharding/restored-shards.ts';
+import {
+  answering,
+  healthy,
+  kindsOf,
+  notBootstrapped,
+  volumeExample,
+  withPods,
+} from '../../../testing/observed-example.ts';
+import { conditionAfter, statusAfter } from '../../../testing/reconciled-status.ts';
+import { decide } from '../decide.ts';
+import { RETRY_MS_MIN, TARGET_START_MS_MAX } from './splits.ts';
+import { ShardWorld } from './testing/shard-world.ts';
+
+const STAGES = ['created', 'seeded', 'given', 'taken', 'dropped'] as const;
+const HALVES = ['0-8191', '8192-16383'];
+const OUTDATED = withPods(healthy(), { 2: { revision: 'old' } });
+const VOTER_DOWN = answering(withPods(healthy(), { 2: { ready: false, running: false } }), { 2: undefined });
+
+const slotsOf = ({ status }: ShardWorld): string[] | undefined =>
+  status.shards?.members.map(({ slots }) => slots);
+
+function conditionText({ status }: ShardWorld, type: string): string {
+  const found = status.conditions.find((each) => each.type === type);
+  return `${found?.status} ${found?.reason}: ${found?.message}`;
+}
+
+function splitUntil(stage: (typeof STAGES)[number]): ShardWorld {
+  const world = new ShardWorld(2);
+  for (const step of ['enable', 'split', 'createShard']) assert.deepEqual(world.reconcile(), [step]);
+  for (let steps = STAGES.indexOf(stage); steps > 0; steps -= 1) world.advance();
+  return world;
+}
+
+test('a new cluster splits until it has all shards, stops its movers, and then changes nothing', () => {
+  const world = new ShardWorld(4).settle();
+  assert.deepEqual(slotsOf(world), ['0-4095', '8192-12287', '4096-8191', '12288-16383']);
+  assert.equal(world.events.filter((reason) => reason === 'SplitCompleted').length, 3);
+  world.desired = 16;
+  const { status } = world.settle();
+  assert.equal(status.shards?.text, '16/16');
+  assert.ok([...world.resources.values()].every(({ split }) => split === undefined));
+  world.nowMs += 3_600_000;
+  assert.deepEqual(world.reconcile(), []);
+  assert.deepEqual(world.status.shards, status.shards);
+});
+
+test('removing the only shard from the spec leaves no trace', () => {
+  const world = new ShardWorld(1).settle();
+  world.desired = 0;
+  assert.deepEqual([world.reconcile(), world.reconcile()], [['disable'], []]);
+  assert.equal(world.status.shards, undefined);
+  assert.ok(world.status.conditions.every(({ type }) => type !== 'ShardsReady'));
+});
+
+test('a paused or hibernated cluster takes no step', () => {
+  for (const change of [{ paused: true }, { hibernated: true }])
+    assert.deepEqual(new ShardWorld(2).reconcile({ spec: { ...healthy().spec, ...change } }), []);
+});
+
+for (const stage of STAGES) {
+  test(`a cluster that is created again continues a split whose target was ${stage}`, () => {
+    const world = splitUntil(stage);
+    world.resources.delete(1);
+    world.status = healthy().status;
+    assert.deepEqual(slotsOf(world.settle()), HALVES);
+    assert.equal(world.group(0).state.handover?.number, 1);
+  });
+
+  test(`a recovered source that has forgotten a ${stage} target keeps it only if it has taken over`, () => {
+    const world = new ShardWorld(2);
+    world.reconcile();
+    const forgetful = world.copyOf(0, 'recovered');
+    world.reconcile();
+    world.reconcile();
+    for (let steps = STAGES.indexOf(stage); steps > 0; steps -= 1) world.advance();
+    const target = world.groups.get(1);
+    world.groups.set(0, forgetful);
+    assert.deepEqual(slotsOf(world.settle()), HALVES);
+    assert.equal(world.group(1) === target, stage === 'taken' || stage === 'dropped');
+    assert.equal(world.group(0).state.ownership?.slots.last, 8_191);
+  });
+
+  test(`a restore to the time at which a target was ${stage} gives each hash slot one owner`, () => {
+    const original = splitUntil(stage);
+    const count = stage === 'taken' || stage === 'dropped' ? 2 : 1;
+    const time = '2026-11-21T16:53:00.000Z';
+    const world = new ShardWorld(count);
+    world.groups.set(0, original.copyOf(0, 'restored'));
+    world.status = {
+      ...world.status,
+      restore: { phase: 'Completed', message: restoredShardsText({ count, time }) },
+    };
+    world.reconcile();
+    assert.deepEqual(world.resources.get(1), count === 2 ? { shard: 1, restoreTime: time } : undefined);
+    if (count === 2) {
+      assert.deepEqual(world.reconcile(), [], 'the join waits for all shards');
+      world.groups.set(1, original.copyOf(1, 'restored'));
+    }
+    assert.deepEqual(slotsOf(world.settle()), count === 2 ? HALVES : ['0-16383']);
+    assert.equal(world.group(0).state.ownership?.slots.last, 16_384 / count - 1);
+  });
+}
+
+test('a failing target is discarded only after the abort is seen, and the next attempt has a new one', () => {
+  const world = splitUntil('seeded');
+  const first = world.group(1);
+  world.nowMs += TARGET_START_MS_MAX;
+  assert.deepEqual(world.reconcile(), [], 'a slow split goes on');
+  world.changes.set(1, { moverTrouble: 'no mover runs' });
+  assert.deepEqual(world.reconcile(), ['abort']);
+  world.changes.set(0, { replication: undefined });
+  assert.deepEqual(world.reconcile(), []);
+  world.changes.clear();
+  assert.deepEqual(world.reconcile(), ['discardShard']);
+  assert.match(world.status.shards?.lastFailure ?? '', /did not run after 15 minutes/);
+  assert.notEqual(world.settle().group(1), first);
+  assert.equal(world.status.shards?.lastFailure, undefined);
+  assert.deepEqual(world.events, ['SplitStarted', 'SplitAborted', 'SplitStarted', 'SplitCompleted']);
+});
+
+test('attempts do not follow each other at once', () => {
+  const world = splitUntil('created');
+  world.log(0, { step: 'abort', number: 1, reason: 'the disk is full' });
+  assert.deepEqual([world.reconcile(), world.reconcile()], [['discardShard'], []]);
+  assert.match(conditionText(world, 'Ready'), /^False Splitting.*the disk is full/);
+  world.nowMs += RETRY_MS_MIN;
+  assert.deepEqual(world.reconcile(), ['split']);
+});
+
+test('no timeout ends a split whose hash slots are given', () => {
+  const world = splitUntil('given');
+  world.changes.set(1, { replication: undefined, moverTrouble: 'no mover runs' });
+  world.nowMs += 100 * TARGET_START_MS_MAX;
+  assert.deepEqual(world.reconcile(), []);
+  assert.partialDeepStrictEqual(world.status.shards?.split, {
+    phase: 'HandingOver',
+    message: 'no mover runs',
+  });
+});
+
+test('no split begins with foreign volumes, a taken name or a wrong certificate', () => {
+  for (const [change, expected] of [
+    [{ volumes: [volumeExample(0)] }, /^False ShardsBlocked.*data of an earlier shard/],
+    [{ fault: 'the name is taken' }, /^False ShardsBlocked: the name is taken/],
+    [{ certificateFault: 'a name is missing' }, /^False ShardCertificateUnusable/],
+  ] as const) {
+    const world = new ShardWorld(2);
+    world.changes.set(1, change);
+    assert.deepEqual([world.reconcile(), world.reconcile()], [['enable'], []]);
+    assert.match(conditionText(world, 'Ready'), expected);
+  }
+});
+
+test('a number of shards that the data cannot reach stalls the cluster', () => {
+  const world = new ShardWorld(4).settle();
+  for (const desired of [0, 2, 6]) {
+    world.desired = desired;
+    assert.deepEqual(world.reconcile(), []);
+    assert.match(conditionText(world, 'Stalled'), /^True ShardsBlocked.*one of 4, 8, 12, 16/);
+  }
+});
+
+test('a deleted shard returns without a seed, even while shard 0 is down, and never starts empty', () => {
+  const world = new ShardWorld(2).settle();
+  world.resources.delete(1);
+  world.changes.set(0, { replication: undefined });
+  world.reconcile();
+  assert.deepEqual(world.resources.get(1), { shard: 1 });
+  const empty = notBootstrapped(3, { spec: { ...healthy().spec, isShard: true } });
+  assert.deepEqual(decide(empty).actions, []);
+  assert.equal(conditionAfter(empty, 'Stalled').reason, 'ShardDataLost');
+});
+
+test('the status names a sick shard, which also holds up the next split', () => {
+  const world = new ShardWorld(4).settle();
+  world.statuses.set(2, statusAfter(VOTER_DOWN));
+  world.desired = 8;
+  assert.deepEqual(world.reconcile(), []);
+  assert.equal(world.status.shards?.text, '3/8 (demo-s2)');
+  assert.match(
+    conditionText(world, 'Ready'),
+    /^False ShardNotReady: demo-s2, which has the hash slots 4096-8191/,
+  );
+});
+
+test('shards restart in turns, and a shard that does not recover keeps its turn', () => {
+  const world = new ShardWorld(3).settle();
+  world.statuses.set(2, statusAfter(OUTDATED));
+  const turns = [OUTDATED, VOTER_DOWN, healthy()].map((first) => {
+    world.statuses.set(1, statusAfter(first));
+    world.reconcile();
+    return world.status.shards?.updating;
+  });
+  assert.deepEqual(turns, [1, 1, 2]);
+  assert.deepEqual(kindsOf(decide(OUTDATED).actions), ['deletePod']);
+  assert.deepEqual(decide({ ...OUTDATED, awaitsTurn: true }).actions, []);
+});
+
+test('no shard gets a turn during a split', () => {
+  const world = splitUntil('seeded');
+  world.reconcile({ pods: OUTDATED.pods });
+  assert.equal(world.status.shards?.updating, undefined);
+});
+
+test('the figures of a busy shard change the status only once a minute', () => {
+  const world = new ShardWorld(1).settle();
+  const counts = [1, 2, 3, 4].map((keys) => {
+    world.nowMs += 30_000;
+    world.changes.set(0, { figures: { keys, dataBytes: keys } });
+    world.reconcile();
+    return world.status.shards?.members[0]?.keys;
+  });
+  assert.equal(new Set(counts.filter((keys) => keys !== undefined)).size, 2);
+});

@@ -1,0 +1,37 @@
+import { Cluster, inPod } from './testing/cluster.ts';
+import { assertFilled, fill, shardsReady, SPLIT_MS } from './testing/shards.ts';
+import { SMALL_SPEC, story } from './testing/story.ts';
+import { untilTrue } from './testing/waiting.ts';
+
+story('all shards are backed up, and restored to one moment beside the original', async (world) => {
+  const { namespace } = world;
+  await namespace.apply({
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: 'backups' },
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+  });
+  const archive = { volume: { claimName: 'backups' } };
+  const demo = await world.createCluster(1, { shards: 2, backup: { destination: archive } });
+  await shardsReady(world, demo, 2);
+  await fill(demo, 'in time');
+  const time = (await inPod(demo, 'date -u +%FT%T.%3NZ')).trim();
+  await fill(demo, 'too late');
+  await demo.annotate({ 'paxoskv.dev/backup': 'all' });
+  for (const shard of [demo, new Cluster(namespace, 'demo-s1')])
+    await untilTrue(`${shard.name} has the requested backup`, SPLIT_MS, async () => {
+      return (await shard.read()).status?.backup?.request?.phase === 'Completed';
+    });
+
+  const restored = new Cluster(namespace, 'restored');
+  await restored.apply({
+    ...SMALL_SPEC,
+    replicas: 1,
+    shards: 2,
+    bootstrap: { recovery: { source: archive, time } },
+  });
+  await shardsReady(world, restored, 2);
+  await assertFilled(restored, 'in time');
+  await fill(restored, 'only in the copy');
+  await assertFilled(demo, 'too late');
+});
