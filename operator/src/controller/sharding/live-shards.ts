@@ -134,7 +134,7 @@ export class LiveShards {
     return trouble && `no mover runs: ${trouble}`;
   }
 
-  /** Copies the spec to the existing shards. The uid keeps a stale cache from creating a deleted one again. */
+  /** Copies the spec to the existing shards. The uid keeps a stale cache from reviving a deleted one. */
   async apply(origins: readonly ShardOrigin[]): Promise<ApplyRefusal[]> {
     const refusals: ApplyRefusal[] = [];
     for (const origin of origins) {
