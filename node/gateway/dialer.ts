@@ -38,6 +38,7 @@ interface Dial {
 export class Dialer {
   readonly #options: DialerOptions;
   readonly #dials = new Map<string, Dial>();
+  #memberLists: readonly Link['members'][] = [];
   #resolvedAtMs = Number.NEGATIVE_INFINITY;
   #hasFoundQuorum = false;
   #hasEnded = false;
@@ -67,10 +68,12 @@ export class Dialer {
     const { gateway, discovery } = this.#options;
     const links: Link[] = [...this.#dials.values()]
       .flatMap(({ socket }) => socket?.link ?? [])
-      .filter((link) => gateway.replicas.links.has(link));
-    discovery.setMembers(links.flatMap((link) => (link.lastStatus?.isServing === true ? link.members : [])));
+      .filter((link) => gateway.links.has(link));
+    this.#noteMembers(
+      links.filter((link) => link.lastStatus?.isServing === true).map((link) => link.members),
+    );
     this.#hasFoundQuorum ||= links.some(({ lastStatus }) => isHealthy(lastStatus));
-    const isComplete = this.unreachable === 0 && gateway.replicas.preferred !== undefined;
+    const isComplete = this.unreachable === 0 && gateway.isAvailable;
     if (nowMs - this.#resolvedAtMs >= RESOLVE_INTERVAL_MS[isComplete ? 'healthy' : 'degraded']) {
       this.#resolvedAtMs = nowMs;
       discovery.refresh();
@@ -99,6 +102,15 @@ export class Dialer {
   end(): void {
     this.#hasEnded = true;
     for (const { socket } of this.#dials.values()) socket?.end();
+  }
+
+  /** Each replica lists the members of all shards, so the lists are merged only when one has changed. */
+  #noteMembers(lists: readonly Link['members'][]): void {
+    const before = this.#memberLists;
+    if (lists.length === before.length && lists.every((list, index) => list === before[index])) return;
+    this.#memberLists = lists;
+    const members = new Map(lists.flat().map((member) => [`${member.host} ${member.port}`, member]));
+    this.#options.discovery.setMembers([...members.values()]);
   }
 
   #connect(address: string, dial: Dial, target: Target): void {

@@ -27,8 +27,8 @@ import { planMemory } from './memory-plan.ts';
 import { Counters, metricsText } from './metrics.ts';
 import type { Options } from './options.ts';
 
-/** The file descriptors of the runtime, the links, name lookups and the admin port. */
-const OWN_DESCRIPTORS = 128;
+/** The file descriptors of the runtime, the links to 16 shards, name lookups and the admin port. */
+const OWN_DESCRIPTORS = 192;
 /** At a stop, the last replies have this long to be delivered after the longest wait for a quorum. */
 const DELIVERY_MS_MAX = 10_000;
 /** All pools of a machine may connect at once when a gateway replaces another. */
@@ -114,7 +114,7 @@ export class GatewayProcess implements AdminPages {
 
   async stop(): Promise<void> {
     const { drainMs, quorumTimeoutMs } = this.#options;
-    const { connections, replicas } = this.#gateway;
+    const { connections, links } = this.#gateway;
     this.#phase = 'stopping';
     this.#logger.log('info', 'stopping', 'stopping: each connection closes after its outstanding replies');
     await pause(drainMs);
@@ -129,7 +129,7 @@ export class GatewayProcess implements AdminPages {
     this.#gateway.stop();
     this.#phase = 'stopped';
     for (const { dialer } of this.#clusters) dialer.end();
-    await waitUntil(() => !hasSockets && replicas.links.size === 0, HALF_CLOSED_MS);
+    await waitUntil(() => !hasSockets && links.size === 0, HALF_CLOSED_MS);
   }
 
   /**

@@ -21,10 +21,15 @@ export function logEvent(logger: Logger, event: GatewayEvent): void {
       return logger.log('debug', 'connection-closed', message, { client, reason });
     }
     case 'preferred': {
-      const { address } = event;
+      const { address, shard } = event;
+      const scope = shard === undefined ? '' : ` for shard ${shard}`;
       if (address === undefined)
-        return logger.log('warn', 'unavailable', 'no primary with a quorum can be reached, so requests wait');
-      return logger.log('info', 'replica-preferred', `using the replica at ${address}`, { address });
+        return logger.log(
+          'warn',
+          'unavailable',
+          `no primary with a quorum can be reached, so requests${scope} wait`,
+        );
+      return logger.log('info', 'replica-preferred', `using the replica at ${address}${scope}`, { address });
     }
     case 'primary': {
       const { cluster } = event;

@@ -46,18 +46,26 @@ export const GATEWAY_METRICS: readonly GatewayMetric[] = [
   metric('ready', '1 if the readiness probe succeeds, and 0 otherwise.', ({ isReady }) => Number(isReady)),
   metric(
     'available',
-    '1 if a serving replica of the primary with a quorum can be reached, and 0 otherwise.',
-    ({ gateway }) => Number(gateway.replicas.preferred !== undefined),
+    '1 if a serving replica of the primary with a quorum can be reached in every shard, and 0 otherwise.',
+    ({ gateway }) => Number(gateway.isAvailable),
+  ),
+  metric(
+    'shard_available',
+    '1 if a serving replica of the shard with a quorum can be reached, and 0 otherwise. Absent without shards.',
+    ({ gateway: { shards } }) =>
+      shards.count === 0
+        ? undefined
+        : Object.fromEntries(shards.needed.map((shard) => [shard.number, Number(shard.isAvailable)])),
+    'shard',
   ),
   metric(
     'replicas',
     'Known addresses of replicas, by state: serving, standby, unavailable (connected, but not usable) or unreachable.',
-    ({ gateway: { replicas }, unreachable }) => ({
-      serving: replicas.usable.length,
-      standby: replicas.standingBy.length,
-      unavailable: replicas.links.size - replicas.usable.length - replicas.standingBy.length,
-      unreachable,
-    }),
+    ({ gateway: { shards, links }, unreachable }) => {
+      const serving = shards.all.flatMap(({ replicas }) => replicas.usable).length;
+      const standby = shards.all.flatMap(({ replicas }) => replicas.standingBy).length;
+      return { serving, standby, unavailable: links.size - serving - standby, unreachable };
+    },
     'state',
   ),
   metric('connections', 'Open connections of applications.', ({ gateway }) => gateway.connections.size),
@@ -78,7 +86,7 @@ export const GATEWAY_METRICS: readonly GatewayMetric[] = [
   ),
   metric(
     'moves_total',
-    'Moves of connections, by reason: failure (of the replica), detached (at its request) or leader.',
+    'Moves of connections, by reason: failure (of the replica), detached (at its request), leader or redirected (to another shard).',
     ({ counters }) => counters.moved,
     'reason',
   ),

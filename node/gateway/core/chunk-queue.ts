@@ -22,6 +22,10 @@ export class ChunkQueue {
     return this.#bytes + this.#chunks * CHUNK_OVERHEAD_BYTES;
   }
 
+  *[Symbol.iterator](): Iterator<string> {
+    for (let chunk = this.#first; chunk !== undefined; chunk = chunk.next) yield chunk.text;
+  }
+
   push(text: string): void {
     if (text === '') return;
     const chunk = { text, next: undefined };
@@ -74,6 +78,6 @@ export class ChunkQueue {
 }
 
 /** A slice would keep the whole text in memory, unnoticed by the budget. Joining two parts makes a copy. */
-function copyOf(text: string, start: number, end: number): string {
+export function copyOf(text: string, start: number, end: number): string {
   return [text.slice(start, end - 1), text.charAt(end - 1)].join('');
 }

@@ -29,6 +29,23 @@ export class ClusterIdentity {
     return this.#primary ?? this.#lineage ?? this.#fixedId;
   }
 
+  get lineage(): string | undefined {
+    return this.#lineage;
+  }
+
+  /** Lets another shard determine the lineage, so that a gateway can start while shard 0 is down. */
+  learnLineage({ lineage, role, term }: LinkStatus): void {
+    if (this.#lineage !== undefined || role !== 'primary' || lineage !== (this.#fixedId ?? lineage)) return;
+    this.#lineage = lineage;
+    this.#term = term;
+  }
+
+  /** Called for the other shards when shard 0 has been replaced by a cluster of another lineage. */
+  forget(): void {
+    this.#lineage = this.#primary = undefined;
+    this.#foreign.clear();
+  }
+
   tick(elapsedMs: number, isAvailable: boolean): void {
     this.#unavailableMs = isAvailable ? 0 : this.#unavailableMs + elapsedMs;
   }

@@ -77,7 +77,7 @@ export class ConnectionBuffers implements Holder {
 
   #charge(): void {
     const { input, output } = this;
-    const bytes = input.memoryBytes + output.incompleteBytes + output.unreadBytes + this.#user.stateBytes;
+    const bytes = input.memoryBytes + output.memoryBytes + this.#user.stateBytes;
     this.#budget.charge(this, bytes - this.#heldBytes);
     this.#heldBytes = bytes;
   }
@@ -93,9 +93,9 @@ export class ConnectionBuffers implements Holder {
   #mayRead(): boolean {
     const { input } = this;
     const budget = this.#budget;
-    if (!budget.isScarce) return input.unsentBytes < UNSENT_BYTES_MAX;
+    if (!budget.isScarce) return input.backlogBytes < UNSENT_BYTES_MAX;
     if (input.memoryBytes <= ALLOWANCE_BYTES) return !budget.isExhausted;
-    if (input.unsentBytes > 0) return false;
+    if (input.backlogBytes > 0) return false;
     return (this.#permittedAt === input.end && !budget.isExhausted) || budget.requestTurn(this);
   }
 

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { backoffMs } from '../../lib/retry/backoff.ts';
 import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
 import type { BufferBudget } from './buffer-budget.ts';
+import { CarriedState } from './carried-state.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
 import {
@@ -20,13 +21,21 @@ import {
   UNREAD_MS_MAX,
 } from './limits.ts';
 import type { Link } from './link.ts';
-import type { Replicas } from './replicas.ts';
+import {
+  isServed,
+  leaveStream,
+  type Leg,
+  type RoutedConnection,
+  type StreamStart,
+} from './sharding/routed-connection.ts';
+import { Router } from './sharding/router.ts';
+import type { Shard, Shards } from './shards.ts';
 import type { Stream, StreamOwner } from './stream.ts';
 
 /** What the connections of a gateway share. */
 export interface ConnectionContext {
   readonly options: GatewayOptions;
-  readonly replicas: Replicas;
+  readonly shards: Shards;
   readonly budget: BufferBudget;
   /** The connections in the order of their numbers. Each removes itself when it is over. */
   readonly connections: Set<Connection>;
@@ -46,18 +55,19 @@ const START: Checkpoint = {
   isResumable: true,
 };
 
-export class Connection implements StreamOwner, BufferUser {
+export class Connection implements RoutedConnection, BufferUser {
   readonly number: number;
+  leg: Leg;
   readonly #socket: ApplicationSocket;
   readonly #context: ConnectionContext;
   readonly #buffers: ConnectionBuffers;
   /** An ending connection only delivers its remaining output. */
   #phase: 'open' | 'ending' | 'closed' = 'open';
   #checkpoint = START;
-  #state = '';
-  #stream: Stream | undefined;
-  /** The link of the current stream, or of the last one. */
-  #link: Link | undefined;
+  /** Undefined until the cluster is known to be sharded. */
+  #router: Router | undefined;
+  /** One bit for each shard at which a stream has been opened. */
+  #reachedShards = 0;
   #attempt = 0;
   /** The streams in a row that ended before `SETTLE_MS`. */
   #shortStreams = 0;
@@ -77,25 +87,46 @@ export class Connection implements StreamOwner, BufferUser {
   #blockedAtMs: number | undefined;
   #blockedMs = 0;
   #hasInputEnded = false;
-  #isDraining = false;
+  #drainMs: number | undefined;
 
   constructor(number: number, socket: ApplicationSocket, context: ConnectionContext) {
     this.number = number;
     this.#socket = socket;
     this.#context = context;
+    this.leg = { shard: context.shards.first, state: CarriedState.NONE, stream: undefined, link: undefined };
     this.#buffers = new ConnectionBuffers(this, socket, context.budget);
   }
 
   get stream(): Stream | undefined {
-    return this.#stream;
+    return this.leg.stream;
   }
 
   get isOpen(): boolean {
     return this.#phase === 'open';
   }
 
-  get hasReachedCluster(): boolean {
-    return this.#attempt > 0;
+  get checkpoint(): Checkpoint {
+    return this.#checkpoint;
+  }
+
+  get blockedMs(): number {
+    return this.#blockedMs;
+  }
+
+  get hasInputEnded(): boolean {
+    return this.#hasInputEnded;
+  }
+
+  get drainMs(): number | undefined {
+    return this.#drainMs;
+  }
+
+  get #isDraining(): boolean {
+    return this.#drainMs !== undefined;
+  }
+
+  hasReached({ number }: Shard): boolean {
+    return (this.#reachedShards & (1 << number)) !== 0;
   }
 
   get hasUnanswered(): boolean {
@@ -105,12 +136,12 @@ export class Connection implements StreamOwner, BufferUser {
   /** True if the application expects replies or pushes, but no replica serves the connection. */
   get isWaiting(): boolean {
     const { isPinned, isResumable } = this.#checkpoint;
-    if (!this.isOpen || !(this.hasUnanswered || isPinned || !isResumable)) return false;
-    return this.#stream?.isAttached !== true || !this.#context.replicas.usable.includes(this.#link as Link);
+    if (this.#router?.isWaiting === true) return true;
+    return this.isOpen && (this.hasUnanswered || isPinned || !isResumable) && !isServed(this.leg);
   }
 
   get stateBytes(): number {
-    return this.#state.length;
+    return this.leg.state.text.length + (this.#router?.heldBytes ?? 0);
   }
 
   get heldBytes(): number {
@@ -122,6 +153,7 @@ export class Connection implements StreamOwner, BufferUser {
   receive(bytes: string): void {
     if (!this.isOpen) return;
     this.#buffers.input.add(bytes);
+    this.#router?.add(bytes);
     this.sendInput();
   }
 
@@ -153,44 +185,60 @@ export class Connection implements StreamOwner, BufferUser {
   // --- Events of the stream ---------------------------------------------------------------------
 
   sendInput(): void {
-    this.#stream?.send(this.#buffers.input, this.#hasInputEnded);
+    if (this.#router !== undefined) return this.place();
+    this.#send();
     this.#buffers.regulate();
   }
 
   receiveOutput(bytes: string, checkpoint: Checkpoint | undefined): void {
-    const { input, output } = this.#buffers;
-    if (output.unreadBytes > 0 && this.#context.budget.isOverdrawn)
+    const { output } = this.#buffers;
+    const { budget } = this.#context;
+    const router = this.#router;
+    if (output.unreadBytes > 0 && budget.isOverdrawn)
       return this.destroy('memory', 'the buffers are full, and the application reads too slowly');
+    if (router?.tour !== undefined && !budget.mayKeep(router.tour.heldBytes + output.incompleteBytes))
+      return this.end(
+        'memory',
+        'the replies of all shards do not fit in the buffers. Use SCAN instead of KEYS',
+      );
     if (checkpoint === undefined) {
       if (!this.#checkpoint.isResumable) output.passThrough();
       output.add(bytes);
-    } else if (checkpoint.answered < this.#checkpoint.answered || checkpoint.answered > input.end) {
-      const range = `${this.#checkpoint.answered} to ${input.end}`;
-      return this.end(
-        'not_resumable',
-        `a checkpoint at ${checkpoint.answered} is outside the input from ${range}`,
-      );
     } else {
-      output.complete(bytes);
-      this.#adopt(checkpoint);
-      if (output.isClosed && !this.#mayOutliveSocket())
-        return this.end('application', 'the application closed it');
+      const complete = router === undefined ? bytes : router.review(bytes, checkpoint);
+      if (complete !== undefined) this.#complete(complete, checkpoint);
     }
-    this.#buffers.regulate();
+    if (router !== undefined) this.place();
+    else if (this.isOpen) this.#buffers.regulate();
+  }
+
+  redirected(slot: number): void {
+    const detail = `hash slot ${slot} belongs to another shard`;
+    if (this.#hasGivenUp()) return this.end('application', 'the application closed it');
+    const obstacle = this.obstacleToMoving();
+    if (obstacle !== undefined) return this.end('not_resumable', `${detail}, but ${obstacle}`);
+    leaveStream(this.leg, 'abandon');
+    this.#context.options.observe({
+      kind: 'moved',
+      client: this.#socket.remoteAddress,
+      reason: 'redirected',
+      detail,
+    });
+    this.#startRouting();
+    this.#router?.redirected(slot);
+    this.place();
   }
 
   move(reason: MoveReason, detail: string): void {
-    // A client that closes a blocked connection has given up, and an element taken for it would be lost.
-    if (this.#hasInputEnded && this.#checkpoint.isBlocked)
-      return this.end('application', 'the application closed it');
+    if (this.#hasGivenUp()) return this.end('application', 'the application closed it');
     const wasRunning = this.hasUnanswered && !this.isWaiting && !this.#checkpoint.isBlocked;
     if (reason === 'detached' && wasRunning && this.#sinceChangeMs >= SETTLE_MS) this.#failedAttempts += 1;
     if (this.#failedAttempts >= FAILED_ATTEMPTS_MAX)
       return this.end('replica', `a request failed ${FAILED_ATTEMPTS_MAX} times in a row (${detail})`);
-    const obstacle = this.#obstacleToMoving();
+    const obstacle = this.obstacleToMoving();
     if (obstacle !== undefined)
       return this.end('not_resumable', `it lost its replica (${detail}) while ${obstacle}`);
-    this.#leaveStream('abandon');
+    leaveStream(this.leg, 'abandon');
     this.#buffers.input.rewind(this.#checkpoint.replayFrom);
     this.#buffers.output.rewind();
     this.#shortStreams = this.#sinceChangeMs < SETTLE_MS ? this.#shortStreams + 1 : 0;
@@ -206,25 +254,36 @@ export class Connection implements StreamOwner, BufferUser {
 
   // --- Decisions of the gateway -----------------------------------------------------------------
 
-  /** Opens a stream if the connection has none and a replica is usable. */
+  /** Chooses the shard, and opens a stream if the connection has none there and a replica is usable. */
   place(): void {
-    if (!this.isOpen || this.#stream !== undefined) return;
-    const delayMs = this.#shortStreams < 2 ? 0 : backoffMs(this.#shortStreams - 2, RESUME_BACKOFF);
-    const link = this.#context.replicas.choose(this.#link);
-    if (link !== undefined && this.#sinceChangeMs >= delayMs) this.#openStream(link);
+    if (!this.isOpen) return;
+    if (this.#context.shards.count > 0) this.#startRouting();
+    const router = this.#router;
+    if (router === undefined && this.leg.stream !== undefined) return;
+    router?.advance();
+    // The replica cannot see the end of the input behind a request that is held back.
+    if (router?.holdsRequest === true && this.#hasGivenUp())
+      this.end('application', 'the application closed it');
+    if (!this.isOpen) return;
+    if (this.leg.stream === undefined && (router === undefined || router.legs.current !== undefined)) {
+      const delayMs = this.#shortStreams < 2 ? 0 : backoffMs(this.#shortStreams - 2, RESUME_BACKOFF);
+      const link = this.leg.shard.replicas.choose(this.leg.link);
+      if (link !== undefined && this.#sinceChangeMs >= delayMs) this.#resumeAt(link);
+    }
+    this.#send();
     this.#buffers.regulate();
   }
 
   /** Moves to a better replica if the application cannot notice it. Returns whether it has moved. */
   followLeader(): boolean {
-    if (this.#stream === undefined || this.#sinceChangeMs < SETTLE_MS) return false;
-    if (!this.#context.replicas.hasBetterThan(this.#link as Link)) {
+    if (this.leg.stream === undefined || this.#sinceChangeMs < SETTLE_MS) return false;
+    if (!this.leg.shard.replicas.hasBetterThan(this.leg.link as Link)) {
       this.#pursuits = 0;
       return false;
     }
     if (this.#sinceChangeMs < backoffMs(this.#pursuits, STAY_BACKOFF)) return false;
-    if (this.#obstacleToMoving() !== undefined) return false;
-    if (this.#stream.isAttached && (this.#checkpoint.isPinned || this.#isDraining)) return false;
+    if (this.obstacleToMoving() !== undefined) return false;
+    if (this.leg.stream.isAttached && (this.#checkpoint.isPinned || this.#isDraining)) return false;
     this.#pursuits += 1;
     this.move('leader', 'another replica is preferred');
     return true;
@@ -234,6 +293,7 @@ export class Connection implements StreamOwner, BufferUser {
   tick(elapsedMs: number, nowMs: number): void {
     const { budget, options } = this.#context;
     this.#sinceChangeMs += elapsedMs;
+    if (this.#drainMs !== undefined) this.#drainMs += elapsedMs;
     if (this.#checkpoint.isBlocked) this.#blockedAtMs ??= nowMs;
     this.#blockedMs = Math.floor(nowMs - (this.#blockedAtMs ?? nowMs));
 
@@ -254,19 +314,20 @@ export class Connection implements StreamOwner, BufferUser {
     // A worker that is between two requests of a job is resumed, so that a replica can drain it.
     this.#quietMs += elapsedMs;
     const isUnused =
-      this.#stream?.isAttached !== true && !this.hasUnanswered && this.#quietMs >= DRAIN_QUIET_MS;
+      this.leg.stream?.isAttached !== true && !this.hasUnanswered && this.#quietMs >= DRAIN_QUIET_MS;
     if (this.#isDraining && isUnused) return this.end('shutdown', 'the gateway is stopping');
 
-    this.#stream?.confirm();
+    this.leg.stream?.confirm();
     this.#buffers.tick(elapsedMs);
+    this.#router?.tick(elapsedMs);
     this.#leaveUnusableReplica(elapsedMs);
     this.place();
   }
 
   /** Lets the replica, which knows where requests end, choose the moment to close the connection. */
   drain(): void {
-    this.#isDraining = true;
-    this.#stream?.drain();
+    this.#drainMs ??= 0;
+    this.#send();
   }
 
   /** Closes the connection once the application has all complete replies. */
@@ -283,16 +344,60 @@ export class Connection implements StreamOwner, BufferUser {
     this.#socket.destroy();
   }
 
+  obstacleToMoving(): string | undefined {
+    const { input, output } = this.#buffers;
+    if (!this.#checkpoint.isResumable) return 'it was in a state that cannot be resumed';
+    if (input.start > this.#checkpoint.replayFrom) return 'a request did not fit in the buffers';
+    return output.isAheadOfCheckpoint ? 'a reply did not fit in the buffers' : undefined;
+  }
+
+  openStream(leg: Leg, link: Link, owner: StreamOwner, start: StreamStart): Stream {
+    assert(leg.stream === undefined, 'OneStream: a connection leaves its stream before it opens another');
+    this.#attempt += 1;
+    this.#reachedShards |= 1 << leg.shard.number;
+    leg.shard.hasSessions = true;
+    leg.link = link;
+    leg.stream = link.open(owner, {
+      connection: this.number,
+      attempt: this.#attempt,
+      remoteAddress: this.#socket.remoteAddress,
+      localAddress: this.#socket.localAddress,
+      state: leg.state.text,
+      ...start,
+    });
+    return leg.stream;
+  }
+
+  /** A client that closes a blocked connection has given up, and an element taken for it would be lost. */
+  #hasGivenUp(): boolean {
+    return this.#hasInputEnded && this.#checkpoint.isBlocked;
+  }
+
   #mayOutliveSocket(): boolean {
     return this.hasUnanswered && !this.#checkpoint.isBlocked && this.#checkpoint.isResumable;
   }
 
   #leaveUnusableReplica(elapsedMs: number): void {
-    const { usable } = this.#context.replicas;
+    const { usable } = this.leg.shard.replicas;
     const isStranded =
-      this.#stream !== undefined && usable.length > 0 && !usable.includes(this.#link as Link);
+      this.leg.stream !== undefined && usable.length > 0 && !usable.includes(this.leg.link as Link);
     this.#strandedMs = isStranded ? this.#strandedMs + elapsedMs : 0;
     if (this.#strandedMs >= STRANDED_MS_MAX) this.move('failure', 'it has no quorum or is not serving');
+  }
+
+  #complete(bytes: string, checkpoint: Checkpoint): void {
+    const { input, output } = this.#buffers;
+    const end = Math.min(input.end, input.released);
+    if (checkpoint.answered < this.#checkpoint.answered || checkpoint.answered > end) {
+      const range = `${this.#checkpoint.answered} to ${end}`;
+      return this.end(
+        'not_resumable',
+        `a checkpoint at ${checkpoint.answered} is outside the input from ${range}`,
+      );
+    }
+    output.complete(bytes);
+    this.#adopt(checkpoint);
+    if (output.isClosed && !this.#mayOutliveSocket()) this.end('application', 'the application closed it');
   }
 
   #adopt(checkpoint: Checkpoint): void {
@@ -306,46 +411,44 @@ export class Connection implements StreamOwner, BufferUser {
     }
     if (checkpoint.replayFrom === checkpoint.answered) this.#context.budget.endTurn(this.#buffers);
     this.#checkpoint = checkpoint;
-    this.#state = checkpoint.state ?? this.#state;
+    if (checkpoint.state !== undefined) {
+      this.leg.state = new CarriedState(checkpoint.state);
+      if (this.#router?.tour === undefined) this.#router?.legs.spreadState();
+    }
     this.#buffers.input.forget(checkpoint.replayFrom);
-    if (checkpoint.wantsConfirmation || this.hasUnanswered) this.#stream?.confirm();
+    if (checkpoint.wantsConfirmation || this.hasUnanswered) this.leg.stream?.confirm();
   }
 
-  #obstacleToMoving(): string | undefined {
-    const { input, output } = this.#buffers;
-    if (!this.#checkpoint.isResumable) return 'it was in a state that cannot be resumed';
-    if (input.start > this.#checkpoint.replayFrom) return 'a request did not fit in the buffers';
-    return output.isAheadOfCheckpoint ? 'a reply did not fit in the buffers' : undefined;
-  }
-
-  #openStream(link: Link): void {
-    assert(this.#stream === undefined, 'OneStream: a connection leaves its stream before it opens another');
-    this.#attempt += 1;
+  #resumeAt(link: Link): void {
+    const { replayFrom, answered } = this.#checkpoint;
     this.#sinceChangeMs = 0;
     this.#strandedMs = 0;
-    this.#link = link;
-    this.#stream = link.open(this, {
-      connection: this.number,
-      attempt: this.#attempt,
-      remoteAddress: this.#socket.remoteAddress,
-      localAddress: this.#socket.localAddress,
-      replayFrom: this.#checkpoint.replayFrom,
-      answered: this.#checkpoint.answered,
-      state: this.#state,
-      blockedMs: this.#blockedMs,
-    });
-    this.#stream.send(this.#buffers.input, this.#hasInputEnded);
-    if (this.#isDraining) this.#stream.drain();
+    this.openStream(this.leg, link, this, { replayFrom, answered, blockedMs: this.#blockedMs });
   }
 
-  #leaveStream(frame: 'abandon' | 'close'): void {
-    if (this.#stream !== undefined) this.#link?.leave(this.#stream, frame);
-    this.#stream = undefined;
+  /** A replica must not close the connection before a tour has reached the other shards. */
+  #send(): void {
+    const { stream } = this.leg;
+    const tour = this.#router?.tour;
+    if (tour !== undefined) stream?.visit(tour.after);
+    stream?.send(this.#buffers.input, this.#hasInputEnded && tour === undefined);
+    if (this.#isDraining && tour === undefined) stream?.drain();
+  }
+
+  /** It has no effect while the beginning of an unanswered request is no longer kept. */
+  #startRouting(): void {
+    const buffers = this.#buffers;
+    if (this.#router !== undefined || buffers.input.start > this.#checkpoint.answered) return;
+    const { budget, shards } = this.#context;
+    const sentEnd = this.#attempt === 0 ? 0 : buffers.input.end;
+    this.#router = new Router({ connection: this, buffers, budget, shards }, sentEnd);
   }
 
   #stopServing(reason: CloseReason, detail: string): void {
     this.#phase = 'ending';
-    this.#leaveStream('close');
+    leaveStream(this.leg, 'close');
+    this.#router?.legs.close();
+    this.#router = undefined;
     this.#buffers.input.clear();
     this.#buffers.output.discardIncomplete();
     this.#context.options.observe({ kind: 'closed', client: this.#socket.remoteAddress, reason, detail });

@@ -29,7 +29,7 @@ export interface LinkSocket {
   close(reason: string): void;
 }
 
-export const MOVE_REASONS = ['failure', 'detached', 'leader'] as const;
+export const MOVE_REASONS = ['failure', 'detached', 'leader', 'redirected'] as const;
 export type MoveReason = (typeof MOVE_REASONS)[number];
 
 export const CLOSE_REASONS = [
@@ -50,8 +50,8 @@ export type GatewayEvent =
       readonly reason: CloseReason;
       readonly detail: string;
     }
-  /** The address is undefined if no replica with a quorum can be reached. */
-  | { readonly kind: 'preferred'; readonly address: string | undefined }
+  /** The address is undefined if no replica with a quorum can be reached, and the shard if there are none. */
+  | { readonly kind: 'preferred'; readonly address: string | undefined; readonly shard: number | undefined }
   | { readonly kind: 'primary'; readonly cluster: string }
   | { readonly kind: 'promotion' }
   | { readonly kind: 'cluster'; readonly cluster: string; readonly previous: string | undefined };

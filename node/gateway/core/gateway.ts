@@ -6,50 +6,52 @@ import assert from 'node:assert/strict';
 import type { ConnectionRange, LinkStatus } from '../../src/gateway-protocol/frames.ts';
 import { PING_INTERVAL_MS, RENEW_INTERVAL_MS } from '../../src/gateway-protocol/limits.ts';
 import { BufferBudget, largestOf } from './buffer-budget.ts';
-import { ClusterIdentity } from './cluster-identity.ts';
 import { Connection, type ConnectionContext } from './connection.ts';
 import type { ApplicationSocket, GatewayOptions, LinkSocket } from './gateway-io.ts';
 import { EXHAUSTED_MS_MAX, MOVES_PER_TICK_MAX, TICK_GAP_MS_MAX } from './limits.ts';
 import { Link, type LinkListener } from './link.ts';
-import { Replicas } from './replicas.ts';
+import type { Replicas } from './replicas.ts';
+import { type Shard, Shards } from './shards.ts';
 
 export class Gateway implements LinkListener {
+  readonly shards: Shards;
+  /** Those of shard 0. */
   readonly replicas: Replicas;
+  /** The shard of each link. A replica that names none counts towards shard 0. */
+  readonly links = new Map<Link, Shard>();
   readonly connections = new Set<Connection>();
   readonly budget: BufferBudget;
   readonly #context: ConnectionContext;
-  readonly #identity: ClusterIdentity;
   #lastConnection = 0;
   #nowMs: number | undefined;
   #pingAtMs = 0;
-  #renewAtMs = 0;
-  /** Whether the cluster may have sessions of this gateway. */
-  #hasSessions = false;
-  /** The cluster of the last preferred replica. */
-  #usedCluster: string | undefined;
   #isDraining = false;
 
   constructor(options: GatewayOptions) {
-    this.#identity = new ClusterIdentity(options.clusterId, options.quorumTimeoutMs);
-    this.replicas = new Replicas(this.#identity);
+    this.shards = new Shards(options);
+    this.replicas = this.shards.first.replicas;
     this.budget = new BufferBudget(options.bufferBytes);
-    const { replicas, connections, budget } = this;
-    this.#context = { options, replicas, connections, orphans: new Set(), budget, stuckMs: 0 };
+    const { shards, connections, budget } = this;
+    this.#context = { options, shards, connections, orphans: new Set(), budget, stuckMs: 0 };
   }
 
   /** Whether a replica has ever been usable, which proves that the cluster supports gateways. */
   get hasServed(): boolean {
-    return this.#usedCluster !== undefined;
+    return this.shards.all.some(({ usedCluster }) => usedCluster !== undefined);
+  }
+
+  /** Whether every shard has a usable replica. */
+  get isAvailable(): boolean {
+    return this.shards.needed.every((shard) => shard.isAvailable);
   }
 
   /** Whether a serving replica takes its cluster for the primary, although the gateway knows a later term. */
   isSuperseded(status: LinkStatus): boolean {
-    return status.role === 'primary' && !this.#identity.isPrimary(status);
+    return status.role === 'primary' && !this.#shardOf(status).identity.isPrimary(status);
   }
 
   accept(socket: ApplicationSocket): Connection {
     this.#lastConnection += 1;
-    this.#hasSessions = true;
     const connection = new Connection(this.#lastConnection, socket, this.#context);
     this.connections.add(connection);
     if (this.#isDraining) connection.drain();
@@ -59,6 +61,7 @@ export class Gateway implements LinkListener {
 
   addLink(socket: LinkSocket): Link {
     const link = new Link(socket, this);
+    this.links.set(link, this.shards.first);
     this.replicas.links.add(link);
     return link;
   }
@@ -67,9 +70,11 @@ export class Gateway implements LinkListener {
   tick(nowMs: number): void {
     const elapsedMs = Math.min(nowMs - (this.#nowMs ?? nowMs), TICK_GAP_MS_MAX);
     this.#nowMs = nowMs;
-    this.replicas.tick(elapsedMs);
-    this.#reviewReplicas();
-    this.#identity.tick(elapsedMs, this.replicas.preferred !== undefined);
+    for (const shard of this.shards.all) {
+      shard.replicas.tick(elapsedMs);
+      this.#reviewReplicas(shard);
+      shard.identity.tick(elapsedMs, shard.isAvailable);
+    }
     this.budget.tick(elapsedMs);
     let moves = 0;
     for (const connection of this.connections) {
@@ -77,10 +82,10 @@ export class Gateway implements LinkListener {
       if (moves < MOVES_PER_TICK_MAX && connection.followLeader()) moves += 1;
     }
     this.#relieveMemory(elapsedMs);
-    if (nowMs >= this.#renewAtMs) this.#renew(nowMs);
+    for (const shard of this.shards.all) if (nowMs >= shard.renewAtMs) this.#renew(shard, nowMs);
     if (nowMs >= this.#pingAtMs) {
       this.#pingAtMs = nowMs + PING_INTERVAL_MS;
-      for (const link of this.replicas.links) link.socket.frames.ping();
+      for (const link of this.links.keys()) link.socket.frames.ping();
     }
   }
 
@@ -93,84 +98,117 @@ export class Gateway implements LinkListener {
   /** Closes the remaining connections at once, and ends all sessions. */
   stop(): void {
     for (const connection of this.connections) connection.destroy('shutdown', 'the gateway has stopped');
-    this.replicas.preferred?.socket.frames.goodbye();
+    for (const { replicas } of this.shards.all) replicas.preferred?.socket.frames.goodbye();
   }
 
   statusReceived(link: Link, status: LinkStatus): void {
-    if (status.isServing) {
-      if (this.#identity.includes(status)) this.#learn(status);
-      else this.#meetCluster(link, status);
+    const shard = this.#shardOf(status);
+    if (this.links.get(link) !== shard) {
+      this.linkClosed(link);
+      this.links.set(link, shard);
+      shard.replicas.links.add(link);
     }
-    this.#reviewReplicas();
+    if (status.isServing) {
+      if (shard.identity.includes(status)) this.#learn(shard, status);
+      else if (shard.number === 0) this.#meetCluster(shard, link, status);
+      else this.#meetShard(shard, link, status);
+    }
+    this.#reviewReplicas(shard);
   }
 
   linkClosed(link: Link): void {
-    this.replicas.links.delete(link);
-    this.#reviewReplicas();
+    const shard = this.links.get(link) as Shard;
+    this.links.delete(link);
+    shard.replicas.links.delete(link);
+    this.#reviewReplicas(shard);
   }
 
-  #learn(status: LinkStatus): void {
-    if (!this.#identity.learn(status)) return;
+  #shardOf(status: LinkStatus): Shard {
+    return this.shards.get(status.shard?.number ?? 0);
+  }
+
+  #learn(shard: Shard, status: LinkStatus): void {
+    if (!shard.identity.learn(status)) return;
     this.#context.options.observe({ kind: 'promotion' });
-    this.#endConnections('a standby has been promoted by force');
+    this.#endConnections([shard], 'a standby has been promoted by force');
   }
 
-  #meetCluster(link: Link, status: LinkStatus): void {
+  /** The other shards are accepted by the lineage that they share with shard 0. */
+  #meetShard(shard: Shard, link: Link, status: LinkStatus): void {
+    const { identity } = this.shards.first;
+    identity.learnLineage(status);
+    if (status.lineage === identity.lineage) this.#meetCluster(shard, link, status);
+    else if (identity.lineage !== undefined)
+      link.close(
+        `it is a shard of the cluster ${status.lineage}, but this gateway uses the cluster ${identity.id}`,
+      );
+  }
+
+  #meetCluster(shard: Shard, link: Link, status: LinkStatus): void {
     const { cluster } = status;
-    const identity = this.#identity;
-    if (!identity.adopts(status, link.socket.isEndpoint)) {
+    const { identity, usedCluster: previous } = shard;
+    const { lineage } = identity;
+    if (!identity.adopts(status, link.socket.isEndpoint || shard.number > 0)) {
       if (identity.id !== undefined)
         link.close(`it belongs to the cluster ${cluster}, but this gateway uses the cluster ${identity.id}`);
       return;
     }
-    const previous = this.#usedCluster;
     this.#context.options.observe({ kind: 'cluster', cluster, previous });
-    if (previous !== undefined) this.#endConnections(`the cluster ${previous} has been replaced`);
+    const replaced = shard.number === 0 && status.lineage !== lineage ? this.shards.all : [shard];
+    if (lineage !== undefined)
+      this.#endConnections(replaced, `the cluster ${previous ?? lineage} has been replaced`);
+    for (const other of replaced.slice(1)) {
+      other.identity.forget();
+      this.#reviewReplicas(other);
+    }
     // A standby that answered earlier may know a later term.
-    for (const { lastStatus } of this.replicas.links)
-      if (lastStatus?.isServing === true && identity.includes(lastStatus)) this.#learn(lastStatus);
+    for (const { lastStatus } of shard.replicas.links)
+      if (lastStatus?.isServing === true && identity.includes(lastStatus)) this.#learn(shard, lastStatus);
   }
 
   /** Ends the connections that may have seen writes which are now lost. */
-  #endConnections(reason: string): void {
+  #endConnections(shards: readonly Shard[], reason: string): void {
     for (const connection of this.connections) {
-      if (connection.hasReachedCluster) connection.end('not_resumable', reason);
+      if (shards.some((shard) => connection.hasReached(shard))) connection.end('not_resumable', reason);
     }
   }
 
-  #reviewReplicas(): void {
-    const before = this.replicas.preferred;
-    this.replicas.review();
-    const { preferred } = this.replicas;
+  #reviewReplicas(shard: Shard): void {
+    const { observe } = this.#context.options;
+    const before = shard.replicas.preferred;
+    shard.replicas.review();
+    this.shards.review();
+    const { preferred } = shard.replicas;
     if (preferred === before) return;
-    this.#context.options.observe({ kind: 'preferred', address: preferred?.socket.address });
+    const number = this.shards.count === 0 ? undefined : shard.number;
+    observe({ kind: 'preferred', address: preferred?.socket.address, shard: number });
     if (preferred === undefined) return;
     const status = preferred.lastStatus as LinkStatus;
-    assert(this.#identity.includes(status), 'OneCluster: a gateway uses only the primary of its own lineage');
-    if (this.hasServed && status.cluster !== this.#usedCluster)
-      this.#context.options.observe({ kind: 'primary', cluster: status.cluster });
-    this.#usedCluster = status.cluster;
+    assert(shard.identity.includes(status), 'OneCluster: a gateway uses only the primary of its own lineage');
+    if (status.cluster !== (shard.usedCluster ?? status.cluster))
+      observe({ kind: 'primary', cluster: status.cluster });
+    shard.usedCluster = status.cluster;
     // The last renewal may have been lost with the previous replica.
-    this.#renewAtMs = 0;
+    shard.renewAtMs = 0;
     for (const connection of this.connections) connection.place();
   }
 
   #relieveMemory(elapsedMs: number): void {
     const context = this.#context;
-    const isStuck = this.budget.isExhausted && this.replicas.preferred !== undefined;
+    const isStuck = this.budget.isExhausted && this.shards.all.some((shard) => shard.isAvailable);
     context.stuckMs = isStuck ? context.stuckMs + elapsedMs : 0;
     if (context.stuckMs >= EXHAUSTED_MS_MAX)
       largestOf(this.connections)?.destroy('memory', 'the buffers are full, and it holds the most');
   }
 
-  #renew(nowMs: number): void {
-    const link = this.replicas.preferred;
+  #renew(shard: Shard, nowMs: number): void {
+    const link = shard.replicas.preferred;
     if (link === undefined) return;
-    this.#renewAtMs = nowMs + RENEW_INTERVAL_MS;
-    if (!this.#hasSessions) return;
+    shard.renewAtMs = nowMs + RENEW_INTERVAL_MS;
+    if (!shard.hasSessions) return;
     const ranges = openRanges(this.connections);
     link.socket.frames.renew(this.#lastConnection, ranges);
-    this.#hasSessions = ranges.length > 0;
+    shard.hasSessions = ranges.length > 0;
   }
 }
 

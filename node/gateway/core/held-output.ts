@@ -4,9 +4,13 @@ import { ChunkQueue } from './chunk-queue.ts';
 import type { ApplicationSocket } from './gateway-io.ts';
 
 export class HeldOutput {
+  /** True while the reply is only one shard's part, which must not be passed through. */
+  isWithheld = false;
   readonly #socket: ApplicationSocket;
   readonly #incomplete = new ChunkQueue();
   readonly #deliverable = new ChunkQueue();
+  /** Pushes from other shards, which wait for the end of a reply that is being passed through. */
+  readonly #inserted = new ChunkQueue();
   /** The size of the write that filled the socket, or 0 while the socket takes more. */
   #socketBytes = 0;
   #isAheadOfCheckpoint = false;
@@ -35,6 +39,27 @@ export class HeldOutput {
     return this.#deliverable.memoryBytes + this.#socketBytes;
   }
 
+  get memoryBytes(): number {
+    return this.incompleteBytes + this.unreadBytes + this.#inserted.memoryBytes;
+  }
+
+  get isBacklogged(): boolean {
+    return this.unreadBytes + this.#inserted.bytes > 0;
+  }
+
+  /** Delivers complete pushes between two replies. */
+  insert(bytes: string): void {
+    if (this.#isClosed) return;
+    (this.#isAheadOfCheckpoint ? this.#inserted : this.#deliverable).push(bytes);
+    this.#deliver();
+  }
+
+  takeIncomplete(): string {
+    const bytes = [...this.#incomplete].join('');
+    this.#incomplete.clear();
+    return bytes;
+  }
+
   /** Adds output that no checkpoint covers yet. */
   add(bytes: string): void {
     this.#incomplete.push(bytes);
@@ -45,11 +70,13 @@ export class HeldOutput {
   complete(bytes: string): void {
     this.#isAheadOfCheckpoint = false;
     this.#incomplete.push(bytes);
+    this.#inserted.moveTo(this.#incomplete);
     this.#release();
   }
 
   /** Delivers output as it arrives, until the next checkpoint. */
   passThrough(): void {
+    if (this.isWithheld) return;
     this.#isAheadOfCheckpoint = true;
     this.#release();
   }
@@ -69,6 +96,7 @@ export class HeldOutput {
 
   clear(): void {
     this.#incomplete.clear();
+    this.#inserted.clear();
     this.#deliverable.clear();
     this.#socketBytes = 0;
   }

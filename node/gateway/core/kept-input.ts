@@ -3,6 +3,10 @@ import assert from 'node:assert/strict';
 import { ChunkQueue } from './chunk-queue.ts';
 
 export class KeptInput {
+  /** The input from this offset on is held back, because it may need another shard. */
+  released = Number.POSITIVE_INFINITY;
+  /** True if what is held back cannot be routed without more input. */
+  isIncomplete = false;
   readonly #sent = new ChunkQueue();
   readonly #unsent = new ChunkQueue();
   #end = 0;
@@ -20,6 +24,15 @@ export class KeptInput {
     return this.#unsent.bytes;
   }
 
+  get sendableBytes(): number {
+    return this.#unsent.bytes - Math.max(0, this.#end - this.released);
+  }
+
+  /** The unsent bytes that will be sent even if the application is not read. */
+  get backlogBytes(): number {
+    return this.isIncomplete ? this.sendableBytes : this.#unsent.bytes;
+  }
+
   get memoryBytes(): number {
     return this.#sent.memoryBytes + this.#unsent.memoryBytes;
   }
@@ -31,9 +44,18 @@ export class KeptInput {
 
   /** Returns the next bytes to send, and keeps them. */
   next(bytesMax: number): string {
-    const bytes = this.#unsent.take(bytesMax);
+    const bytes = this.#unsent.take(Math.min(bytesMax, this.sendableBytes));
     this.#sent.push(bytes);
     return bytes;
+  }
+
+  /** Yields the input from `offset` on, which must be kept. */
+  *from(offset: number): Generator<string> {
+    let skipped = offset - this.start;
+    for (const bytes of [...this.#sent, ...this.#unsent]) {
+      if (skipped < bytes.length) yield bytes.slice(Math.max(0, skipped));
+      skipped -= bytes.length;
+    }
   }
 
   /** Forgets the bytes before `offset` that have been sent. */

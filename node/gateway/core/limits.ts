@@ -74,3 +74,15 @@ export const EXHAUSTED_UNREAD_MS_MAX = 2_000;
 
 /** If memory stays exhausted this long without any reply, the largest connections are closed. */
 export const EXHAUSTED_MS_MAX = 10_000;
+
+/**
+ * In a sharded cluster, a request is held back for at most this many bytes to find its key. That covers the
+ * text of BullMQ's longest script. A later key costs a redirection.
+ */
+export const HEAD_BYTES_MAX = 60 * KIB;
+
+/** The first key of `XREADGROUP` with all its options, within `PXKV.ONCE`, is among this many words. */
+export const HEAD_WORDS_MAX = 16;
+
+/** A replica refuses a longer line, so the gateway need not wait for its end. */
+export const LINE_BYTES_MAX = 64 * KIB;

@@ -51,6 +51,7 @@ export class Link implements ReplicaFrames {
   open(owner: StreamOwner, opening: Opening): Stream {
     this.#lastStream += 1;
     const stream = new Stream(this.#lastStream, owner, this.socket, this.#congested);
+    stream.startedAt = opening.answered;
     this.#streams.set(stream.number, stream);
     this.socket.frames.open(stream.number, opening);
     return stream;
@@ -112,6 +113,15 @@ export class Link implements ReplicaFrames {
 
   end(stream: number, reason: string): void {
     this.#take(stream)?.endedByReplica(reason);
+  }
+
+  redirect(stream: number, slot: number): void {
+    this.#take(stream)?.redirected(slot);
+  }
+
+  covered(number: number, lastSlot: number): void {
+    const stream = this.#streams.get(number);
+    if (stream !== undefined) stream.coveredSlot = lastSlot;
   }
 
   status(status: LinkStatus): void {

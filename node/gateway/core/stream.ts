@@ -1,5 +1,5 @@
 /** One attempt to serve a connection at one replica. It counts credit and confirmations. */
-import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
+import type { Checkpoint, Reentry } from '../../src/gateway-protocol/frames.ts';
 import { INITIAL_CREDIT_BYTES } from '../../src/gateway-protocol/limits.ts';
 import type { LinkSocket, MoveReason } from './gateway-io.ts';
 import type { KeptInput } from './kept-input.ts';
@@ -9,12 +9,17 @@ export interface StreamOwner {
   /** Called when the stream can take more input. */
   sendInput(): void;
   move(reason: MoveReason, detail: string): void;
+  redirected(slot: number): void;
   endedByReplica(detail: string): void;
 }
 
 export class Stream {
   readonly number: number;
-  readonly owner: StreamOwner;
+  owner: StreamOwner;
+  /** The position up to which the connection was answered when the stream was opened or last entered. */
+  startedAt = 0;
+  /** The last hash slot that the reply to the current visit covers. */
+  coveredSlot: number | undefined;
   readonly #socket: LinkSocket;
   readonly #congested: Set<Stream>;
   #inputCredit = INITIAL_CREDIT_BYTES;
@@ -24,6 +29,8 @@ export class Stream {
   #confirmed = 0;
   #isAttached = false;
   #hasFinished = false;
+  #isDraining = false;
+  #visitAfter = -1;
 
   /** The stream adds itself to `congested` when it has to wait for the socket. */
   constructor(number: number, owner: StreamOwner, socket: LinkSocket, congested: Set<Stream>) {
@@ -35,6 +42,10 @@ export class Stream {
 
   get isAttached(): boolean {
     return this.#isAttached;
+  }
+
+  get windowBytes(): number {
+    return this.#windowBytes;
   }
 
   get needsCredit(): boolean {
@@ -63,7 +74,7 @@ export class Stream {
   /** Sends as much as possible. `isComplete` means that the application has ended its input. */
   send(input: KeptInput, isComplete: boolean): void {
     const { frames } = this.#socket;
-    while (input.unsentBytes > 0) {
+    while (input.sendableBytes > 0) {
       if (this.#inputCredit === 0) return;
       if (this.#socket.isCongested) {
         this.#congested.add(this);
@@ -74,7 +85,7 @@ export class Stream {
       this.#confirmed = this.#adopted;
       frames.data(this.number, this.#confirmed, bytes);
     }
-    if (isComplete && !this.#hasFinished) {
+    if (isComplete && input.unsentBytes === 0 && !this.#hasFinished) {
       this.#hasFinished = true;
       frames.finish(this.number);
     }
@@ -111,6 +122,26 @@ export class Stream {
   }
 
   drain(): void {
-    this.#socket.frames.drain(this.number);
+    if (!this.#isDraining) this.#socket.frames.drain(this.number);
+    this.#isDraining = true;
+  }
+
+  park(owner: StreamOwner): void {
+    this.owner = owner;
+    this.confirm();
+    this.#socket.frames.park(this.number);
+  }
+
+  enter(owner: StreamOwner, reentry: Reentry): void {
+    this.owner = owner;
+    this.startedAt = reentry.answered;
+    this.#socket.frames.enter(this.number, reentry);
+  }
+
+  visit(after: number): void {
+    if (after === this.#visitAfter) return;
+    this.#visitAfter = after;
+    this.coveredSlot = undefined;
+    this.#socket.frames.visit(this.number, after);
   }
 }

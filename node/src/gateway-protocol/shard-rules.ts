@@ -39,3 +39,16 @@ export const CURSORS_PER_SHARD = 2 ** 48;
 export function shardOfCursor(cursor = ''): number {
   return /^\d{1,20}$/.test(cursor) ? Math.floor(Number(cursor) / CURSORS_PER_SHARD) : 0;
 }
+
+/** The fields of a connection's state that a gateway reads. `SavedState` describes them. */
+export interface StateFields {
+  readonly user: string | null;
+  readonly password: string | null;
+  readonly protocol: 2 | 3;
+  readonly database: number;
+  readonly tracking: readonly string[] | null;
+  readonly isWatching: boolean;
+  readonly sessionId: number | null;
+  readonly choices: readonly (readonly [position: number, words: readonly string[]])[];
+  readonly subscriptions: object | null;
+}

@@ -6,6 +6,7 @@ import type {
   GatewayFrames,
   LinkStatus,
   Opening,
+  Reentry,
 } from '../../../src/gateway-protocol/frames.ts';
 import { INITIAL_CREDIT_BYTES } from '../../../src/gateway-protocol/limits.ts';
 import type { Connection } from '../connection.ts';
@@ -77,6 +78,7 @@ export class PlayedApplication implements ApplicationSocket {
 interface SeenStream {
   readonly opening: Opening;
   readonly signals: string[];
+  reentry?: Reentry;
   input: string;
   confirmed: number;
   credit: number;
@@ -127,6 +129,9 @@ export class PlayedReplica implements LinkSocket {
     drain: (number) => this.stream(number).signals.push('drain'),
     abandon: (number) => this.stream(number).signals.push('abandon'),
     close: (number) => this.stream(number).signals.push('close'),
+    park: (number) => this.stream(number).signals.push('park'),
+    enter: (number, reentry) => (this.stream(number).reentry = reentry),
+    visit: (number, after) => this.stream(number).signals.push(`visit ${after}`),
     renew: (highest, ranges) => this.renewals.push([highest, ranges]),
     ping: () => undefined,
     goodbye: () => undefined,

@@ -3,6 +3,7 @@
  * restoring it grants nothing that the client could not get by sending commands.
  */
 import { containsSlot } from '../../../lib/sharding/ownership.ts';
+import type { StateFields } from '../../gateway-protocol/shard-rules.ts';
 import { usersOf } from '../../kv/acl/users.ts';
 import { isSavedSubscriptions, type SavedSubscriptions } from '../../pubsub/saved-subscriptions.ts';
 import { keySlot } from '../../redis/key-slot.ts';
@@ -41,7 +42,7 @@ export interface ConnectionState {
 /** What the replica has chosen for an unanswered request, such as the ids that `$` stands for in `XREAD`. */
 export type Choice = readonly [position: number, words: readonly string[]];
 
-export interface SavedState extends ConnectionState {
+export interface SavedState extends ConnectionState, StateFields {
   /** Null if there is no session, so that no unanswered request has entered the log. */
   readonly sessionId: number | null;
   readonly choices: readonly Choice[];

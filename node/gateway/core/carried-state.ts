@@ -1,0 +1,64 @@
+/**
+ * The state of a connection, as one shard has reported it. The gateway reads it only in a sharded cluster,
+ * where the session and the subscriptions belong to one shard, and the rest follows the connection.
+ */
+import type { StateFields } from '../../src/gateway-protocol/shard-rules.ts';
+
+export class CarriedState {
+  static readonly NONE = new CarriedState('');
+  readonly text: string;
+  #fields: Partial<StateFields> | undefined;
+  #common: string | undefined;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+
+  get fields(): Partial<StateFields> {
+    return (this.#fields ??= parse(this.text));
+  }
+
+  get isSubscribed(): boolean {
+    return (this.fields.subscriptions ?? null) !== null;
+  }
+
+  /** Whether the shard sends pushes that the client relies on. */
+  get expectsPushes(): boolean {
+    return this.isSubscribed || (this.fields.tracking ?? null) !== null;
+  }
+
+  /** Whether a stream in this state can continue in the other. If not, it must be opened again. */
+  canBecome({ fields: other }: CarriedState): boolean {
+    const { user, password, protocol, tracking } = this.fields;
+    if (user !== other.user || password !== other.password || protocol !== other.protocol) return false;
+    return tracking === other.tracking || JSON.stringify(tracking) === JSON.stringify(other.tracking);
+  }
+
+  /** Takes over what follows the connection from `latest`. Returns this object if nothing changes. */
+  updatedFrom(latest: CarriedState, answered: number): CarriedState {
+    const hasChoices = latest.fields.choices?.some(([position]) => position > answered) === true;
+    if (latest.text === '' || (!hasChoices && this.#commonText() === latest.#commonText())) return this;
+    const { sessionId = null, subscriptions = null } = this.fields;
+    return new CarriedState(JSON.stringify({ ...latest.fields, sessionId, subscriptions }));
+  }
+
+  /** Asks for a new session. That is safe only if no unanswered request can have run at the shard. */
+  withoutSession(): CarriedState {
+    if ((this.fields.sessionId ?? null) === null) return this;
+    return new CarriedState(JSON.stringify({ ...this.fields, sessionId: null }));
+  }
+
+  #commonText(): string {
+    return (this.#common ??= JSON.stringify({ ...this.fields, sessionId: 0, subscriptions: 0, choices: 0 }));
+  }
+}
+
+/** A damaged state has no fields. The next replica that gets it closes the connection, and says why. */
+function parse(text: string): Partial<StateFields> {
+  try {
+    return text === '' ? {} : { ...(JSON.parse(text) as StateFields) };
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    return {};
+  }
+}

@@ -1,0 +1,89 @@
+/** Moves a connection between the shards, and keeps its legs at those that it is not using. */
+import { CarriedState } from '../carried-state.ts';
+import type { Shard } from '../shards.ts';
+import { ParkedLeg } from './parked-leg.ts';
+import { leaveStream, type Leg, type RoutingParts } from './routed-connection.ts';
+
+export class Legs {
+  /** The shard that got the last request which can change the watched keys. Only its watches are valid. */
+  watching: Shard;
+  readonly #parts: RoutingParts;
+  readonly #parked = new Map<Shard, ParkedLeg>();
+  #isBetweenShards = false;
+
+  constructor(parts: RoutingParts) {
+    this.#parts = parts;
+    this.watching = parts.connection.leg.shard;
+  }
+
+  /** Undefined between `leave` and `enter`. The connection's leg then only holds the latest state. */
+  get current(): Shard | undefined {
+    return this.#isBetweenShards ? undefined : this.#parts.connection.leg.shard;
+  }
+
+  /** All subscriptions of a connection are at one shard, which can therefore count and end them. */
+  get subscribed(): Shard | undefined {
+    const { leg } = this.#parts.connection;
+    if (leg.state.isSubscribed) return leg.shard;
+    return this.#parked.values().find((parked) => parked.leg.state.isSubscribed)?.leg.shard;
+  }
+
+  get heldBytes(): number {
+    let bytes = 0;
+    for (const parked of this.#parked.values()) bytes += parked.heldBytes;
+    return bytes;
+  }
+
+  get isWaiting(): boolean {
+    return this.#parked.values().some((parked) => parked.isWaiting);
+  }
+
+  /** Parks the current leg. No request after `answered` may have run at its shard, or be able to. */
+  leave(answered: number, state = this.#parts.connection.leg.state): void {
+    const { connection, buffers } = this.#parts;
+    const { leg, checkpoint } = connection;
+    // A replica may still be queuing the open transaction again, or be about to close a drained stream.
+    const isRebuilding = checkpoint.replayFrom < answered && leg.stream?.startedAt === answered;
+    if (isRebuilding || connection.drainMs !== undefined) leaveStream(leg, 'abandon');
+    this.#parked.set(leg.shard, new ParkedLeg({ ...leg, state }, answered, this.#parts));
+    leg.stream = undefined;
+    this.#isBetweenShards = true;
+    buffers.input.rewind(checkpoint.replayFrom);
+    buffers.output.rewind();
+  }
+
+  enter(shard: Shard): void {
+    const parked = this.#parked.get(shard) ?? this.#add(shard);
+    this.#parked.delete(shard);
+    this.#isBetweenShards = false;
+    parked.enter(shard === this.watching);
+  }
+
+  /** Called when the state of the connection has changed. */
+  spreadState(): void {
+    for (const parked of this.#parked.values()) parked.follow(this.#parts.connection.leg.state);
+  }
+
+  tick(elapsedMs: number): void {
+    const { connection, shards } = this.#parts;
+    const { shard: own, state } = connection.leg;
+    // In this mode, the client relies on invalidations even from the shards that it has never used.
+    if (state.fields.tracking?.[0] === 'bcast') {
+      for (const shard of shards.needed)
+        if (shard !== own && !this.#parked.has(shard)) this.#add(shard).follow(state);
+    }
+    for (const parked of this.#parked.values()) parked.tick(elapsedMs);
+  }
+
+  close(): void {
+    for (const { leg } of this.#parked.values()) leaveStream(leg, 'close');
+    this.#parked.clear();
+  }
+
+  #add(shard: Shard): ParkedLeg {
+    const leg: Leg = { shard, state: CarriedState.NONE, stream: undefined, link: undefined };
+    const parked = new ParkedLeg(leg, this.#parts.connection.checkpoint.answered, this.#parts);
+    this.#parked.set(shard, parked);
+    return parked;
+  }
+}

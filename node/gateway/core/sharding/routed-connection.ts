@@ -1,0 +1,51 @@
+/** What the routing between shards needs from a connection. */
+import type { Checkpoint, Opening } from '../../../src/gateway-protocol/frames.ts';
+import type { BufferBudget } from '../buffer-budget.ts';
+import type { CarriedState } from '../carried-state.ts';
+import type { ConnectionBuffers } from '../connection-buffers.ts';
+import type { CloseReason } from '../gateway-io.ts';
+import type { Link } from '../link.ts';
+import type { Shard, Shards } from '../shards.ts';
+import type { Stream, StreamOwner } from '../stream.ts';
+
+/** What a connection has at one shard. */
+export interface Leg {
+  readonly shard: Shard;
+  state: CarriedState;
+  stream: Stream | undefined;
+  /** The link of the stream, or of the last one. */
+  link: Link | undefined;
+}
+
+export interface RoutedConnection extends StreamOwner {
+  readonly checkpoint: Checkpoint;
+  /** The leg at which the unanswered requests that have been sent are resolved. */
+  leg: Leg;
+  readonly blockedMs: number;
+  readonly hasInputEnded: boolean;
+  /** How long the gateway has been stopping, or undefined if it is not. */
+  readonly drainMs: number | undefined;
+  /** Why the unanswered input cannot be sent again. */
+  obstacleToMoving(): string | undefined;
+  /** Gives `leg` a new stream on `link`. */
+  openStream(leg: Leg, link: Link, owner: StreamOwner, start: StreamStart): Stream;
+  end(reason: CloseReason, detail: string): void;
+}
+
+export type StreamStart = Pick<Opening, 'replayFrom' | 'answered' | 'blockedMs'>;
+
+export interface RoutingParts {
+  readonly connection: RoutedConnection;
+  readonly buffers: ConnectionBuffers;
+  readonly budget: BufferBudget;
+  readonly shards: Shards;
+}
+
+export function leaveStream(leg: Leg, frame: 'abandon' | 'close'): void {
+  if (leg.stream !== undefined) leg.link?.leave(leg.stream, frame);
+  leg.stream = undefined;
+}
+
+export function isServed({ shard, stream, link }: Leg): boolean {
+  return stream?.isAttached === true && shard.replicas.usable.includes(link as Link);
+}

@@ -1,0 +1,245 @@
+/**
+ * Chooses the shard for each request of one connection, and releases the input up to the first request that
+ * needs another. The connection leaves a shard only when that has answered or disowned all it was sent.
+ */
+import { backoffMs } from '../../../lib/retry/backoff.ts';
+import type { Checkpoint } from '../../../src/gateway-protocol/frames.ts';
+import { mergeOf, shardOfCursor } from '../../../src/gateway-protocol/shard-rules.ts';
+import { keySlot } from '../../../src/redis/key-slot.ts';
+import { CarriedState } from '../carried-state.ts';
+import { DRAIN_QUIET_MS, RESUME_BACKOFF } from '../limits.ts';
+import type { Shard } from '../shards.ts';
+import { Legs } from './legs.ts';
+import { describeRequest, type NamedRequest } from './request-keys.ts';
+import { type RequestHead, RequestScanner } from './request-scanner.ts';
+import type { RoutingParts } from './routed-connection.ts';
+import { Tour } from './tour.ts';
+
+const ENDS_TRANSACTION: ReadonlySet<string> = new Set(['exec', 'discard', 'reset']);
+const USES_WATCHES: ReadonlySet<string> = new Set(['watch', 'unwatch', 'multi', ...ENDS_TRANSACTION]);
+const USES_SUBSCRIPTIONS = /^(?:[ps]?(?:un)?subscribe|reset)$/;
+const NEEDS_FIRST_SHARD: ReadonlySet<string> = new Set(['subscribe', 'psubscribe', 'publish', 'swapdb']);
+const USES_SHARD_CHANNEL: ReadonlySet<string> = new Set(['spublish', 'ssubscribe', 'pubsub|shardnumsub']);
+
+interface Redirection {
+  /** The position before the request. */
+  readonly after: number;
+  readonly slot: number;
+  /** How often this request had been redirected before. */
+  readonly repetitions: number;
+  delayMs: number;
+}
+
+export class Router {
+  readonly legs: Legs;
+  tour: Tour | undefined;
+  readonly #parts: RoutingParts;
+  #scanner: RequestScanner;
+  /** The first request that is held back, and the one after it if the first is `MULTI`. */
+  readonly #held: RequestHead[] = [];
+  /** A transaction stays at the shard of its first key. This is a guess while requests are unanswered. */
+  #transaction: 'none' | 'keyless' | 'bound' = 'none';
+  /** The last request may change the database, on which the route of the next depends. */
+  #awaitsState = false;
+  #redirection: Redirection | undefined;
+
+  /** The input before `sentEnd` may have reached the current shard, and so it stays there. */
+  constructor(parts: RoutingParts, sentEnd: number) {
+    this.#parts = parts;
+    this.legs = new Legs(parts);
+    this.#scanner = this.#scanUnanswered();
+    parts.buffers.input.released = sentEnd;
+  }
+
+  get heldBytes(): number {
+    return this.#scanner.memoryBytes + this.legs.heldBytes + (this.tour?.heldBytes ?? 0);
+  }
+
+  get holdsRequest(): boolean {
+    return this.#held.length > 0;
+  }
+
+  /** Whether the next request, or a push, needs a shard that is unavailable. */
+  get isWaiting(): boolean {
+    return this.#held[0]?.start === this.#parts.connection.checkpoint.answered || this.legs.isWaiting;
+  }
+
+  add(bytes: string): void {
+    this.#scanner.add(bytes);
+  }
+
+  /** Releases as much input as possible. Call this after every change. */
+  advance(): void {
+    const { connection, buffers, shards } = this.#parts;
+    const { input } = buffers;
+    for (;;) {
+      const head = this.#peek(0);
+      // The replica gets an incomplete last request too, so that it sees the end of the input.
+      const isOver = connection.hasInputEnded && this.tour === undefined;
+      input.released = Math.max(input.released, head?.start ?? (isOver ? input.end : this.#scanner.passed));
+      input.isIncomplete = head === undefined;
+      if (head === undefined || this.tour !== undefined) break;
+      if (head.start === input.released && !this.#route(head)) break;
+      this.#held.shift();
+    }
+    const slot = this.tour?.nextSlot;
+    if (slot === undefined || this.legs.current !== undefined) return;
+    const next = shards.ownerOf(slot);
+    if (next?.status?.slots.first === slot) this.legs.enter(next);
+  }
+
+  /** The current shard has ended its stream, and has disowned all unanswered requests. */
+  redirected(slot: number): void {
+    const { connection, buffers } = this.#parts;
+    const after = connection.checkpoint.answered;
+    if (this.tour !== undefined)
+      return connection.end('replica', 'a shard has redirected a command for all shards');
+    const repetitions = this.#redirection?.after === after ? this.#redirection.repetitions + 1 : 0;
+    const delayMs = repetitions === 0 ? 0 : backoffMs(repetitions - 1, RESUME_BACKOFF);
+    this.#redirection = { after, slot, repetitions, delayMs };
+    // Like any other move, this ends all watches.
+    this.legs.watching = connection.leg.shard;
+    this.legs.leave(after);
+    this.#held.length = 0;
+    this.#scanner = this.#scanUnanswered();
+    buffers.input.released = after;
+  }
+
+  /**
+   * Takes the output before a checkpoint. Returns what the connection delivers with that checkpoint, or
+   * undefined if the checkpoint concerns only its shard.
+   */
+  review(bytes: string, checkpoint: Checkpoint): string | undefined {
+    const { connection, buffers } = this.#parts;
+    const { leg } = connection;
+    const { answered } = connection.checkpoint;
+    const { tour } = this;
+    if (checkpoint.answered >= answered && (tour === undefined || checkpoint.answered === answered))
+      return bytes;
+    const state = checkpoint.state === undefined ? leg.state : new CarriedState(checkpoint.state);
+    if (tour !== undefined && checkpoint.answered > answered) {
+      const output = tour.add(buffers.output.takeIncomplete() + bytes, leg.stream?.coveredSlot);
+      if (tour.nextSlot === undefined) {
+        this.#setTour(undefined);
+        return output;
+      }
+      buffers.output.complete(output);
+      const obstacle = connection.obstacleToMoving();
+      if (obstacle === undefined) this.legs.leave(checkpoint.answered, state);
+      else connection.end('not_resumable', `it had to visit another shard while ${obstacle}`);
+    } else {
+      // The replica sent this while its stream was parked.
+      buffers.output.complete(bytes);
+      leg.state = state.updatedFrom(leg.state, answered);
+      leg.stream?.confirm();
+    }
+    if (!checkpoint.isResumable) connection.end('replica', `shard ${leg.shard.number} cannot continue it`);
+    return undefined;
+  }
+
+  tick(elapsedMs: number): void {
+    if (this.#redirection !== undefined) this.#redirection.delayMs -= elapsedMs;
+    this.legs.tick(elapsedMs);
+  }
+
+  #scanUnanswered(): RequestScanner {
+    const { answered } = this.#parts.connection.checkpoint;
+    const scanner = new RequestScanner(answered);
+    for (const bytes of this.#parts.buffers.input.from(answered)) scanner.add(bytes);
+    return scanner;
+  }
+
+  #peek(index: 0 | 1): RequestHead | undefined {
+    const head = this.#held.length === index ? this.#scanner.next() : undefined;
+    if (head !== undefined) this.#held.push(head);
+    return this.#held[index];
+  }
+
+  /** Returns true if the request may go to what is then the current shard. */
+  #route(head: RequestHead): boolean {
+    const { connection, shards } = this.#parts;
+    const { answered, replayFrom } = connection.checkpoint;
+    const isNext = head.start === answered;
+    if (!isNext && this.#awaitsState) return false;
+    if (isNext && replayFrom === answered) this.#transaction = 'none';
+    else if (isNext && this.#transaction === 'none') this.#transaction = 'keyless';
+    const request = describeRequest(head.words);
+    const confinement = isNext && this.#isConfined() ? this.legs.current : undefined;
+    const mayTour = this.#transaction === 'none' && confinement === undefined;
+    const merge = mayTour ? mergeOf(request.name, connection.leg.state.fields.database ?? 0) : undefined;
+    const shard = confinement ?? (merge === undefined ? this.#shardOf(request, head) : shards.ownerOf(0));
+    if (shard === undefined) return false;
+    if (shard !== this.legs.current || merge !== undefined) {
+      if (!isNext || !this.#changeShard(shard, merge !== undefined)) return false;
+      if (merge !== undefined) this.#setTour(new Tour(answered, merge, merge === 'any' ? shards.draw() : 0));
+    }
+    this.#noteSent(request, shard);
+    return true;
+  }
+
+  /** Whether the connection cannot leave its shard, like a monitor or a RESP2 subscriber. */
+  #isConfined(): boolean {
+    const { checkpoint, leg } = this.#parts.connection;
+    if (!checkpoint.isResumable || this.#parts.buffers.input.start > checkpoint.replayFrom) return true;
+    return leg.state.fields.protocol === 2 && leg.state.isSubscribed;
+  }
+
+  /** Returns undefined if the request has to wait. */
+  #shardOf({ name, key, isAboutServer }: NamedRequest, { start, words }: RequestHead): Shard | undefined {
+    const { connection, shards } = this.#parts;
+    const { legs } = this;
+    const { database = 0, isWatching = false } = connection.leg.state.fields;
+    const redirection = this.#redirection;
+    if (redirection?.after === start)
+      return redirection.delayMs > 0 ? undefined : shards.ownerOf(redirection.slot);
+    if (
+      this.#transaction === 'bound' ||
+      (this.#transaction === 'keyless' && (isWatching || key === undefined))
+    )
+      return legs.current;
+    if (USES_SUBSCRIPTIONS.test(name) && legs.subscribed !== undefined) return legs.subscribed;
+    if (isWatching && USES_WATCHES.has(name) && legs.watching.isAvailable) return legs.watching;
+    if (NEEDS_FIRST_SHARD.has(name)) return this.#ownerOf(0);
+    const first = name === 'multi' ? describeRequest(this.#peek(1)?.words ?? []).key : key;
+    if (first !== undefined)
+      return this.#ownerOf(database === 0 || USES_SHARD_CHANNEL.has(name) ? keySlot(first) : 0);
+    const scanned = name === 'scan' && database === 0 ? shards.needed[shardOfCursor(words[1])] : undefined;
+    if (scanned !== undefined) return scanned.isAvailable ? scanned : undefined;
+    return shards.available(isAboutServer || database !== 0 ? shards.first : legs.current);
+  }
+
+  /** The other shards may stay unknown until a client has authenticated, but any shard can say `NOAUTH`. */
+  #ownerOf(slot: number): Shard | undefined {
+    const { connection, shards } = this.#parts;
+    const isAuthenticated = typeof connection.leg.state.fields.user === 'string';
+    return shards.ownerOf(slot) ?? (isAuthenticated ? undefined : shards.available(this.legs.current));
+  }
+
+  #changeShard(shard: Shard, isTour: boolean): boolean {
+    const { connection, buffers } = this.#parts;
+    const { drainMs } = connection;
+    // No replica would see a pause in the requests of a connection that keeps changing shards.
+    if (drainMs !== undefined && (isTour || drainMs >= DRAIN_QUIET_MS)) {
+      connection.end('shutdown', 'the gateway is stopping');
+      return false;
+    }
+    if (buffers.output.incompleteBytes > 0 || buffers.output.isAheadOfCheckpoint) return false;
+    if (shard === this.legs.current) return true;
+    if (this.legs.current !== undefined) this.legs.leave(connection.checkpoint.answered);
+    this.legs.enter(shard);
+    return true;
+  }
+
+  #noteSent({ name, key }: NamedRequest, shard: Shard): void {
+    if (USES_WATCHES.has(name)) this.legs.watching = shard;
+    if (ENDS_TRANSACTION.has(name)) this.#transaction = 'none';
+    else if (this.#transaction === 'none' && name === 'multi') this.#transaction = 'keyless';
+    else if (this.#transaction === 'keyless' && key !== undefined) this.#transaction = 'bound';
+    this.#awaitsState = name === 'select' || name === 'reset';
+  }
+
+  #setTour(tour: Tour | undefined): void {
+    this.tour = tour;
+    this.#parts.buffers.output.isWithheld = tour !== undefined;
+  }
+}

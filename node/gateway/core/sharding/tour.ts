@@ -1,0 +1,83 @@
+/** One request on its way through all shards, in the order of their hash slots. It merges their replies. */
+import { ALL_SLOTS } from '../../../lib/sharding/ownership.ts';
+import type { Merge } from '../../../src/gateway-protocol/shard-rules.ts';
+
+export class Tour {
+  /** The position before the request. */
+  readonly after: number;
+  /** The first hash slot that no reply covers yet, or undefined when the tour is over. */
+  nextSlot: number | undefined = 0;
+  heldBytes = 0;
+  readonly #merge: Merge;
+  readonly #draw: number;
+  readonly #replies: string[] = [];
+
+  /** `draw` chooses among the replies if any of them will do. */
+  constructor(after: number, merge: Merge, draw: number) {
+    this.after = after;
+    this.#merge = merge;
+    this.#draw = draw;
+  }
+
+  /**
+   * Takes the output of one shard, which may have pushes around its reply, and returns what the application
+   * gets now. An error ends the tour. A cluster that is no longer sharded names no `lastSlot`.
+   */
+  add(output: string, lastSlot = ALL_SLOTS.last): string {
+    let start = 0;
+    while (output[start] === '>') start = endOfValue(output, start);
+    const end = endOfValue(output, start);
+    const reply = output.slice(start, end);
+    const isError = reply.startsWith('-');
+    this.#replies.push(reply);
+    this.heldBytes += output.length;
+    this.nextSlot = isError || lastSlot === ALL_SLOTS.last ? undefined : lastSlot + 1;
+    if (this.nextSlot !== undefined) return output.slice(0, start) + output.slice(end);
+    // The reply is empty after `CLIENT REPLY OFF`.
+    if (isError || reply === '') return output;
+    return output.slice(0, start) + this.#merged(reply) + output.slice(end);
+  }
+
+  #merged(last: string): string {
+    const replies = this.#replies;
+    switch (this.#merge) {
+      case 'last':
+        return last;
+      case 'sum':
+      case 'concatenation': {
+        const total = replies.reduce((sum, reply) => sum + numberAt(reply, 0), 0);
+        return `${last[0]}${total}\r\n${replies.map((reply) => reply.slice(endOfLine(reply, 0))).join('')}`;
+      }
+      case 'conjunction':
+        // Lists of zeros and ones have their elements at the same offsets.
+        return last.replaceAll(':1', (one, at: number) =>
+          replies.every((reply) => reply.startsWith(one, at)) ? one : ':0',
+        );
+      case 'any': {
+        const found = replies.filter((reply) => /^\$\d/.test(reply));
+        return found[this.#draw % found.length] ?? last;
+      }
+    }
+  }
+}
+
+/** Knows the types that pushes and the replies of tours have. */
+function endOfValue(text: string, start: number): number {
+  let at = start;
+  for (let missing = 1; missing > 0 && at < text.length; missing -= 1) {
+    const type = text[at];
+    const size = numberAt(text, at);
+    at = endOfLine(text, at);
+    if (type === '$' && size >= 0) at += size + 2;
+    else if ((type === '*' || type === '>') && size > 0) missing += size;
+  }
+  return at;
+}
+
+function endOfLine(text: string, start: number): number {
+  return text.indexOf('\n', start) + 1 || text.length;
+}
+
+function numberAt(text: string, start: number): number {
+  return Number(text.slice(start + 1, endOfLine(text, start)));
+}

@@ -1,0 +1,83 @@
+/** The groups of replicas that a gateway uses. A cluster that is not sharded counts as shard 0. */
+import { containsSlot } from '../../lib/sharding/ownership.ts';
+import type { LinkStatus } from '../../src/gateway-protocol/frames.ts';
+import { ClusterIdentity } from './cluster-identity.ts';
+import type { GatewayOptions } from './gateway-io.ts';
+import { Replicas } from './replicas.ts';
+
+export class Shard {
+  readonly number: number;
+  readonly identity: ClusterIdentity;
+  readonly replicas: Replicas;
+  /** The cluster of the last preferred replica. */
+  usedCluster: string | undefined;
+  renewAtMs = 0;
+  /** Whether the shard may have sessions of this gateway. */
+  hasSessions = false;
+
+  constructor(number: number, identity: ClusterIdentity) {
+    this.number = number;
+    this.identity = identity;
+    this.replicas = new Replicas(identity);
+  }
+
+  get isAvailable(): boolean {
+    return this.replicas.preferred !== undefined;
+  }
+
+  /** Undefined if the shard is unavailable, or if the cluster is not sharded. */
+  get status(): LinkStatus['shard'] {
+    return this.replicas.preferred?.lastStatus?.shard;
+  }
+}
+
+export class Shards {
+  readonly first: Shard;
+  /** By number. It includes the targets of splits, which may never serve. */
+  readonly all: Shard[];
+  /** The number of shards that the replicas last reported, or 0 if the cluster is not sharded. */
+  count = 0;
+  readonly #timeoutMs: number;
+  #draws = 0;
+
+  constructor({ clusterId, quorumTimeoutMs }: GatewayOptions) {
+    this.#timeoutMs = quorumTimeoutMs;
+    this.first = new Shard(0, new ClusterIdentity(clusterId, quorumTimeoutMs));
+    this.all = [this.first];
+  }
+
+  /** The shards that the cluster needs to serve all keys. */
+  get needed(): readonly Shard[] {
+    return this.all.slice(0, Math.max(1, this.count));
+  }
+
+  get(number: number): Shard {
+    while (this.all.length <= number)
+      this.all.push(new Shard(this.all.length, new ClusterIdentity(undefined, this.#timeoutMs)));
+    return this.all[number] as Shard;
+  }
+
+  /** Call this after the replicas of a shard have been reviewed. */
+  review(): void {
+    const counts = this.all.filter((shard) => shard.isAvailable).map(({ status }) => status?.count ?? 0);
+    if (counts.length > 0) this.count = Math.max(...counts);
+    if (this.count > 0) this.get(this.count - 1);
+  }
+
+  /** Returns the available shard that claims the hash slot. Of two, the later one has taken it in a split. */
+  ownerOf(slot: number): Shard | undefined {
+    return this.all.findLast(
+      ({ isAvailable, status }) => isAvailable && (status === undefined || containsSlot(status.slots, slot)),
+    );
+  }
+
+  /** Returns `preferred` if it is available, and otherwise any shard that is. */
+  available(preferred: Shard | undefined): Shard | undefined {
+    return preferred?.isAvailable === true ? preferred : this.all.find((shard) => shard.isAvailable);
+  }
+
+  /** Counts up, so that `RANDOMKEY` takes the shards in turn. */
+  draw(): number {
+    return (this.#draws += 1);
+  }
+}
