@@ -143,14 +143,15 @@ export class Dispatcher implements Caller {
   #runInShard(entry: CommandEntry, args: readonly string[], shards: PortShards): boolean {
     const { responder } = this;
     this.#shardGate ??= new ShardGate(this, this.#parts, shards);
-    const verdict = this.#shardGate.check(entry, args, responder.arrivedMs);
+    const verdict =
+      this.#shardGate.check(entry, args, responder.arrivedMs) ?? this.resumable?.prepare(entry, args);
     if (verdict === 'later') return false;
     if (verdict instanceof ErrorReply) {
       this.#survey.note(entry, args);
       return this.#refuse(entry, verdict);
     }
     if (verdict === 'alone' && responder instanceof RedirectingResponder) this.#router.repeater = responder;
-    this.#run(entry, args);
+    this.#run(entry, typeof verdict === 'object' ? verdict : args);
     this.#router.repeater = undefined;
     return true;
   }

@@ -104,7 +104,9 @@ export class RequestRouter {
   #readStale(name: string, given: readonly string[], code: number, args: readonly string[]): void {
     const reply = this.#responder.open(name, 'server');
     const outcome = this.#access.replica.readStale(code, args, this.#responder, reply.token);
-    this.#responder.settleExecuted(reply, outcome);
+    const shown = this.#resumable === undefined ? outcome : this.#resumable.review(reply, outcome);
+    if (shown === undefined) return;
+    this.#responder.settleExecuted(reply, shown);
     this.#parts.replies.keepAheadOfPushes(reply);
     this.#caller.client.tracking?.answeredAtOnce(name, given, outcome);
     this.#parts.backpressure.repliedLocally();

@@ -76,9 +76,7 @@ export class ShardGuard {
 
   /** Tells the gateway where a command for all shards continues, once that can no longer change back. */
   endVisit({ slots }: Ownership): void {
-    if (this.#parts.server.sharding?.replication.isSplitPending === true)
-      this.#parts.connection.interrupt(SPLITTING);
-    else this.#stream.covered(slots.last);
+    if (!this.#postponesVisit()) this.#stream.covered(slots.last);
   }
 
   /** A redirection waits until the gateway has all earlier replies, because only this shard keeps them. */
@@ -92,6 +90,13 @@ export class ShardGuard {
     if (this.#redirection === undefined || after < this.#redirection.after)
       this.#redirection = { after, slot };
     this.redirectIfDue();
+  }
+
+  /** Has the gateway repeat the request if it is not yet known which shard gets a range. */
+  #postponesVisit(): boolean {
+    const isPending = this.#parts.server.sharding?.replication.isSplitPending === true;
+    if (isPending) this.#parts.connection.interrupt(SPLITTING);
+    return isPending;
   }
 
   #lacksVisit(command: string, database: number, previous: number): boolean {
@@ -114,6 +119,7 @@ export class ShardGuard {
         `CROSSSLOT '${command}' may need other shards: send it outside of ${isOnce ? 'PXKV.ONCE' : 'MULTI'}`,
       );
     if (this.#lacksVisit(command, database, previous)) return new NotOwned(0);
+    if (previous === this.#stream.visitAfter && this.#postponesVisit()) return 'later';
     if (this.#scripts.holds(command, own)) return 'later';
     if (isScan) return prepareScan(args, ownership);
     return this.#refusalOf(command, own, ownership) ?? args;
