@@ -90,10 +90,9 @@ test('a standby reports its lag and its problem, until it becomes the primary', 
 });
 
 test('a split is reported by its source, and does not count as a switchover', async () => {
-  const replica = new StoreReplica();
   const split = { shard: 1, slots: { first: 12_288, last: 16_383 }, endpoints: [] };
   const shards = [{ shard: 0, firstSlot: 0, endpoints: [] }];
-  let replication: ReplicationStatus = {
+  let replication: typeof STANDBY_STATUS = {
     ...STANDBY_STATUS,
     role: 'primary',
     handover: { number: 1, from: 'west', to: 'new', phase: 'given', openedAtMs: 98_000, reason: null, split },
