@@ -18,6 +18,10 @@ export class CarriedState {
     return (this.#fields ??= parse(this.text));
   }
 
+  get isAuthenticated(): boolean {
+    return typeof this.fields.user === 'string';
+  }
+
   get isSubscribed(): boolean {
     return (this.fields.subscriptions ?? null) !== null;
   }

@@ -121,7 +121,7 @@ export class Connection implements RoutedConnection, BufferUser {
     return this.#drainMs;
   }
 
-  get #isDraining(): boolean {
+  #isDraining(): boolean {
     return this.#drainMs !== undefined;
   }
 
@@ -249,7 +249,7 @@ export class Connection implements RoutedConnection, BufferUser {
 
   endedByReplica(detail: string): void {
     if (this.#hasInputEnded) this.end('application', detail);
-    else this.end(this.#isDraining ? 'shutdown' : 'replica', detail);
+    else this.end(this.#isDraining() ? 'shutdown' : 'replica', detail);
   }
 
   // --- Decisions of the gateway -----------------------------------------------------------------
@@ -283,7 +283,7 @@ export class Connection implements RoutedConnection, BufferUser {
     }
     if (this.#sinceChangeMs < backoffMs(this.#pursuits, STAY_BACKOFF)) return false;
     if (this.obstacleToMoving() !== undefined) return false;
-    if (this.leg.stream.isAttached && (this.#checkpoint.isPinned || this.#isDraining)) return false;
+    if (this.leg.stream.isAttached && (this.#checkpoint.isPinned || this.#isDraining())) return false;
     this.#pursuits += 1;
     this.move('leader', 'another replica is preferred');
     return true;
@@ -315,7 +315,7 @@ export class Connection implements RoutedConnection, BufferUser {
     this.#quietMs += elapsedMs;
     const isUnused =
       this.leg.stream?.isAttached !== true && !this.hasUnanswered && this.#quietMs >= DRAIN_QUIET_MS;
-    if (this.#isDraining && isUnused) return this.end('shutdown', 'the gateway is stopping');
+    if (this.#isDraining() && isUnused) return this.end('shutdown', 'the gateway is stopping');
 
     this.leg.stream?.confirm();
     this.#buffers.tick(elapsedMs);
@@ -432,7 +432,7 @@ export class Connection implements RoutedConnection, BufferUser {
     const tour = this.#router?.tour;
     if (tour !== undefined) stream?.visit(tour.after);
     stream?.send(this.#buffers.input, this.#hasInputEnded && tour === undefined);
-    if (this.#isDraining && tour === undefined) stream?.drain();
+    if (this.#isDraining() && tour === undefined) stream?.drain();
   }
 
   /** It has no effect while the beginning of an unanswered request is no longer kept. */

@@ -35,7 +35,7 @@ export interface Checkpoint {
   readonly answered: number;
   /** The offset from which input is sent again after a move. It stays at the start of an open `MULTI`. */
   readonly replayFrom: number;
-  /** The state of the connection, which is opaque to the gateway. Undefined if it has not changed. */
+  /** The state of the connection as JSON: see `StateFields`. Undefined if it has not changed. */
   readonly state: string | undefined;
   /** The replica waits for the confirmation of this checkpoint. */
   readonly wantsConfirmation: boolean;
@@ -136,7 +136,9 @@ export interface ReplicaFrames extends CreditFrames {
   detach(stream: number, reason: string): void;
   /** The connection is over. The gateway delivers the output up to the last checkpoint, and closes it. */
   end(stream: number, reason: string): void;
-  /** The stream is over. No unanswered request has run or will run here, and the first needs this hash slot. */
+  /**
+   * The stream is over. No unanswered request has run or will run here, and the first needs this hash slot.
+   */
   redirect(stream: number, slot: number): void;
   /** Precedes the reply to a visit, which covers the hash slots up to `lastSlot`. */
   covered(stream: number, lastSlot: number): void;

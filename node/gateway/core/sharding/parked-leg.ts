@@ -1,6 +1,7 @@
 /**
  * Keeps a connection's stream at a shard that has answered all its requests, and passes its pushes on. A lost
- * stream is replaced at once only if the client expects pushes from the shard.
+ * stream is replaced at once only if the client expects pushes from the shard, or at shard 0, which
+ * answers `CLIENT LIST`.
  */
 import { backoffMs } from '../../../lib/retry/backoff.ts';
 import type { Checkpoint } from '../../../src/gateway-protocol/frames.ts';
@@ -40,6 +41,7 @@ export class ParkedLeg implements StreamOwner {
   follow(latest: CarriedState): void {
     if (this.leg.state.canBecome(latest)) return;
     this.move();
+    this.leg.link = undefined;
     this.leg.state = this.leg.state.updatedFrom(latest, this.#answered);
   }
 
@@ -127,7 +129,8 @@ export class ParkedLeg implements StreamOwner {
 
   #reopen(): void {
     const { leg } = this;
-    if (!leg.state.expectsPushes || this.#ageMs < backoffMs(this.#shortStreams, RESUME_BACKOFF)) return;
+    const isNeeded = leg.state.expectsPushes || (leg.shard.number === 0 && leg.state.isAuthenticated);
+    if (!isNeeded || this.#ageMs < backoffMs(this.#shortStreams, RESUME_BACKOFF)) return;
     const link = leg.shard.replicas.choose(leg.link);
     if (link === undefined) return;
     this.#shortStreams += 1;

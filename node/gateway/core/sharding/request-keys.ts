@@ -14,10 +14,9 @@ const ANYWHERE = names(`asking auth client|caching client|reply discard echo exe
   pxkv.rollbackonerror pxkv.stoponerror quit readonly readwrite reset select unwatch wait waitaof`);
 
 /** These concern a server, and go to shard 0 while it is available, so that their replies are consistent. */
-const ABOUT_SERVER =
-  names(`bgrewriteaof bgsave cluster command dbsize debug flushall flushdb info keys lastsave
-  latency lolwut module monitor pfselftest psubscribe publish punsubscribe randomkey replconf replicaof role
-  save scan slaveof slowlog subscribe swapdb sync time unsubscribe`);
+const ABOUT_SERVER = names(`bgrewriteaof bgsave cluster command dbsize debug flushall flushdb info keys
+  lastsave latency lolwut module monitor pfselftest psubscribe publish punsubscribe randomkey replconf
+  replicaof role save scan slaveof slowlog subscribe swapdb sync time unsubscribe`);
 
 const KEY_IS_SECOND = names('bitop memory object pfdebug pubsub|shardnumsub xgroup xinfo');
 const COUNT_IS_FIRST = names('lmpop msetex sintercard zdiff zinter zintercard zmpop zunion');

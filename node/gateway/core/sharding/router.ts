@@ -211,7 +211,7 @@ export class Router {
   /** The other shards may stay unknown until a client has authenticated, but any shard can say `NOAUTH`. */
   #ownerOf(slot: number): Shard | undefined {
     const { connection, shards } = this.#parts;
-    const isAuthenticated = typeof connection.leg.state.fields.user === 'string';
+    const { isAuthenticated } = connection.leg.state;
     return shards.ownerOf(slot) ?? (isAuthenticated ? undefined : shards.available(this.legs.current));
   }
 

@@ -185,16 +185,16 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
 
   /** Called last before the current request runs. What has already run here must get its reply here. */
   prepare(entry: CommandEntry, args: readonly string[]): Prepared {
-    const ownership = this.#ownership;
+    const ownership = this.#ownership();
     if (ownership === null || Math.max(this.#position - 1, this.#start.answered) < this.#executed)
       return args;
-    return this.#guard.prepare(fullName(entry, args), args, this.#previous, ownership);
+    return this.#guard().prepare(fullName(entry, args), args, this.#previous, ownership);
   }
 
   /** See `ShardGuard.review`. */
   review(reply: PendingReply, outcome: Outcome): Outcome | undefined {
-    const ownership = this.#ownership;
-    return ownership === null ? outcome : this.#guard.review(reply, outcome, ownership);
+    const ownership = this.#ownership();
+    return ownership === null ? outcome : this.#guard().review(reply, outcome, ownership);
   }
 
   /** Called when the current request gets its entry in the reply queue. */
@@ -220,8 +220,8 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
 
   /** Called before a reply is queued. A transaction changes subscriptions only now. */
   settling(reply: PendingReply): void {
-    if (reply.previousPosition === this.#stream.visitAfter && this.#ownership !== null)
-      this.#guard.endVisit(this.#ownership);
+    const visited = reply.previousPosition === this.#stream.visitAfter ? this.#ownership() : null;
+    if (visited !== null) this.#guard().endVisit(visited);
     const { resumableSubscriber } = this.#caller.client;
     if (resumableSubscriber === undefined || (reply.name !== 'exec' && reply.name !== 'pxkv.once')) return;
     const { bookmark } = resumableSubscriber;
@@ -295,15 +295,17 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     return replayFrom >= this.#unrepeatable && !(this.#parts.connection.isEnding && answered >= this.#opened);
   }
 
-  get #ownership(): Ownership | null {
+  #ownership(): Ownership | null {
     return this.#parts.server.sharding?.replication.ownership ?? null;
   }
 
-  get #guard(): ShardGuard {
+  #guard(): ShardGuard {
     return (this.#shardGuard ??= new ShardGuard(this.#stream, this.#parts, this.#writer));
   }
 
-  /** The login, tracking and subscriptions stay as they are, because a gateway changes them in a new stream. */
+  /**
+   * The login, tracking and subscriptions stay as they are, because a gateway changes them in a new stream.
+   */
   #enter({ replayFrom, answered, blockedMs, keepsWatches, state: text }: Reentry): void {
     const { parser, replies, transaction } = this.#parts;
     const isIdle = replies.length === 0 && parser.isBetweenRequests && this.#opened === this.#position;
