@@ -1,4 +1,4 @@
-/** The directories of a local cluster's shards. The replicas of shard 0 stay where they were without shards. */
+/** The directories of a local cluster's shards. The replicas of shard 0 are at the top level. */
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { parseInteger } from '../lib/cli/command-line.ts';

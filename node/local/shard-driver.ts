@@ -143,11 +143,13 @@ export class ShardDriver {
   async #enable(group: Group): Promise<Progress> {
     if (this.#goal === undefined) return [];
     if (group.status.version < SINCE.replication) return 'the cluster version has not been raised yet';
+    writeShardGoal(this.#options.directory, this.#goal);
     const failure = await attempt(enableSharding(group, this.#endpoints(0), this.#signal));
     if (!(failure instanceof Error)) return undefined;
     const isFinal =
       failure instanceof CommandFailure && failure.exitCode === EXIT.refused && !isRefusal(failure, 503);
     if (!isFinal) throw failure;
+    writeShardGoal(this.#options.directory, undefined);
     this.#giveUp(failure.message);
     return [];
   }

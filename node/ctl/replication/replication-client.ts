@@ -23,6 +23,8 @@ export interface StatusWanted extends Partial<Patience> {
 }
 
 export interface Voters {
+  /** The last slot that they are known to have chosen. */
+  readonly chosen: number;
   readonly count: number;
   readonly areConnected: boolean;
   readonly hasConnectedLearner: boolean;
@@ -73,7 +75,7 @@ export class ReplicationClient {
   }
 
   async voters({ isWanted }: StatusWanted = {}): Promise<Voters> {
-    const { id, members } = await this.link.ask({
+    const { id, members, chosen } = await this.link.ask({
       path: '/v1/status',
       signal: this.#signal,
       parse: (answer) => {
@@ -85,6 +87,7 @@ export class ReplicationClient {
     const isConnected = (member: (typeof members)[number]): boolean => member.connected || member.id === id;
     const voters = members.filter(({ voter }) => voter);
     return {
+      chosen,
       count: voters.length,
       areConnected: voters.every(isConnected),
       hasConnectedLearner: members.some((member) => !member.voter && isConnected(member)),

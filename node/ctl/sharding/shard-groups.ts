@@ -28,7 +28,7 @@ export async function readGroup(connections: Connections, signal: AbortSignal): 
   return { connections, status: await throughElection(() => clientOf(connections, signal).status(), signal) };
 }
 
-/** Visits the shards, starting from the endpoints of any one. Yields a failure for one that is unavailable. */
+/** Visits the shards, starting from any one. Yields a failure for one that is unavailable. */
 export async function* eachShard(
   given: Connections,
   signal: AbortSignal,

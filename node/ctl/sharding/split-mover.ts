@@ -111,7 +111,7 @@ export class SplitMover {
     // The last status of a target that has failed still says which split has to be aborted.
     const status = taker instanceof Error ? clients.target.latest : taker;
     if (status === undefined) return { source, target: undefined };
-    this.#track(status, nowMs);
+    if (status.cluster !== this.#cluster) this.#startOver(status.cluster, nowMs);
     if (source === undefined) this.#convergence.excuse(nowMs);
     const { hasAllVoters, archiveObstacle } = this.#inspected;
     const target = { status, hasAllVoters: hasAllVoters && status === taker, uncertaintyMs: nowMs - beganMs };
@@ -120,15 +120,12 @@ export class SplitMover {
     return observation;
   }
 
-  #track({ cluster, following }: ReplicationStatus, nowMs: number): void {
-    if (cluster !== this.#cluster) {
-      this.#cluster = cluster;
-      this.#convergence = new Convergence();
-      this.#inspected = { atMs: -Infinity, hasAllVoters: false, archiveObstacle: undefined };
-      this.#wasReady = false;
-      this.#explainAtMs = nowMs + EXPLAIN_MS;
-    }
-    if (following !== null) this.#convergence.note(nowMs, following);
+  #startOver(cluster: string, nowMs: number): void {
+    this.#cluster = cluster;
+    this.#convergence = new Convergence();
+    this.#inspected = { atMs: -Infinity, hasAllVoters: false, archiveObstacle: undefined };
+    this.#wasReady = false;
+    this.#explainAtMs = nowMs + EXPLAIN_MS;
   }
 
   /** A target may begin with one voter, and must not take its range before the others have joined. */
@@ -142,6 +139,13 @@ export class SplitMover {
         : archiveReadiness(archiver, this.#cluster ?? '', signal),
     ]);
     const atMs = performance.now();
+    const following = target.latest?.following ?? null;
+    // The target learns the end of the source's log only with each read, which may have been long ago.
+    if (following !== null && !(wanted instanceof Error))
+      this.#convergence.note(atMs, {
+        ...following,
+        primarySlot: Math.max(wanted.chosen, following.primarySlot),
+      });
     const isKnown = !(wanted instanceof Error) && !(present instanceof Error);
     const hasAllVoters = isKnown && present.areConnected && present.count >= wanted.count;
     const isGrowing = isKnown && present.count < wanted.count && present.hasConnectedLearner;

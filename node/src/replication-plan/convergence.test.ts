@@ -22,6 +22,17 @@ test('a source is slowed down only for a target that advances without gaining', 
   assert.ok(slow.percent > PACE_PERCENT_MIN && slow.percent < 30);
 });
 
+test('a target that needs several seconds for each run does not count as stuck', () => {
+  const convergence = new Convergence();
+  for (let second = 0; second < 20; second += 1)
+    convergence.note(1_000 * second, {
+      slot: 100 * Math.floor(second / 5),
+      primarySlot: 60 * second,
+      lagMs: 5_000,
+    });
+  assert.equal(convergence.percent, PACE_PERCENT_MIN);
+});
+
 test('a target that is slower than the lowest pace makes no progress', () => {
   const convergence = new Convergence();
   assert.equal(run(convergence, 10), undefined);

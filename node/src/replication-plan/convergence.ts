@@ -4,12 +4,14 @@ import { PACE_PERCENT_MIN, UNPACED_PERCENT } from '../../lib/admin-api/split-pac
 
 /** The target replays in runs, so shorter intervals show no trend. */
 const INTERVAL_MS = 1_000;
+/** One run of expensive commands can take this long. After that, the target counts as stuck. */
+const RUN_MS_MAX = 20_000;
 /** The lag of a target that is current stays below this, even if its source is idle. */
 const CURRENT_LAG_MS = 400;
 /** A target is gaining when it replays at least this many slots for each new one. */
 const GAIN_MIN = 1.25;
 /** The factors by which the pace changes in one interval. */
-const DECREASE = 0.6;
+const DECREASE = { gentlest: 0.8, steepest: 0.25 };
 const INCREASE = 1.2;
 /** Only a distance below this share of the best one so far is progress. Anything else may be noise. */
 const PROGRESS_SHARE = 0.98;
@@ -42,16 +44,20 @@ export class Convergence {
     const last = this.#last;
     this.#progressAtMs ??= nowMs;
     if (last !== undefined && nowMs - last.atMs < INTERVAL_MS) return;
+    if (slot === last?.slot && nowMs - last.atMs < RUN_MS_MAX && lagMs >= CURRENT_LAG_MS) return;
     this.#last = { slot, primarySlot, lagMs, atMs: nowMs };
     if (last === undefined) return;
     const replayed = slot - last.slot;
     // A target that is down or stuck would gain nothing from a slower source.
+    if (replayed <= 0 && lagMs >= CURRENT_LAG_MS) this.#percent = UNPACED_PERCENT;
     if (replayed <= 0 || lagMs < CURRENT_LAG_MS) {
       this.#percent = Math.min(UNPACED_PERCENT, Math.ceil(INCREASE * this.#percent));
       return;
     }
-    if (replayed < GAIN_MIN * (primarySlot - last.primarySlot) && this.#percent > PACE_PERCENT_MIN) {
-      this.#percent = Math.max(PACE_PERCENT_MIN, Math.floor(DECREASE * this.#percent));
+    const needed = GAIN_MIN * (primarySlot - last.primarySlot);
+    if (replayed < needed) {
+      const factor = Math.min(DECREASE.gentlest, Math.max(DECREASE.steepest, replayed / needed));
+      this.#percent = Math.max(PACE_PERCENT_MIN, Math.floor(factor * this.#percent));
       // The backlog has grown until now, so progress is measured from here.
       if (this.#percent < this.#percentMin) this.#slotsBehindMin = Infinity;
       this.#percentMin = Math.min(this.#percentMin, this.#percent);
