@@ -1,7 +1,4 @@
-/**
- * Redis Cluster hash slots. A single shard owns all of them, but clients compute slots and expect one in a
- * `MOVED` reply.
- */
+/** Redis Cluster hash slots, by which keys are assigned to shards. */
 
 export const SLOT_COUNT = 16_384;
 

@@ -48,7 +48,7 @@ export type LoadBalancer = Pick<PeerStatus['addresses'], 'host' | 'clusterPort'>
 
 /** All replicas of a shard use this id, so that clients always see the same node behind a load balancer. */
 export function balancedId(shard = 0): ReplicaId {
-  return (shard + 1) as ReplicaId;
+  return shard + 1;
 }
 
 /** An id in the same format that all replicas of a cluster share. */

@@ -1,4 +1,6 @@
 import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.cluster.ClusterClientOptions;
+import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.util.Scanner;
 import java.util.function.Consumer;
@@ -43,6 +45,10 @@ public class ClusterClient {
 
   private static Consumer<String> lettuce() {
     var client = RedisClusterClient.create("redis://127.0.0.1:" + PORT);
+    // By default, Lettuce 6 never refreshes its map, and refuses a redirection to a node that is not in it.
+    var refresh = ClusterTopologyRefreshOptions.builder().enableAllAdaptiveRefreshTriggers().build();
+    var options = ClusterClientOptions.builder().validateClusterNodeMembership(false);
+    client.setOptions(options.topologyRefreshOptions(refresh).build());
     var commands = client.connect().sync();
     return key -> {
       commands.incrby(key, 2);

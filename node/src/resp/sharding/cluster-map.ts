@@ -36,6 +36,7 @@ export interface ClusterMap {
   readonly shards: readonly ClusterShard[];
 }
 
+/** A TCP port has 16 bits. */
 const PORT_MAX = 65_535;
 
 /** `status` lists the announced members. `views` is empty if the cluster is not sharded. */
@@ -101,8 +102,8 @@ function reportedShard({ shard, slots, isReachable }: ShardView, report: ShardRe
 }
 
 /**
- * Clients refuse a map with a gap, so a shard that has not responded since this replica started needs a master
- * too. Only its admin address is known. Its ports are assumed to be as far apart as those of this shard.
+ * Clients refuse a map with a gap, so a shard that has not responded since this replica started needs a
+ * master too. Only its admin address is known. Its ports are assumed to be as far apart as this shard's.
  */
 function silentShard({ shard, slots, endpoints }: ShardView, { members }: ReplicaStatus): ClusterShard {
   const [, host = '?', port = '0'] = /^(?:\w+:\/\/)?\[?(.+?)\]?:(\d+)\/?$/.exec(endpoints[0] ?? '') ?? [];

@@ -1,4 +1,4 @@
-/** What the connections of one port share in a sharded cluster: the addresses of shards, and held requests. */
+/** What the connections of one port share in a sharded cluster: the map of shards, and held requests. */
 import { containsSlot, type Ownership } from '../../../lib/sharding/ownership.ts';
 import type { EventLoop } from '../../flow/event-loop.ts';
 import { AWAITS_JOIN } from '../../kv/sharding/refusals.ts';
