@@ -13,6 +13,7 @@ const CASES = [
     'ping|publish c m|get a|del a|dbsize|spublish c m|select 1|mget a b|flushall',
     { 'redis-port': 5 },
   ],
+  ['plain', 'multi|select x|mget a b|select 1.5|mget a b|select -1|mget a b|exec', { 'cross-slot': 3 }],
   ['plain', 'move a 1|swapdb 0 1|swapdb 1 2', { 'cross-database': 2 }],
   ['plain', 'multi|get a|select 1|get a|exec', { 'redis-port': 1, 'cross-database': 1 }],
   ['cluster', 'get a|mget {a}1 {a}2|mget a b|eval return 2 a b|sort a by w*', { 'cross-slot': 3 }],

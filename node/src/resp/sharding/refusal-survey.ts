@@ -10,9 +10,10 @@ import type { CommandEntry } from '../dispatch/command-entry.ts';
 import type { ConnectionParts } from '../dispatch/connection-parts.ts';
 import { innerRequestOf } from './inner-request.ts';
 import type { RefusalCounts } from './refusal-counts.ts';
-import { type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
+import { currentDatabase, type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
 
 export class RefusalSurvey {
+  readonly #parts: ConnectionParts;
   readonly #client: Client;
   readonly #transaction: ConnectionParts['transaction'];
   readonly #counts: RefusalCounts;
@@ -20,7 +21,9 @@ export class RefusalSurvey {
   /** Where the watched and queued keys belong. */
   #transactionPlace: number | 'otherDatabase' | 'several' | undefined;
 
-  constructor({ connection, server, transaction }: ConnectionParts) {
+  constructor(parts: ConnectionParts) {
+    const { connection, server, transaction } = parts;
+    this.#parts = parts;
     this.#client = connection.client;
     this.#transaction = transaction;
     this.#counts = server.shardingRefusals;
@@ -41,9 +44,9 @@ export class RefusalSurvey {
   #examine(entry: CommandEntry, args: readonly string[]): void {
     const inner = innerRequestOf(entry, args);
     if (inner !== undefined) return this.note(...inner);
-    const { open, isWatching, selected } = this.#transaction;
+    const { open, isWatching } = this.#transaction;
     if (!open && !isWatching) this.#transactionPlace = undefined;
-    const own = placeOf(entry, args, selected ?? this.#client.database);
+    const own = placeOf(entry, args, currentDatabase(this.#parts));
     const place = open || entry.transaction === 'watch' ? this.#addToTransaction(own) : own;
     if (place === CROSS_DATABASE) this.#counts.crossDatabase.add();
     else if (place instanceof ErrorReply) this.#counts.crossSlot.add();

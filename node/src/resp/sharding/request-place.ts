@@ -2,10 +2,12 @@
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
 import { CROSS_SLOT } from '../../kv/sharding/refusals.ts';
 import { slotOfRequest } from '../../kv/sharding/request-slot.ts';
+import { databaseCountOf } from '../../kv/state/settings.ts';
 import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { keySlot } from '../../redis/key-slot.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import type { CommandEntry } from '../dispatch/command-entry.ts';
+import type { ConnectionParts } from '../dispatch/connection-parts.ts';
 
 /**
  * A request belongs to a hash slot, to the part of database 0 that the receiving shard holds, or to the
@@ -27,6 +29,15 @@ export function placeOf(entry: CommandEntry, args: readonly string[], database: 
   const sent = inDatabase(database, data.access, data.code, args);
   const usesFirst = name === 'swapdb' ? args.includes('0') : database === 0;
   return slotOfRequest(sent.code, sent.args) ?? (usesFirst ? 'thisShard' : 'otherDatabase');
+}
+
+/** A queued `SELECT` has not been validated. One that will fail may leave its transaction in database 0. */
+export function currentDatabase({ connection, server, transaction }: ConnectionParts): number {
+  const { selected } = transaction;
+  if (selected === undefined) return connection.client.database;
+  const exists =
+    Number.isInteger(selected) && selected > 0 && selected < databaseCountOf(server.replica.definitions);
+  return exists ? selected : 0;
 }
 
 function commonSlot(names: readonly string[]): number | ErrorReply | undefined {

@@ -7,7 +7,6 @@ import { containsSlot, type SplitTarget } from '../../../lib/sharding/ownership.
 import { catchUp } from '../../auth/replica-as-user.ts';
 import { STALL_MS_MAX } from '../../flow/limits.ts';
 import { SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
-import { databaseCountOf } from '../../kv/state/settings.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { Caller } from '../commands/connection-command.ts';
 import type { CommandEntry } from '../dispatch/command-entry.ts';
@@ -15,7 +14,7 @@ import type { ConnectionParts } from '../dispatch/connection-parts.ts';
 import { innerRequestOf } from './inner-request.ts';
 import { EVENTS_OF_ONE_SHARD, NOT_TAKEN, ONLY_ON_FIRST_SHARD, unknownOwner } from './port-refusals.ts';
 import { type PortShards, servesSlot } from './port-shards.ts';
-import { type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
+import { currentDatabase, type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
 
 /** After `later`, the request is checked again. Later requests wait for one that must run `alone`. */
 export type Verdict = ErrorReply | 'later' | 'alone' | undefined;
@@ -48,7 +47,7 @@ export class ShardGate {
       this.#hasCaughtUp = false;
       this.#deadlineMs = undefined;
     }
-    const place = placeOf(entry, args, this.#database());
+    const place = placeOf(entry, args, currentDatabase(this.#parts));
     if (server.mode === 'plain') return this.#onRedisPort(entry, place);
     if (place instanceof ErrorReply) return place;
     const { target } = this.#shards.replication;
@@ -56,13 +55,6 @@ export class ShardGate {
     if (typeof place === 'number') return this.#forSlotAtTarget(place, target);
     const usesStore = entry.kind === 'session' || (entry.data ?? entry.delegate?.(this.#caller, args));
     return usesStore === undefined ? undefined : this.#hold(NOT_TAKEN);
-  }
-
-  /** A queued `SELECT` that fails may leave the transaction in database 0. */
-  #database(): number {
-    const { selected } = this.#parts.transaction;
-    if (selected === undefined) return this.#caller.client.database;
-    return selected > 0 && selected < databaseCountOf(this.#parts.server.replica.definitions) ? selected : 0;
   }
 
   #onRedisPort({ name, reach }: CommandEntry, place: Place): Verdict {
