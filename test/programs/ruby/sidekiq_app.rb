@@ -3,7 +3,7 @@ require 'sidekiq'
 
 $stdout.sync = true
 Redis.silence_deprecations = true if Redis.respond_to?(:silence_deprecations=)
-redis = { url: "redis://127.0.0.1:#{ENV.fetch('REDIS_PORT')}" }
+redis = { url: ENV.fetch('SIDEKIQ_URL') { "redis://127.0.0.1:#{ENV.fetch('REDIS_PORT')}" } }
 Sidekiq.configure_client { |config| config.redis = redis }
 Sidekiq.configure_server { |config| config.redis = redis }
 

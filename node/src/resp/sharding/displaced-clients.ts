@@ -13,7 +13,7 @@ export function displaceClients(server: ServerContext, { from, to }: OwnershipCh
   if (!hasShrunk && !closesRedisPort) return;
   for (const connection of server.clients.values()) {
     if (hasShrunk) leaveRange(connection, to.slots);
-    if (closesRedisPort) leaveRedisPort(connection, server);
+    if (closesRedisPort && !connection.client.isBehindGateway) leaveRedisPort(connection, server);
   }
 }
 
@@ -27,11 +27,10 @@ function leaveRange(connection: ClientHandle, kept: SlotRange): void {
 
 /** Applications that are not ready must fail when sharding is enabled, which can still be undone. */
 function leaveRedisPort(connection: ClientHandle, { sharding }: ServerContext): void {
-  const { subscriber, database, isBehindGateway } = connection.client;
-  if (sharding !== undefined && database === 0 && !isBehindGateway)
-    connection.unblock(sharding.redisPortRefusal());
+  const { subscriber, database } = connection.client;
+  if (sharding !== undefined && database === 0) connection.unblock(sharding.redisPortRefusal());
   if (subscriber === undefined) return;
   const hasEvents = [...subscriber.names('channel'), ...subscriber.names('pattern')].some(namesShardedEvents);
-  if (hasEvents || (subscriber.count('shard') > 0 && !isBehindGateway))
+  if (hasEvents || subscriber.count('shard') > 0)
     connection.cut('missed-messages', 'the cluster is now sharded, so it must subscribe on the cluster port');
 }

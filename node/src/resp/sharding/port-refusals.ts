@@ -13,7 +13,7 @@ export const ONLY_ON_FIRST_SHARD = new ErrorReply(
 );
 
 export const EVENTS_OF_ONE_SHARD = new ErrorReply(
-  "ERR this cluster is sharded, so this subscription would miss the notifications of other shards' keys: subscribe on the cluster port of every shard",
+  "ERR this cluster is sharded, so this subscription would miss the notifications of other shards' keys: subscribe on the cluster port of every shard, or use a gateway",
 );
 
 export const SYNC_OF_ONE_SHARD = new ErrorReply(

@@ -51,8 +51,8 @@ export class RefusalSurvey {
     if (place === CROSS_DATABASE) this.#counts.crossDatabase.add();
     else if (place instanceof ErrorReply) this.#counts.crossSlot.add();
     else if (place !== undefined && place !== 'otherDatabase') this.#noteShardedData();
-    else if (this.#isRedisPort && (entry.name === 'sync' || subscribesToShardedEvents(entry, args)))
-      this.#counts.redisPort.add();
+    else if (subscribesToShardedEvents(entry, args)) this.#noteShardedData();
+    else if (this.#isRedisPort && entry.name === 'sync') this.#counts.redisPort.add();
   }
 
   /** Returns an error for the first command that belongs elsewhere than the earlier ones. */

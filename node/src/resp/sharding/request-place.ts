@@ -46,7 +46,7 @@ function commonSlot(names: readonly string[]): number | ErrorReply | undefined {
   return names.every((name) => keySlot(name) === slot) ? slot : CROSS_SLOT;
 }
 
-/** Whether a channel or a pattern names keyspace notifications of database 0, which stay in their shard. */
+/** Whether a channel or a pattern names keyspace notifications of database 0. */
 export function namesShardedEvents(name: string): boolean {
   return name.startsWith('__keyspace@0__') || name.startsWith('__keyevent@0__');
 }

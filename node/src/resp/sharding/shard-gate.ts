@@ -37,9 +37,9 @@ export class ShardGate {
 
   check(entry: CommandEntry, args: readonly string[], arrivedMs: number): Verdict {
     const { client, server } = this.#caller;
-    if (server.mode === 'plain' && subscribesToShardedEvents(entry, args)) return EVENTS_OF_ONE_SHARD;
     // A gateway finds the owner itself, from the refusals of the state machine.
     if (client.isBehindGateway) return undefined;
+    if (server.mode === 'plain' && subscribesToShardedEvents(entry, args)) return EVENTS_OF_ONE_SHARD;
     const inner = innerRequestOf(entry, args);
     if (inner !== undefined) return this.check(...inner, arrivedMs);
     if (arrivedMs !== this.#arrivedMs) {
