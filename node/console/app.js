@@ -8,6 +8,7 @@ import { LogBars } from './log-bars.js';
 import { Members } from './members.js';
 import { identityText, Overview } from './overview.js';
 import { forget } from './session.js';
+import { Shards } from './shards.js';
 import { signInForm } from './sign-in.js';
 import { Verdict } from './verdict.js';
 
@@ -18,6 +19,7 @@ const REFRESH_MS = 1_000;
 
 const verdict = new Verdict();
 const panels = [
+  new Shards(),
   new Overview(),
   new LogBars(),
   new LatencyPanel(),

@@ -86,7 +86,7 @@ export class Keys {
   }
 
   /** @param {FeedMessage} frame */
-  show({ atMs, keys: { open, wants, writes }, databases = [] }) {
+  show({ atMs, keys: { open, wants, writes }, databases = [], shard }) {
     this.#store.wants = wants;
     this.#store.aheadMs = atMs - Date.now();
     this.#value.writes = writes;
@@ -97,12 +97,11 @@ export class Keys {
       this.#sizes,
       databases.every(({ db }) => db === 0),
     );
+    const scope = shard === undefined ? '' : `; shows only the keys of shard ${shard}`;
     setText(
       this.#note,
       open
-        ? writes
-          ? 'editable'
-          : 'read-only'
+        ? `${writes ? 'editable' : 'read-only'}${scope}`
         : 'unavailable: this cluster requires client certificates, which the admin port does not check',
     );
   }

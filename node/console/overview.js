@@ -12,8 +12,12 @@ const FIGURES = [
     (frame) => {
       const { cluster, replication } = leading(frame);
       const lagMs = replication?.following?.lagMs;
+      const role =
+        frame.shard === undefined
+          ? (replication?.role ?? 'primary')
+          : `${replication?.target ? 'new ' : ''}shard ${frame.shard}`;
       return [
-        cluster === undefined ? 'none' : (replication?.role ?? 'primary'),
+        cluster === undefined ? 'none' : role,
         lagMs === undefined ? '' : `lag: ${(lagMs / 1000).toFixed(1)} s`,
       ];
     },
@@ -54,15 +58,25 @@ const FIGURES = [
     'Chosen slot',
     (frame) => [grouped(leading(frame).chosen), `revision ${grouped(leading(frame).revision)}`],
   ],
-  ['keys', 'Keys', (frame) => [grouped(leading(frame).keys), 'in all databases']],
+  [
+    'keys',
+    'Keys',
+    (frame) => [
+      grouped(leading(frame).keys),
+      frame.shard === undefined ? 'in all databases' : 'in this shard',
+    ],
+  ],
   ['data', 'Data', (frame) => [size(leading(frame).data.bytes), quotaText(frame)]],
   [
     'commands',
     'Commands',
-    ({ replicas }) => {
+    ({ replicas, shard }) => {
       const rates = replicas.map(({ report }) => report?.latencies?.command.rate ?? 0);
       const sum = rates.reduce((total, rate) => total + rate, 0);
-      return [`${grouped(Math.round(sum))} /s`, 'across all replicas'];
+      return [
+        `${grouped(Math.round(sum))} /s`,
+        shard === undefined ? 'across all replicas' : 'in this shard',
+      ];
     },
   ],
 ];
@@ -117,8 +131,11 @@ function byRound(one, other) {
 }
 
 /** @param {FeedMessage} frame */
-export function identityText({ here, replicas }) {
+export function identityText({ here, replicas, shard }) {
   const own = replicas.find(({ isHere }) => isHere);
   const cluster = here.cluster === undefined ? 'no cluster yet' : `cluster ${here.cluster.slice(0, 8)}`;
-  return `${cluster}, ${counted(replicas.length, 'member')}, seen from ${own?.name ?? here.id}`;
+  // Each shard has a cluster ID of its own, but all of them have the same lineage.
+  const group =
+    shard === undefined ? cluster : `cluster ${here.replication?.lineage.slice(0, 8)}, shard ${shard}`;
+  return `${group}, ${counted(replicas.length, 'member')}, seen from ${own?.name ?? here.id}`;
 }

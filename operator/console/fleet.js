@@ -4,7 +4,7 @@
  * that the clusters are healthy.
  */
 
-/** @import {ClusterSummary, Fleet} from '../src/fleet/fleet-view.ts' */
+/** @import {ClusterSummary, Fleet, ShardSummary} from '../src/fleet/fleet-view.ts' */
 
 const REFRESH_MS = 1_000;
 /** The operator responds from memory, so a connection that is silent for this long is considered dead. */
@@ -53,28 +53,62 @@ function isFine(standing) {
 }
 
 /** @param {ClusterSummary} cluster */
-function card({ namespace, name, standing, ready, leader, image, reason: cause, usage, conditions }) {
+function consoleLink({ namespace, name }) {
   const link = /** @type {HTMLAnchorElement} */ (make('a', '', name));
   link.href = `clusters/${namespace}/${name}/console/`;
-  const reasons = conditions.map(({ type, status, reason, message }) =>
+  return link;
+}
+
+/** @param {ClusterSummary} cluster */
+function standingText({ standing, reason }) {
+  return isFine(standing) || reason === ''
+    ? WORDS[standing]
+    : `${WORDS[standing]}: ${reason.replaceAll(',', ', ')}`;
+}
+
+/** @param {ClusterSummary} cluster @param {string} more */
+function factLines({ ready, leader, usage }, more) {
+  const facts = [`${ready || '?'} ready`, leader === '' ? 'no known leader' : `leader: ${leader}`, more];
+  return [
+    make('p', 'facts', facts.filter((fact) => fact !== '').join(', ')),
+    ...(usage.length === 0 ? [] : [make('p', 'facts', usage.join(', '))]),
+  ];
+}
+
+/** @param {ClusterSummary} cluster */
+function conditionLines({ conditions }) {
+  return conditions.map(({ type, status, reason, message }) =>
     make('p', '', `${type}=${status}, ${reason} `, make('small', '', message)),
   );
-  const facts = [`${ready || '?'} ready`, leader === '' ? 'no known leader' : `leader: ${leader}`, image];
+}
+
+/**
+ * The status of the first shard is that of the whole cluster, which the card already shows.
+ * @param {ShardSummary} shard @param {number} index
+ */
+function shardItem(shard, index) {
+  const isOfCluster = index === 0 && shard.standing === 'impaired';
+  return make(
+    'li',
+    '',
+    make('p', '', consoleLink(shard), ` ${isOfCluster ? 'serves' : standingText(shard)}`),
+    ...factLines(shard, shard.slots === '' ? 'no hash slots yet' : `hash slots ${shard.slots}`),
+    ...(index === 0 ? [] : conditionLines(shard)),
+  );
+}
+
+/** @param {ClusterSummary} cluster */
+function card(cluster) {
+  const { namespace, standing, image, shards } = cluster;
   const element = make(
     'li',
     'cluster',
-    make('h2', '', link),
+    make('h2', '', consoleLink(cluster)),
     make('p', 'facts', namespace),
-    make(
-      'p',
-      'standing',
-      isFine(standing) || cause === ''
-        ? WORDS[standing]
-        : `${WORDS[standing]}: ${cause.replaceAll(',', ', ')}`,
-    ),
-    make('p', 'facts', facts.filter((fact) => fact !== '').join(', ')),
-    ...(usage.length === 0 ? [] : [make('p', 'facts', usage.join(', '))]),
-    ...reasons,
+    make('p', 'standing', standingText(cluster)),
+    ...(shards === undefined ? factLines(cluster, image) : [make('p', 'facts', image)]),
+    ...conditionLines(cluster),
+    ...(shards === undefined ? [] : [make('ul', 'shards', ...shards.map(shardItem))]),
   );
   element.dataset['standing'] = standing;
   return element;

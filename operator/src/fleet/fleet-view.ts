@@ -28,6 +28,13 @@ export interface ClusterSummary {
   readonly usage: readonly string[];
   /** Conditions that report a problem or a change. */
   readonly conditions: readonly ShownCondition[];
+  /** Only a sharded cluster has them. Its `standing` and `reason` then cover all shards. */
+  readonly shards?: readonly ShardSummary[];
+}
+
+export interface ShardSummary extends Omit<ClusterSummary, 'shards'> {
+  /** Its hash slots, such as `0-8191`. Empty until it owns some. */
+  readonly slots: string;
 }
 
 /** The answer for the page. */
@@ -56,10 +63,55 @@ const WARNINGS: ReadonlySet<string> = new Set<ConditionType>(['MemorySufficient'
 const ORDER: readonly Health[] = ['down', 'unknown', 'impaired', 'serves', 'hibernated'];
 
 export function fleetOf(clusters: readonly LooseObject[]): ClusterSummary[] {
-  return clusters.map(summaryOf).toSorted((a, b) => {
+  const children = Map.groupBy(clusters, (each) => keyOf(each, textOf(shardOf(each)['name'])));
+  const childrenOf = (parent: LooseObject): LooseObject[] =>
+    isParent(parent) ? (children.get(keyOf(parent, parent.metadata.name)) ?? []) : [];
+  const grouped = new Set(clusters.flatMap(childrenOf));
+  const summaries = clusters
+    .filter((each) => !grouped.has(each))
+    .map((each) => (isParent(each) ? shardedSummaryOf(each, childrenOf(each)) : summaryOf(each)));
+  return summaries.toSorted((a, b) => {
     const byStanding = ORDER.indexOf(a.standing) - ORDER.indexOf(b.standing);
     return byStanding || compareTexts(`${a.namespace}/${a.name}`, `${b.namespace}/${b.name}`);
   });
+}
+
+function keyOf({ metadata }: LooseObject, name: string): string {
+  return `${metadata.namespace}/${name}`;
+}
+
+function isParent(cluster: LooseObject): boolean {
+  return recordOf(cluster['spec'])['shards'] !== undefined;
+}
+
+function shardOf(cluster: LooseObject): Readonly<Record<string, unknown>> {
+  return recordOf(recordOf(cluster['spec'])['shardOf']);
+}
+
+function shardedSummaryOf(parent: LooseObject, children: readonly LooseObject[]): ClusterSummary {
+  const own = summaryOf(parent);
+  const { members } = recordOf(recordOf(parent['status'])['shards']);
+  const owners = Array.isArray(members) ? members.map(recordOf) : [];
+  const ranges = new Map(owners.map(({ name, slots }) => [textOf(name), textOf(slots)]));
+  const present = new Map([own, ...children.map(summaryOf)].map((each) => [each.name, each]));
+  const missing = {
+    ...own,
+    standing: 'down' as const,
+    reason: 'Missing',
+    ready: '',
+    leader: '',
+    usage: [],
+    conditions: [],
+  };
+  const shards = [...new Set([...ranges.keys(), ...present.keys()])]
+    .toSorted((a, b) => a.length - b.length || compareTexts(a, b))
+    .map((name) => ({ ...(present.get(name) ?? missing), name, slots: ranges.get(name) ?? '' }));
+  // Clients do not depend on a new shard yet. The conditions of the parent report its split.
+  const needed = shards.filter(({ name }) => name === own.name || ranges.has(name));
+  const standing = ORDER.find((health) => needed.some((each) => each.standing === health)) ?? own.standing;
+  const worst = needed.filter((each) => each.standing === standing).map(({ name }) => name);
+  const reason = standing === own.standing && standing !== 'down' ? own.reason : worst.join();
+  return { ...own, standing, reason, shards };
 }
 
 function summaryOf(cluster: LooseObject): ClusterSummary {

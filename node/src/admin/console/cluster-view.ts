@@ -3,6 +3,7 @@ import { adminAddressText, memberName } from '../../../lib/admin-api/member-name
 import { compareBallotTexts, type MemberStatus } from '../../../lib/admin-api/replica-status.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { ReplicaView } from './replica-view.ts';
+import type { ShownShard } from './shard-meter.ts';
 import { waitsFor } from './waiting-reasons.ts';
 
 /** The result of the last poll of a member. */
@@ -31,6 +32,8 @@ export interface ClusterView extends OutageDurations {
   readonly votersAlive: number;
   readonly voters: number;
   readonly quorum: number;
+  /** All shards of a sharded cluster. The other fields describe only the shard of `here`. */
+  readonly shards?: readonly ShownShard[];
 }
 
 /**

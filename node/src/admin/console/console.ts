@@ -12,6 +12,7 @@ import { sendJson } from '../../http/transport/responses.ts';
 import { guard } from '../../http/transport/authorization.ts';
 import { onlyMethods } from '../../http/transport/routes.ts';
 import type { LatencyCounts } from '../../observe/histogram.ts';
+import type { ShardDirectory } from '../../sharding/shard-directory.ts';
 import type { Tls } from '../../tls/tls.ts';
 import type { ProcessFacts } from '../status.ts';
 import type { RecentEvents } from './recent-events.ts';
@@ -30,6 +31,7 @@ export interface ConsoleParts extends Pick<
   /** The elapsed time of the log write in progress, or 0 if there is none. */
   readonly writeUnderWayMs: () => number;
   readonly recentEvents: RecentEvents;
+  readonly directory?: Pick<ShardDirectory, 'shards'>;
 }
 
 export interface ConsoleOptions
@@ -55,6 +57,7 @@ export class Console {
       keys: this.#keys.terms,
       page: this.#files.name,
       clockMs: Date.now,
+      shards: () => options.directory?.shards ?? [],
       ownStatus: () => this.#ownStatus(),
     });
   }

@@ -10,6 +10,7 @@ import type { Finding } from './finding.ts';
 import { findingsOf } from './findings.ts';
 import type { KeyTerms } from './key-access.ts';
 import type { RecentEvent } from './recent-events.ts';
+import { ownShard } from './shard-findings.ts';
 
 /** The limit for all replicas together. */
 const EVENTS_SHOWN_MAX = 60;
@@ -33,11 +34,13 @@ export type ShownReplica = Omit<ReplicaView, 'status'> & {
 };
 
 /** A page may stay open during an upgrade, so its fields keep their names. */
-export interface FeedMessage extends Pick<ClusterView, 'votersAnswering' | 'voters' | 'quorum'> {
+export interface FeedMessage extends Pick<ClusterView, 'votersAnswering' | 'voters' | 'quorum' | 'shards'> {
   /** By the clock of the replica that serves the page. */
   readonly atMs: number;
   readonly findings: readonly Finding[];
   readonly here: ShownStatus;
+  /** The shard of `here`. Absent unless the cluster is sharded. */
+  readonly shard?: number;
   readonly replicas: readonly ShownReplica[];
   readonly leader: string | null;
   /** Newest first. */
@@ -50,8 +53,10 @@ export interface FeedMessage extends Pick<ClusterView, 'votersAnswering' | 'vote
 export function feedMessageOf(view: ClusterView, keys: KeyTerms, atMs: number): FeedMessage {
   const { here, replicas, leader, votersAnswering, voters, quorum } = view;
   const statuses = [here, ...replicas.flatMap(({ status, isHere }) => (status && !isHere ? [status] : []))];
+  const shard = ownShard(view);
   return {
     atMs,
+    ...(shard !== undefined && { shard, shards: view.shards ?? [] }),
     findings: findingsOf(view),
     here: shown(here),
     replicas: replicas.map(({ status, ...replica }) => ({

@@ -13,8 +13,8 @@ export interface Finding {
   readonly code: string;
   readonly level: Level;
   /**
-   * The id of the replica that the finding is about. Code and subject identify a finding while its sentence
-   * changes.
+   * The id of the replica, or the shard, that the finding is about. Code and subject identify a finding while
+   * its sentence changes.
    */
   readonly subject?: string;
   readonly sentence: string;

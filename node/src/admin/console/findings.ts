@@ -13,6 +13,7 @@ import {
   unreachableAdminPorts,
 } from './quorum-findings.ts';
 import { replicationFindings } from './replication-findings.ts';
+import { ownShard, shardFindings } from './shard-findings.ts';
 import { LAG_SLOTS_NOTABLE } from './waiting-reasons.ts';
 
 export type { Finding, Level };
@@ -54,7 +55,13 @@ const LEVELS: readonly Level[] = ['critical', 'warning', 'notice', 'healthy'];
 
 /** Always at least one: `healthy` when nothing is wrong. */
 export function findingsOf(view: ClusterView): readonly Finding[] {
-  const found = RULES.flatMap((rule) => rule(view));
+  const shard = ownShard(view);
+  const prefix = shard === undefined ? '' : `Shard ${shard}: `;
+  const own = RULES.flatMap((rule) => rule(view));
+  const found = [
+    ...own.map((each) => ({ ...each, sentence: prefix + each.sentence })),
+    ...shardFindings(view),
+  ];
   if (found.every(({ level }) => level === 'notice')) found.push(healthy(view));
   return found.toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level)).toSorted(healthyFirst);
 }
@@ -64,18 +71,24 @@ function healthyFirst(a: Finding, b: Finding): number {
   return Number(b.level === 'healthy') - Number(a.level === 'healthy');
 }
 
-function healthy({ leader, voters, votersAnswering, quorum }: ClusterView): Finding {
+function healthy(view: ClusterView): Finding {
+  const { leader, voters, votersAnswering, quorum, shards = [] } = view;
+  const shard = ownShard(view);
+  const group = shard === undefined ? 'The cluster' : `Shard ${shard}`;
+  const serving = shards.filter(({ health }) => health === 'serving').length;
+  const whole =
+    shard === undefined ? '' : `${serving} of ${count(shards.length, 'shard')} serving. In shard ${shard}, `;
   const spare = votersAnswering - quorum;
   const loss =
     spare === 0
       ? voters === 1
-        ? 'The cluster has a single replica and is unavailable if that replica fails.'
-        : 'The cluster does not tolerate the loss of a voter.'
-      : `The cluster tolerates the loss of ${count(spare, 'voter')}.`;
+        ? `${group} has a single replica and is unavailable if that replica fails.`
+        : `${group} does not tolerate the loss of a voter.`
+      : `${group} tolerates the loss of ${count(spare, 'voter')}.`;
   return {
     code: 'healthy',
     level: 'healthy',
-    sentence: `Healthy: ${leader?.name ?? 'a replica'} leads, ${votersAnswering} of ${count(voters, 'voter')} reachable (quorum: ${quorum}).`,
+    sentence: `Healthy: ${whole}${leader?.name ?? 'a replica'} leads, ${votersAnswering} of ${count(voters, 'voter')} reachable (quorum: ${quorum}).`,
     advice: `No action needed. ${loss}`,
     document: undefined,
   };

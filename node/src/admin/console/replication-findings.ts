@@ -3,6 +3,7 @@ import {
   type FollowingStatus,
   type Handover,
   isInProgress,
+  isSharded,
   type ReplicationStatus,
 } from '../../../lib/admin-api/replication.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -15,7 +16,7 @@ const SWITCHOVER_MS_NOTABLE = 40_000;
 
 export function replicationFindings({ leader, here }: ClusterView): Finding[] {
   const { replication } = leader?.status ?? here;
-  if (replication === undefined) return [];
+  if (replication === undefined || isSharded(replication)) return [];
   const { role, following, handover } = replication;
   if (role === 'fenced') return [FENCED];
   const isSwitching = isInProgress(handover);

@@ -4,6 +4,7 @@
  */
 import type { Request, Response } from 'express';
 import type { MemberStatus } from '../../../lib/admin-api/replica-status.ts';
+import type { ShardView } from '../../../lib/admin-api/shards.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
 import { secretOf } from '../../http/transport/authorization.ts';
 import { sendProblem } from '../../http/transport/problem.ts';
@@ -14,6 +15,7 @@ import { OutageTimers } from './outage-timers.ts';
 import { FeedClients, STREAMS_MAX } from './feed-clients.ts';
 import { PeerStatusPoller, type PeerStatusPollerOptions } from './peer-status-poller.ts';
 import { PAGE_NAME_HEADER } from './page-files.ts';
+import { ShardMeter } from './shard-meter.ts';
 import type { ConsoleStatus } from './console-status.ts';
 
 /** Short enough to feel live, and long enough to put little load on the replicas. */
@@ -23,6 +25,7 @@ const RETRY_MS = 1_000;
 
 export interface StatusFeedOptions extends PeerStatusPollerOptions {
   readonly ownStatus: () => ConsoleStatus;
+  readonly shards: () => readonly ShardView[];
   /** Milliseconds since 1970. */
   readonly clockMs: () => number;
   readonly keys: KeyTerms;
@@ -38,6 +41,7 @@ export class StatusFeed {
   #isPolling = false;
   #asked: ReadonlyMap<string, Asked> = new Map();
   #outageTimers = new OutageTimers(0);
+  #shardMeter = new ShardMeter();
   #latest = '';
 
   constructor(options: StatusFeedOptions) {
@@ -79,6 +83,7 @@ export class StatusFeed {
 
   #begin(): void {
     this.#outageTimers = new OutageTimers(performance.now());
+    this.#shardMeter = new ShardMeter();
     this.#timer = setInterval(() => void this.#update(), INTERVAL_MS);
     void this.#update();
   }
@@ -118,6 +123,8 @@ export class StatusFeed {
     const view = viewOf(here, this.#asked);
     const statuses = memberStatuses(here, this.#asked);
     const outages = this.#outageTimers.note(statuses, view.leader !== undefined, performance.now());
-    return feedMessageOf({ ...view, ...outages }, keys, clockMs());
+    const hasJoined = here.replication?.ownership?.needsJoin !== true;
+    const shards = this.#shardMeter.note(this.#options.shards(), hasJoined, performance.now());
+    return feedMessageOf({ ...view, ...outages, shards }, keys, clockMs());
   }
 }
