@@ -39,7 +39,7 @@ export class PlainClients {
   readonly #loops: Promise<unknown>[] = [];
   readonly #workers: Worker[] = [];
   readonly #jobs = new Map(TAGS.map((tag) => [tag, 0]));
-  #isRunning = true;
+  readonly #stopped = new AbortController();
 
   constructor(t: TestContext, port: number, password: string) {
     this.#t = t;
@@ -82,7 +82,7 @@ export class PlainClients {
   }
 
   async finish(): Promise<void> {
-    this.#isRunning = false;
+    this.#stopped.abort();
     await Promise.all(this.#loops);
     await this.#until(() => this.#jobs.values().every((done) => done === this.#rounds.get('jobs')));
     await Promise.all(this.#workers.map((worker) => worker.close()));
@@ -101,7 +101,7 @@ export class PlainClients {
 
   #repeat(name: string, run: (tag: string, round: number) => Promise<void>): void {
     const loop = async (): Promise<void> => {
-      for (let round = 1; this.#isRunning; round += 1) {
+      for (let round = 1; !this.#stopped.signal.aborted; round += 1) {
         await Promise.all(TAGS.map((tag) => run(tag, round)));
         this.#rounds.set(name, round);
         await pause(PAUSE_MS);
