@@ -174,7 +174,7 @@ export class Endpoints {
   /** Resolves when the headers of a successful response have arrived. */
   async #fetch(url: string, { path, headers, ...rest }: ApiRequest, signal: AbortSignal): Promise<Response> {
     const options = { ...rest, headers: { ...this.#headers, ...headers }, signal };
-    // `fetch` would follow the redirection of a shard without the credentials. It does follow those of proxies.
+    // `fetch` would follow a shard's redirection without the credentials, so it follows only a proxy's.
     let response = await fetch(url + path, { ...options, redirect: 'manual' });
     if (isProxyRedirection(response)) {
       await response.body?.cancel();

@@ -440,6 +440,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/admin-api/replication.ts',
   ],
   'node/src/sharding': [
+    'node:timers/promises',
     'node/lib/addresses.ts',
     'node/lib/errors.ts',
     'node/lib/logging/',

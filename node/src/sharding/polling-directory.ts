@@ -102,7 +102,8 @@ export class PollingDirectory implements ShardDirectory {
   #reviewPollers({ replication }: ShardReport): void {
     const wanted = shardsToPoll(replication, this.#pollers);
     for (const [number, poller] of this.#pollers) {
-      if (wanted.some(({ shard }) => shard === number)) continue;
+      if (wanted.some(({ shard, endpoints }) => shard === number && !poller.isReplacedBy(endpoints)))
+        continue;
       poller.close();
       this.#pollers.delete(number);
     }

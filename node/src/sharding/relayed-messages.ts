@@ -2,6 +2,7 @@
 import { InvalidInput } from '../../lib/errors.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 
+/** A length is an unsigned 32-bit integer, little-endian. */
 const LENGTH_BYTES = 4;
 
 export function encodeMessage({ channel, payload }: ChannelMessage): Buffer {

@@ -1,4 +1,4 @@
-/** What the servers of a replica know about the other shards. It may be outdated, and gives no right to serve. */
+/** What a replica knows about the other shards. It may be outdated, and gives no right to serve. */
 import type { ShardView } from '../../lib/admin-api/shards.ts';
 
 export interface ShardDirectory {

@@ -53,6 +53,12 @@ export class ShardPoller implements Observation {
     return this.#last !== undefined;
   }
 
+  /** After a repeated split or a recovery, the shard is another group, while the old one may still run. */
+  isReplacedBy(endpoints: readonly string[]): boolean {
+    const addresses = this.#addresses();
+    return endpoints.length > 0 && !endpoints.some((endpoint) => addresses.includes(addressOf(endpoint)));
+  }
+
   /** Sends a request to the replica that responded last, which is normally the leader. */
   async send(request: HttpRequest): Promise<HttpResponse> {
     const { client, lineage, shard } = this.#options;

@@ -53,10 +53,10 @@ export class ShardRouting {
   }
 
   get isSharded(): boolean {
-    return this.#own !== null;
+    return this.#own() !== null;
   }
 
-  get #own(): { readonly shard: number; readonly slots: SlotRange } | null {
+  #own(): { readonly shard: number; readonly slots: SlotRange } | null {
     return this.#replication.ownership ?? this.#replication.target;
   }
 
@@ -120,14 +120,14 @@ export class ShardRouting {
 
   /** Only the range of a pending split can return, so even a lagging replica may redirect all others. */
   #isForeign(slot: number): boolean {
-    const own = this.#own;
+    const own = this.#own();
     return own !== null && !containsSlot(own.slots, slot) && !this.#replication.isSplitPending;
   }
 
   #redirect(slot: number): ProblemReply | Failure {
     if (this.#replication.ownership?.needsJoin === true) return UNJOINED;
     const owner = this.#directory.ownerOf(slot);
-    const problem = owner === undefined || owner.shard === this.#own?.shard ? undefined : movedTo(owner);
+    const problem = owner === undefined || owner.shard === this.#own()?.shard ? undefined : movedTo(owner);
     return problem === undefined ? UNROUTABLE : new ProblemReply(problem);
   }
 }
