@@ -27,7 +27,7 @@ test('keys and values of any bytes are written, read, listed and deleted', async
       revision,
       expiresAtMs: replica.nowMs + 5_000,
     });
-    assert.deepEqual(await client.list(key), { position: 2, entries: [entry], revision });
+    assert.deepEqual(await client.list(key), { entries: [entry], revision, position: revision + 1 });
     assert.deepEqual(
       [await client.delete(key), await client.delete(key), await client.get(key)],
       [true, false, undefined],
