@@ -526,6 +526,7 @@ function makeAdminServer(
       latencies: () => metrics.latencies,
       writeUnderWayMs: () => writes.underWayMs,
       recentEvents,
+      directory,
       passwords: access.passwords,
       clientsShowCertificates: options.access.tls?.clientAuthority !== undefined,
       writes: options.consoleWrites,

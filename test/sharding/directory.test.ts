@@ -81,6 +81,7 @@ test('messages between shards of three replicas', async (t) => {
   await t.test('only a gateway shows the keyspace notifications of other shards', (s) =>
     behindGateway(s, cluster),
   );
+  await t.test('a shard fetches a script that only another one has', (s) => foreignScript(s, cluster));
   await t.test('the relay continues with a new leader', (s) => afterFailover(s, cluster));
 });
 
@@ -113,6 +114,14 @@ async function behindGateway(t: TestContext, cluster: ShardedCluster): Promise<v
   // Shard 0 now logs its messages, and must still not send the relayed ones back.
   await behind.ask('PUBLISH news 2');
   assert.deepEqual(await second.through('message news 2'), [event, ...messages('1', '2')]);
+}
+
+async function foreignScript(t: TestContext, cluster: ShardedCluster): Promise<void> {
+  const sha1 = (await (await atLeader(t, cluster.shard(0))).ask('SCRIPT LOAD return(7)')) as string;
+  const behind = await PushClient.open(t, (await RealGateway.start(cluster.shard(0).cluster, { t })).port);
+  assert.equal(await behind.ask(`EVALSHA ${sha1} 1 ${cluster.keyIn(1)}`), 7);
+  const unknown = (await behind.ask(`EVALSHA ${'0'.repeat(40)} 1 ${cluster.keyIn(1)}`)) as Error;
+  assert.match(unknown.message, /NOSCRIPT/);
 }
 
 async function afterFailover(t: TestContext, cluster: ShardedCluster): Promise<void> {

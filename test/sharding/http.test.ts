@@ -1,7 +1,12 @@
 /** The HTTP API, the client library and the key commands of paxosctl, while a cluster grows. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { test, type TestContext } from 'node:test';
+import { WebSocket } from 'ws';
 import { type Change, Client } from '../../node/client/client.ts';
+import { Endpoints } from '../../node/client/endpoints.ts';
+import { KeyApi } from '../../node/client/key-api.ts';
+import type { ApiRequest } from '../../node/client/transport.ts';
 import { runProxy } from '../../node/client/testing/proxy.ts';
 import { OTHER_SECRET, SECRET, secretsOf } from '../../node/src/auth/testing/secret-files.ts';
 import { eventually, inTime } from '../../node/src/testing/eventually.ts';
@@ -56,10 +61,12 @@ test('HTTP clients of a sharded cluster', async (t) => {
   );
   await t.test('requests are redirected, and listings name a range', () => plainRequests(cluster));
   await t.test('a watch continues from the position of a listing or a change', (s) => positions(s, cluster));
+  await t.test('a WebSocket is told where to watch', (s) => webSocket(s, cluster));
   await t.test('paxosctl reaches the keys of all shards', () => keyCommands(cluster));
   await t.test('a write whose response was lost before a split is not repeated after it', (s) =>
     lostResponse(s, cluster),
   );
+  await t.test('a listing that spans a split has each key once', (s) => dividedListing(s, cluster));
 });
 
 async function acrossSplits(t: TestContext, cluster: ShardedCluster): Promise<void> {
@@ -174,4 +181,37 @@ async function lostResponse(t: TestContext, cluster: ShardedCluster): Promise<vo
   proxy.responsesToLose = 0;
   assert.equal(await writing, change?.revision);
   assert.equal((await reader.get(key))?.revision, change?.revision);
+}
+
+async function webSocket(t: TestContext, cluster: ShardedCluster): Promise<void> {
+  const socket = new WebSocket(`${origin(cluster, 0)}/v1/watch`, {
+    headers: { Authorization: `Bearer ${SECRET}` },
+  });
+  t.after(() => socket.terminate());
+  await once(socket, 'open');
+  for (const [request, expected] of [
+    [{ key: MOVES }, { code: 'moved', addresses: [new URL(origin(cluster, 1)).host] }],
+    [{ prefix: '' }, { code: 'range-required', ranges: ['0-8191', '8192-16383'] }],
+    [{ prefix: '', shard: 0 }, { type: 'created' }],
+  ]) {
+    socket.send(JSON.stringify({ type: 'create', watch: 1, ...request }));
+    const [message] = (await once(socket, 'message')) as [Buffer];
+    assert.partialDeepStrictEqual(JSON.parse(message.toString()), expected);
+  }
+}
+
+async function dividedListing(t: TestContext, cluster: ShardedCluster): Promise<void> {
+  const client = connect(t, [origin(cluster, 0)]);
+  const keys = Array.from({ length: 40 }, (_, index) => `page/${index}`);
+  await Promise.all(keys.map((key) => client.put(key, '')));
+  const endpoints = new Endpoints({ endpoints: [origin(cluster, 0)], password: SECRET });
+  const read = (request: ApiRequest) =>
+    endpoints.send({ ...request, path: request.path.replace(/limit=\d+/, 'limit=5') });
+  const listed: string[] = [];
+  for await (const { items, slots } of new KeyApi({ read, write: read }).pages('page/')) {
+    listed.push(...items.map(({ key }) => key));
+    if (slots === '8192-16383') await cluster.growTo(4);
+  }
+  assert.equal(cluster.shards.length, 4);
+  assert.deepEqual(listed.toSorted(), keys.toSorted());
 }
