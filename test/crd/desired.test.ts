@@ -9,6 +9,7 @@ import { podTemplate } from '../../operator/src/desired/pod-template.ts';
 import { FULL_SPEC, inputExample } from '../../operator/src/desired/testing/input-example.ts';
 import type { DesiredStateInput } from '../../operator/src/desired/desired-state-input.ts';
 import { ACCEPTED_SPECS } from '../../operator/src/resource/testing/accepted-specs.ts';
+import { SPLIT_TARGET } from '../../operator/src/resource/testing/shard-specs.ts';
 import {
   apiServerMissing,
   applyDefinition,
@@ -52,7 +53,11 @@ describe(
     ): DesiredStateInput =>
       inputExample(spec, { metadata: { name, namespace, uid: 'nobody' }, served, ...more });
 
-    for (const { what, spec } of [...ACCEPTED_SPECS, { what: 'everything at once', spec: FULL_SPEC }]) {
+    for (const { what, spec } of [
+      ...ACCEPTED_SPECS,
+      SPLIT_TARGET,
+      { what: 'everything at once', spec: FULL_SPEC },
+    ]) {
       it(`takes what is made of a spec with ${what}`, async () => {
         const items = desiredObjects(wantedHere('tried', spec));
         const { accepted, stderr } = await tryToApply({ apiVersion: 'v1', kind: 'List', items });

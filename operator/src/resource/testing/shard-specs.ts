@@ -4,11 +4,13 @@ const path = 'spec.shards';
 
 export const ACCEPTED_SHARDS = [
   { what: 'a new cluster with many shards', spec: { shards: 16, gateway: {} } },
-  {
-    what: 'the target of a split',
-    spec: { shardOf: { ...shardOf, split: { source: 0, clusterId: 'c'.repeat(32), number: 1 } } },
-  },
 ];
+
+/** Only the operator writes such a spec, so the chart does not accept it. */
+export const SPLIT_TARGET = {
+  what: 'the target of a split',
+  spec: { shardOf: { ...shardOf, split: { source: 0, clusterId: 'c'.repeat(32), number: 1 } } },
+};
 
 export const REFUSED_SHARDS = [
   {
