@@ -102,7 +102,7 @@ export interface CommandFile {
   readonly reread: (() => AsyncIterable<readonly FileCommand[]>) | undefined;
 }
 
-/** Executes the commands and prints the result. Throws a `CommandFailure` that says how far the import got. */
+/** Executes the commands and prints the result. A `CommandFailure` says how far the import got. */
 export async function importCommands(
   { transactions, highestDatabase, reread }: CommandFile,
   policy: SplitPolicy,

@@ -10,7 +10,7 @@ import type { DatabaseCommand } from '../redis/database-commands.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { type Route, routeOf } from './sharding/command-route.ts';
 
-/** A transaction covers only one hash slot. Those of different sessions run at once, and share disk writes. */
+/** A transaction covers one hash slot. Those of different sessions run at once, and share disk writes. */
 const SESSIONS_PER_SHARD = 32;
 
 type Access = Pick<Invocation, 'connections' | 'signal'>;

@@ -15,6 +15,7 @@ import {
 import { CommandBatch } from '../redis/command-batch.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
+import { IMPORT_STATE_KEY } from '../../lib/import-state.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import type { DatabaseChoice } from '../import/database-choice.ts';
 import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
@@ -29,7 +30,7 @@ import { START_OVER, type TranslatorState, unfollowable } from './translator.ts'
  * writing. The field `checkpoint` is absent while the copy does not match any state of the source. The hash
  * is in the target database if a single database is copied, and otherwise in database 0.
  */
-export const STATE_KEY = 'paxosctl-import:state';
+export const STATE_KEY = IMPORT_STATE_KEY;
 const DELETED = 'ERR the state of the copy is deleted';
 const TAKEN_OVER = 'ERR the copy has another session';
 const REQUIRE_SESSION = `local session = redis.call('HGET', KEYS[1], 'session')

@@ -4,7 +4,7 @@ import { ErrorReply } from '../../../src/redis/reply.ts';
 import { commandEntry } from '../../../src/resp/dispatch/command-table.ts';
 import type { DatabaseCommand } from '../../redis/database-commands.ts';
 
-/** A number is a hash slot of database 0. `home` is the Redis port of shard 0, which has the other databases. */
+/** A number is a hash slot of database 0. `home` is the Redis port of shard 0, for the other databases. */
 export type Route = number | 'home' | 'everywhere';
 
 const SCRIPT_CALL = /^(?:EVAL|EVALSHA|FCALL)(?:_RO)?$/;
