@@ -31,7 +31,7 @@ async function roundTrips(t: TestContext, cluster: ShardedCluster): Promise<void
   assert.match(await run(['import'], COMMANDS), /^56 commands executed/);
   const lines = await exported();
   assert.equal(lines.length, 35);
-  const rdb = path.join(temporaryDirectory(t), 'dump.rdb');
+  const rdb = path.join(temporaryDirectory(t, 'shards'), 'dump.rdb');
   await run(['export', rdb, '--format=rdb']);
   for (const [file, input] of [
     ['-', lines.join('\n')],
@@ -54,7 +54,7 @@ test('paxosctl treats two shards as one cluster', async (t) => {
   );
 
   await t.test('a file with a command across hash slots changes nothing', async (context) => {
-    const file = path.join(temporaryDirectory(context), 'commands');
+    const file = path.join(temporaryDirectory(context, 'shards'), 'commands');
     writeFileSync(file, 'SET a 1\nSET b 1\nMSET a 2 b 2\n');
     assert.match((await first.paxosctl(['import', file])).error, /line 3.*CROSSSLOT/);
     assert.equal(await askShard(context, second, 'GET', 'a'), null);
@@ -89,7 +89,7 @@ test('paxosctl treats two shards as one cluster', async (t) => {
     );
     await second.cluster.kill(0);
     assert.match((await first.paxosctl(['status'])).error, /shard 1 is unavailable/);
-    const file = path.join(temporaryDirectory(context), 'backup');
+    const file = path.join(temporaryDirectory(context, 'shards'), 'backup');
     assert.equal((await first.paxosctl(['backup', file])).code, EXIT.unreachable);
     assert.equal(existsSync(`${file}.shard-0`), false);
   });
