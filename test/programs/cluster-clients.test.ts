@@ -17,6 +17,7 @@ import {
   installAll,
   JAVA_LIBRARIES,
   type Language,
+  LETTUCE_7_LIBRARIES,
   PYTHON,
 } from './testing/languages.ts';
 
@@ -27,13 +28,20 @@ interface ClusterClient {
   readonly application: CommandLine;
 }
 
-const JAVA = ['java', '-XX:TieredStopAtLevel=1', '-cp', JAVA_LIBRARIES, 'ClusterClient.java'] as const;
+const inJava = (name: string, libraries = JAVA_LIBRARIES): ClusterClient => ({
+  name,
+  language: 'java',
+  application: ['java', '-XX:TieredStopAtLevel=1', '-cp', libraries, 'ClusterClient.java', name],
+});
+
+/** All but Lettuce 6 have their default settings. */
 const CLIENTS: readonly ClusterClient[] = [
   { name: 'ioredis', language: 'node', application: [process.execPath, 'cluster-client.mjs'] },
   { name: 'go-redis', language: 'go', application: [GO_APPLICATIONS, 'cluster'] },
   { name: 'redis-py', language: 'python', application: [PYTHON, 'cluster_client.py'] },
-  { name: 'Jedis', language: 'java', application: [...JAVA, 'Jedis'] },
-  { name: 'Lettuce', language: 'java', application: [...JAVA, 'Lettuce'] },
+  inJava('Jedis'),
+  inJava('Lettuce 6'),
+  inJava('Lettuce 7', LETTUCE_7_LIBRARIES),
 ];
 
 const [SHARDS, REPLICAS] = THOROUGH ? [4, 3] : [2, 1];

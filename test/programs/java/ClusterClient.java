@@ -20,7 +20,8 @@ public class ClusterClient {
     Consumer<String> increment =
         switch (client) {
           case "Jedis" -> jedis();
-          case "Lettuce" -> lettuce();
+          case "Lettuce 6" -> lettuce(true);
+          case "Lettuce 7" -> lettuce(false);
           default -> throw new IllegalArgumentException("there is no client " + client);
         };
     for (Scanner lines = new Scanner(System.in); lines.hasNextLine(); ) {
@@ -43,12 +44,14 @@ public class ClusterClient {
     };
   }
 
-  private static Consumer<String> lettuce() {
+  private static Consumer<String> lettuce(boolean isVersion6) {
     var client = RedisClusterClient.create("redis://127.0.0.1:" + PORT);
     // By default, Lettuce 6 never refreshes its map, and refuses a redirection to a node that is not in it.
-    var refresh = ClusterTopologyRefreshOptions.builder().enableAllAdaptiveRefreshTriggers().build();
-    var options = ClusterClientOptions.builder().validateClusterNodeMembership(false);
-    client.setOptions(options.topologyRefreshOptions(refresh).build());
+    if (isVersion6) {
+      var refresh = ClusterTopologyRefreshOptions.builder().enableAllAdaptiveRefreshTriggers().build();
+      var options = ClusterClientOptions.builder().validateClusterNodeMembership(false);
+      client.setOptions(options.topologyRefreshOptions(refresh).build());
+    }
     var commands = client.connect().sync();
     return key -> {
       commands.incrby(key, 2);

@@ -6,6 +6,18 @@
   <artifactId>programs</artifactId>
   <version>0</version>
   <packaging>pom</packaging>
+  <properties>
+    <lettuce.version>6.5.5.RELEASE</lettuce.version>
+  </properties>
+  <profiles>
+    <!-- Lettuce 7 has other defaults in cluster mode. -->
+    <profile>
+      <id>lettuce-7</id>
+      <properties>
+        <lettuce.version>7.9.0.RELEASE</lettuce.version>
+      </properties>
+    </profile>
+  </profiles>
   <dependencies>
     <dependency>
       <groupId>org.redisson</groupId>
@@ -20,7 +32,7 @@
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
-      <version>6.5.5.RELEASE</version>
+      <version>${lettuce.version}</version>
     </dependency>
     <!-- Lettuce needs these to set TCP_USER_TIMEOUT. -->
     <dependency>

@@ -14,6 +14,9 @@ export const GO_APPLICATIONS = path.join(INSTALLED, 'go-applications');
 const JAVA_FOLDER = path.join(INSTALLED, 'java');
 /** A class path: Java itself expands the asterisk. */
 export const JAVA_LIBRARIES = path.join(JAVA_FOLDER, '*');
+const LETTUCE_7_FOLDER = path.join(JAVA_FOLDER, 'lettuce-7');
+/** The same libraries, but with Lettuce 7 instead of 6. */
+export const LETTUCE_7_LIBRARIES = path.join(LETTUCE_7_FOLDER, '*');
 const COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
 
 /** The prerequisite of each language, and a command that succeeds if it is installed. */
@@ -59,7 +62,9 @@ async function install(language: Language): Promise<string | undefined> {
   } else if (language === 'java') {
     await whenChanged(read('pom.xml'), JAVA_FOLDER, async () => {
       rmSync(JAVA_FOLDER, { recursive: true, force: true });
-      await run('mvn', '--batch-mode', '--quiet', COPY_DEPENDENCIES, `-DoutputDirectory=${JAVA_FOLDER}`);
+      const copy = ['--batch-mode', '--quiet', COPY_DEPENDENCIES];
+      await run('mvn', ...copy, `-DoutputDirectory=${JAVA_FOLDER}`);
+      await run('mvn', ...copy, '-Plettuce-7', `-DoutputDirectory=${LETTUCE_7_FOLDER}`);
     });
   }
   return undefined;
