@@ -53,6 +53,8 @@ export interface MachineOwner {
   readonly options: ClusterOptions;
   /** The memory that every process can afford for scripts. By default, each has a random amount. */
   readonly scriptMemoryBytes?: number;
+  /** Distinguishes the host names of several clusters. */
+  readonly hostPrefix?: string | undefined;
   snapshotSizesOf(machine: Machine): SnapshotSizes;
   /** Given if the machine's directory is marked as a copy. */
   copied(machine: Machine): CopiedDirectory | undefined;
@@ -124,7 +126,7 @@ export class Machine {
 
   get addresses(): Addresses {
     return {
-      host: `replica-${this.place}`,
+      host: `${this.#owner.hostPrefix ?? 'replica'}-${this.place}`,
       peerPort: 7379,
       redisPort: 6379,
       clusterPort: 5379,

@@ -67,7 +67,7 @@ export class Applications {
     for (const database of DATABASES) {
       connection.send([
         fixed(['SELECT', database]),
-        ...this.#programs.map((program) => program.audit(database)),
+        ...this.#programs.flatMap((program) => program.audit(database)),
         { words: ['LRANGE', QUEUE, '0', '-1'], invariant: 'NoJobIsLost', expect: takeAll },
       ]);
     }

@@ -1,11 +1,12 @@
 /** Checks that closed connections and dead gateways leave nothing behind. Each function describes a leak. */
 import { gatewayId } from '../../src/resp/gateway/gateway-link.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import type { SimulatedGateway } from './gateway-process.ts';
 import type { GatewayWorld } from './world.ts';
 
 /** A running gateway has sessions only for its open connections, and keeps no replies while it is idle. */
 export function leakOfRunning(
-  { cluster }: GatewayWorld,
+  { cluster }: GatewayWorld<Cluster>,
   gateways: readonly SimulatedGateway[],
 ): string | undefined {
   const table = cluster.leader?.replica?.applier.store.state.gateways;
@@ -23,7 +24,7 @@ export function leakOfRunning(
 }
 
 export function leakAfterStop(
-  { cluster, ports }: GatewayWorld,
+  { cluster, ports }: GatewayWorld<Cluster>,
   gateways: readonly SimulatedGateway[],
 ): string | undefined {
   for (const { request, process, core, isDraining } of gateways) {

@@ -18,12 +18,18 @@ const COUNT_AND_PAD = "return redis.call('INCR', KEYS[1]) .. string.rep('.', ARG
 /** A wait may seem this much shorter than its timeout, because clocks drift. */
 const CLOCK_TOLERANCE = 0.85;
 
-/** The keys of the connection in one database. */
+/** The keys of the connection with one prefix in one database. */
 interface Keys {
+  readonly counterKey: string;
+  readonly textKey: string;
   counter: number;
   /** The increments that may or may not have been executed. */
   inDoubt: number;
   text: string | null;
+}
+
+function emptyKeys(name: string): Keys {
+  return { counterKey: `${name}:counter`, textKey: `${name}:text`, counter: 0, inDoubt: 0, text: null };
 }
 
 /** A request with a reply that is known in advance. */
@@ -36,11 +42,11 @@ export class Program {
   readonly #random: Random;
   readonly #world: GatewayWorld;
   readonly #ledger: Ledger;
-  readonly #counter: string;
-  readonly #text: string;
-  readonly #databases: Keys[] = DATABASES.map(() => ({ counter: 0, inDoubt: 0, text: null }));
-  /** These three are the state after the last request that was drawn. */
-  #keys = this.#databases[0] as Keys;
+  /** By database, and then by prefix. */
+  readonly #databases: readonly (readonly Keys[])[];
+  /** These four are the state after the last request that was drawn. */
+  #database = 0;
+  #prefix = 0;
   #user = 'default';
   #clientName: string | null = null;
   #serial = 0;
@@ -50,12 +56,19 @@ export class Program {
     this.#random = random;
     this.#world = world;
     this.#ledger = ledger;
-    this.#counter = `${connection.name}:counter`;
-    this.#text = `${connection.name}:text`;
+    this.#databases = DATABASES.map(() =>
+      world.options.keyPrefixes.map((prefix) => emptyKeys(prefix + connection.name)),
+    );
+  }
+
+  get #keys(): Keys {
+    return this.#databases[this.#database]?.[this.#prefix] as Keys;
   }
 
   /** Draws a few related requests. */
   draw(): Request[] {
+    const prefixes = this.#world.options.keyPrefixes.length;
+    if (prefixes > 1) this.#prefix = this.#random.integer(0, prefixes - 1);
     return this.#random.pick<() => Request[]>([
       () => [this.increment()],
       () => [this.#readCounter(), this.increment()],
@@ -72,18 +85,20 @@ export class Program {
     ])();
   }
 
-  /** Returns the request with which another connection checks the counter after this one has closed. */
-  audit(database: string): Request {
-    const { counter, inDoubt } = this.#databases[Number(database)] as Keys;
-    const expect = (reply: Value): Value =>
-      Number(reply) >= counter && Number(reply) <= counter + inDoubt ? reply : String(counter);
-    return { words: ['GET', this.#counter], invariant: 'RunsExactlyOnce', expect };
+  /** Returns the requests with which another connection checks the counters after this one has closed. */
+  audit(database: string): Request[] {
+    return (this.#databases[Number(database)] ?? []).map(({ counterKey, counter, inDoubt }) => ({
+      words: ['GET', counterKey],
+      invariant: 'RunsExactlyOnce',
+      expect: (reply) =>
+        Number(reply) >= counter && Number(reply) <= counter + inDoubt ? reply : String(counter),
+    }));
   }
 
   increment(): Request {
     const keys = this.#keys;
     return {
-      words: ['INCR', this.#counter],
+      words: ['INCR', keys.counterKey],
       invariant: 'RunsExactlyOnce',
       expect: () => String((keys.counter += 1)),
       inDoubt: () => void (keys.inDoubt += 1),
@@ -93,7 +108,7 @@ export class Program {
   #readCounter(): Request {
     const keys = this.#keys;
     const expect = (): Value => (keys.counter === 0 ? null : String(keys.counter));
-    return { words: ['GET', this.#counter], invariant: 'ReplayIsFaithful', expect };
+    return { words: ['GET', keys.counterKey], invariant: 'ReplayIsFaithful', expect };
   }
 
   /**
@@ -109,7 +124,7 @@ export class Program {
     const increment = this.increment();
     return {
       ...increment,
-      words: ['EVAL', COUNT_AND_PAD, '1', this.#counter, String(padding.length)],
+      words: ['EVAL', COUNT_AND_PAD, '1', this.#keys.counterKey, String(padding.length)],
       expect: (reply) => (increment.expect(reply) as string) + padding,
     };
   }
@@ -118,7 +133,7 @@ export class Program {
     const keys = this.#keys;
     const suffix = this.#unique();
     return {
-      words: ['APPEND', this.#text, suffix],
+      words: ['APPEND', keys.textKey, suffix],
       invariant: 'RunsInOrder',
       expect: () => String((keys.text = (keys.text ?? '') + suffix).length),
     };
@@ -133,9 +148,9 @@ export class Program {
     };
     const padding = this.#padding(30_000);
     return [
-      { words: ['GET', this.#text], invariant: 'ReplayIsFaithful', expect: () => keys.text },
+      { words: ['GET', keys.textKey], invariant: 'ReplayIsFaithful', expect: () => keys.text },
       ...(padding === '' ? [] : [fixed(['ECHO', padding], padding)]),
-      { words: ['DEL', this.#text], invariant: 'ReplayIsFaithful', expect: remove },
+      { words: ['DEL', keys.textKey], invariant: 'ReplayIsFaithful', expect: remove },
     ];
   }
 
@@ -171,7 +186,7 @@ export class Program {
       return 'OK';
     };
     return [
-      { ...fixed(['WATCH', this.#counter]), expect: watch },
+      { ...fixed(['WATCH', keys.counterKey]), expect: watch },
       this.#random.chance(0.4) ? this.increment() : this.#readCounter(),
       ...this.#transaction((reply) => {
         if (reply === null && record.moves > moves) return null;
@@ -193,7 +208,7 @@ export class Program {
 
   #pop(): Request {
     const { time, count } = this.#world;
-    const seconds = this.#random.pick([0.05, 0.3, 1.5]);
+    const seconds = this.#random.pick(this.#world.options.popTimeoutsSeconds);
     const earliestMs = time.now + CLOCK_TOLERANCE * 1000 * seconds;
     const expect = (reply: Value): Value => {
       if (reply === null && time.now >= earliestMs) return null;
@@ -212,7 +227,7 @@ export class Program {
     switch (random.pick(['database', 'user', 'name'] as const)) {
       case 'database': {
         const database = random.pick(DATABASES);
-        this.#keys = this.#databases[Number(database)] as Keys;
+        this.#database = Number(database);
         return [fixed(['SELECT', database])];
       }
       case 'user':

@@ -7,16 +7,21 @@ import { CLIENTS_MAX } from '../../src/resp/limits.ts';
 import { RespPort } from '../../src/resp/port.ts';
 import { RdbTransfers } from '../../src/resp/rdb-transfers.ts';
 import { Saves } from '../../src/resp/saves.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { ShardDirectory } from '../../src/sharding/shard-directory.ts';
+import type { Machine, MachineOwner } from '../cluster/machine.ts';
 import type { Process } from '../cluster/process.ts';
 
+export interface PortOwner extends Pick<MachineOwner, 'observe'> {
+  /** Only a cluster that may be sharded has one. */
+  readonly directory?: ShardDirectory;
+}
+
 export class RedisPorts {
-  readonly #cluster: Cluster;
+  readonly #cluster: PortOwner;
   readonly #clientsBytes: number;
   readonly #ports = new WeakMap<AssembledReplica, RespPort>();
 
-  constructor(cluster: Cluster, clientsBytes: number) {
+  constructor(cluster: PortOwner, clientsBytes: number) {
     this.#cluster = cluster;
     this.#clientsBytes = clientsBytes;
   }
@@ -32,11 +37,12 @@ export class RedisPorts {
 
   #create(
     machine: Machine,
-    { clients, sessions, snapshots, backups }: AssembledReplica,
+    { clients, sessions, snapshots, backups, replication }: AssembledReplica,
     loop: EventLoop,
   ): RespPort {
     const clock = (): number => machine.clock.wallMs();
     const observer = this.#cluster.observe(machine);
+    const { directory } = this.#cluster;
     return new RespPort(
       {
         replica: clients,
@@ -49,6 +55,7 @@ export class RedisPorts {
         saves: new Saves(clients, (done) => snapshots.request(done), clock),
         rdbTransfers: new RdbTransfers(backups, observer),
         passwords: undefined,
+        ...(directory && { sharding: { replication, directory } }),
       },
       {
         loop,

@@ -97,7 +97,7 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   };
 }
 
-function checkRecovery({ time, cluster }: GatewayWorld, applications: Applications): void {
+function checkRecovery({ time, cluster }: GatewayWorld<Cluster>, applications: Applications): void {
   // A sync that began on a slow disk can last for a minute, long after the fault has ended.
   time.runUntil(time.now + Math.max(...cluster.machines.map(({ disk }) => disk.busyMs)));
   const recoveredMs = time.now + RECOVERY_MS_MAX;
@@ -113,7 +113,7 @@ function checkRecovery({ time, cluster }: GatewayWorld, applications: Applicatio
   );
 }
 
-function checkOutcome(world: GatewayWorld, fleet: GatewayFleet, applications: Applications): void {
+function checkOutcome(world: GatewayWorld<Cluster>, fleet: GatewayFleet, applications: Applications): void {
   const { time, cluster } = world;
   // A gateway renews its sessions only while it has a connection.
   for (const gateway of fleet.running) applications.connect(gateway);

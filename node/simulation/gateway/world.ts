@@ -1,5 +1,5 @@
 /** The parameters of a run with gateways, and what its parts share. */
-import type { Cluster } from '../cluster/cluster.ts';
+import type { Machine } from '../cluster/machine.ts';
 import type { Time } from '../cluster/time.ts';
 import type { Random } from '../random.ts';
 import type { Trace } from '../trace.ts';
@@ -26,6 +26,9 @@ export interface GatewayRunOptions {
   readonly linkDelayMeanMs: number;
   readonly thinkMeanMs: number;
   readonly faultGapMeanMs: number;
+  /** Each connection has a set of keys for each of these prefixes. */
+  readonly keyPrefixes: readonly string[];
+  readonly popTimeoutsSeconds: readonly number[];
 }
 
 export function drawGatewayRunOptions(random: Random): GatewayRunOptions {
@@ -41,10 +44,19 @@ export function drawGatewayRunOptions(random: Random): GatewayRunOptions {
     linkDelayMeanMs: random.pick([0.2, 3, 15]),
     thinkMeanMs: random.pick([30, 200]),
     faultGapMeanMs: random.pick([200, 600, 2_000]),
+    keyPrefixes: [''],
+    popTimeoutsSeconds: [0.05, 0.3, 1.5],
   };
 }
 
-export interface GatewayWorld {
+/** The replicas that the gateways use, which may belong to several shards. */
+export interface ServingMachines {
+  readonly machines: readonly Machine[];
+  readonly leader: Machine | undefined;
+  readonly copies: { readonly wereAllCopies: boolean };
+}
+
+export interface GatewayWorld<Cluster extends ServingMachines = ServingMachines> {
   readonly time: Time;
   readonly trace: Trace;
   readonly cluster: Cluster;

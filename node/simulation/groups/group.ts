@@ -44,6 +44,7 @@ export class Group implements MachineOwner {
   /** The status of the replica that has come furthest. Movers cannot see it. */
   status: ReplicationStatus | undefined;
   isDestroyed = false;
+  hostPrefix: string | undefined;
   /** The snapshot from which the group began, unless it began empty. */
   seed: Uint8Array | undefined;
   /** Called after a replica has applied entries, while it still has them in memory. */

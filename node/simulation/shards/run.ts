@@ -12,6 +12,7 @@ import { Random } from '../random.ts';
 import type { CountedResult } from '../run.ts';
 import { Disaster, type Loss } from './disaster.ts';
 import { Driver } from './driver.ts';
+import { GatewayClients } from './gateway-clients.ts';
 import { HASH_TAGS } from './hash-tags.ts';
 import { ListingClients } from './listing-clients.ts';
 import { Shards } from './shards.ts';
@@ -49,13 +50,17 @@ class ShardsRun {
   readonly #driver: Driver;
   readonly #straySteps: StraySteps;
   readonly #disaster: Disaster | undefined;
+  readonly #gateways: GatewayClients | undefined;
 
   constructor(random: Random, world: ShardWorld) {
     const { theme } = world.options;
     const shards = new Shards(random.fork('groups'), world);
     const link = new AdminLink(random.fork('link'), world);
     // The lowest hash slots move rarely or never, and the highest ones up to twice.
-    const tags = theme === 'flushes' ? [] : [random.pick(HASH_TAGS.slice(0, -1)), ...HASH_TAGS.slice(-1)];
+    const tags =
+      theme === 'flushes' || theme === 'gateways'
+        ? []
+        : [random.pick(HASH_TAGS.slice(0, -1)), ...HASH_TAGS.slice(-1)];
     this.#random = random;
     this.#world = world;
     this.#shards = shards;
@@ -64,6 +69,7 @@ class ShardsRun {
     this.#faults = new Faults(random.fork('faults'), world, shards);
     this.#driver = new Driver(random.fork('driver'), world, shards, link);
     this.#straySteps = new StraySteps(random.fork('stray steps'), world, shards, link);
+    if (theme === 'gateways') this.#gateways = new GatewayClients(random.fork('gateways'), world, shards);
     if (theme === 'recovery' || theme === 'restore')
       this.#disaster = new Disaster(random.fork('disaster'), world, shards, link, (loss) =>
         this.#allow(loss),
@@ -76,6 +82,7 @@ class ShardsRun {
     eventually(this.#world, () => this.#listings.prepare());
     for (const { workload } of this.#slots) eventually(this.#world, () => workload.prepareSession(first));
     for (const { workload } of this.#slots) workload.start();
+    this.#gateways?.start();
   }
 
   injectFaults(): void {
@@ -110,6 +117,7 @@ class ShardsRun {
       eventually(this.#world, () => clients.workload.audit());
       clients.checkLosses();
     }
+    this.#gateways?.checkOutcome();
     for (const group of running) {
       eventually(this.#world, () => this.#lagging(group) ?? this.#listings.audit(group));
       for (const { replica } of group.machines.length > 1 ? group.machines : [])

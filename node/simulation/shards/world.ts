@@ -5,9 +5,19 @@ import type { Random } from '../random.ts';
 /**
  * What a run has besides splits and faults. Each of these weakens some checks, so a run has at most one:
  * `rehearsal` also disables sharding, `flushes` deletes the keys of shards, `recovery` recovers one group by
- * force, and `restore` replaces all groups by their states at one earlier time.
+ * force, and `restore` replaces all groups by their states at one earlier time. With `gateways`, the
+ * clients are applications behind gateways.
  */
-const THEMES = ['splits', 'splits', 'rehearsal', 'flushes', 'recovery', 'recovery', 'restore'] as const;
+const THEMES = [
+  'splits',
+  'splits',
+  'rehearsal',
+  'flushes',
+  'recovery',
+  'recovery',
+  'restore',
+  'gateways',
+] as const;
 
 export interface ShardRunOptions extends RunOptions {
   readonly theme: (typeof THEMES)[number];
@@ -22,8 +32,11 @@ export interface ShardRunOptions extends RunOptions {
 export type ShardWorld = World<ShardRunOptions>;
 
 export function drawShardRunOptions(random: Random): ShardRunOptions {
+  const theme = random.pick(THEMES);
+  // Applications check that their waits do not end early.
+  const hasExactClocks = theme === 'gateways';
   return {
-    theme: random.pick(THEMES),
+    theme,
     shards: random.pick([2, 2, 2, 3, 3, 4]),
     duplicateShare: random.pick([0, 0, 0.6]),
     cancelShare: random.pick([0, 0.1, 0.3]),
@@ -32,8 +45,8 @@ export function drawShardRunOptions(random: Random): ShardRunOptions {
     delayMeanMs: random.pick([0.3, 1, 2]),
     messageFaultShare: random.pick([0, 0.02, 0.08]),
     faultGapMeanMs: random.pick([100, 250, 1_000]),
-    skewMs: random.pick([0, 0, 0, 0, 30, 30, 95, 95, 3_000]),
-    stepsClocks: random.chance(0.15),
+    skewMs: hasExactClocks ? 0 : random.pick([0, 0, 0, 0, 30, 30, 95, 95, 3_000]),
+    stepsClocks: !hasExactClocks && random.chance(0.15),
     strayStepShare: random.pick([0, 0.3, 0.7]),
     expireKeysMax: random.pick([1, 2_500]),
   };

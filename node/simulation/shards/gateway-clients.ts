@@ -1,0 +1,117 @@
+/** Runs the applications and gateways of `../gateway` in front of shards that split. */
+import assert from 'node:assert/strict';
+import type { Observer } from '../../src/events/replica-events.ts';
+import type { ShardDirectory } from '../../src/sharding/shard-directory.ts';
+import { Violation } from '../checkers/violation.ts';
+import { type Machine, newestLeader } from '../cluster/machine.ts';
+import type { ApplicationConnection } from '../gateway/application-connection.ts';
+import { Applications } from '../gateway/applications.ts';
+import { GatewayFleet } from '../gateway/gateway-fleet.ts';
+import { type PortOwner, RedisPorts } from '../gateway/redis-ports.ts';
+import {
+  AMPLE_BUFFER_BYTES,
+  drawGatewayRunOptions,
+  type GatewayRunOptions,
+  type ServingMachines,
+} from '../gateway/world.ts';
+import { eventually } from '../groups/world.ts';
+import type { Random } from '../random.ts';
+import { HASH_TAGS } from './hash-tags.ts';
+import type { Shards } from './shards.ts';
+import { SpanningApplications } from './spanning-applications.ts';
+import type { ShardWorld } from './world.ts';
+
+const LOAD_MS = 400;
+
+/** A simulated gateway dials every machine, so it needs no addresses from the replicas. */
+const EMPTY_DIRECTORY: ShardDirectory = {
+  shards: [],
+  ownerOf: () => undefined,
+  onChange: () => undefined,
+  findScript: (_sha1, done) => done(undefined),
+};
+
+export class GatewayClients implements ServingMachines, PortOwner {
+  readonly copies = { wereAllCopies: false };
+  readonly directory = EMPTY_DIRECTORY;
+  readonly #random: Random;
+  readonly #world: ShardWorld;
+  readonly #shards: Shards;
+  readonly #fleet: GatewayFleet;
+  readonly #applications: Applications;
+  #endMs = 0;
+
+  constructor(random: Random, world: ShardWorld, shards: Shards) {
+    const { time, trace, count } = world;
+    const options = drawOptions(random.fork('options'));
+    const ports = new RedisPorts(this, options.clientsBytes);
+    const gatewayWorld = { time, trace, count, options, ports, cluster: this };
+    trace.event(JSON.stringify(options));
+    shards.onAdded = (group) => (group.hostPrefix = group.name);
+    this.#random = random;
+    this.#world = world;
+    this.#shards = shards;
+    this.#fleet = new GatewayFleet(random.fork('fleet'), gatewayWorld);
+    this.#applications = new Applications(random.fork('applications'), gatewayWorld, this.#fleet);
+  }
+
+  get machines(): Machine[] {
+    return this.#shards.all.flatMap(({ machines }) => machines);
+  }
+
+  get leader(): Machine | undefined {
+    return newestLeader((this.#shards.source ?? this.#random.pick(this.#shards.running)).machines);
+  }
+
+  observe(machine: Machine): Observer {
+    const group = this.#shards.all.find(({ machines }) => machines.includes(machine));
+    return group?.observe(machine) ?? assert.fail('every machine belongs to a group');
+  }
+
+  /** The connections are opened before sharding is enabled. */
+  start(): void {
+    const world = this.#world;
+    const applications = this.#applications;
+    const spanning = new SpanningApplications(this.#random.fork('spanning'), world, applications);
+    eventually(world, () =>
+      this.#fleet.running.every(({ core }) => core.hasServed)
+        ? undefined
+        : 'Liveness: a gateway finds no replica',
+    );
+    this.#complete(applications.createUsers());
+    this.#complete(spanning.createKeys());
+    this.#endMs = world.time.now + LOAD_MS;
+    this.#fleet.injectFaultsUntil(this.#endMs);
+    applications.runUntil(this.#endMs);
+    spanning.runUntil(this.#endMs);
+  }
+
+  checkOutcome(): void {
+    const { time } = this.#world;
+    time.runUntil(Math.max(time.now, this.#endMs));
+    eventually(this.#world, () => this.#applications.fault);
+    this.#complete(this.#applications.audit());
+    this.#applications.ledger.check();
+  }
+
+  #complete(connection: ApplicationConnection): void {
+    eventually(this.#world, () => connection.fault);
+    if (connection.unanswered.length > 0)
+      throw new Violation(`ConnectionSurvives: ${connection.name} was closed without any fault`);
+  }
+}
+
+function drawOptions(random: Random): GatewayRunOptions {
+  return {
+    ...drawGatewayRunOptions(random),
+    applications: random.integer(2, 3),
+    quorumTimeoutMs: 30_000,
+    bufferBytes: AMPLE_BUFFER_BYTES,
+    longShare: random.pick([0, 0, 0.05]),
+    linkDelayMeanMs: random.pick([0.2, 2]),
+    thinkMeanMs: random.pick([5, 20]),
+    faultGapMeanMs: random.pick([80, 300, 2_000]),
+    keyPrefixes: HASH_TAGS,
+    popTimeoutsSeconds: [0.02, 0.1],
+  };
+}
