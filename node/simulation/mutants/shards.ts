@@ -2,7 +2,6 @@
 import type { Mutant } from './mutant.ts';
 
 const STEPS = 'src/replication/sharding/shard-steps.ts';
-const TRANSITIONS = 'src/replication/sharding/shard-transitions.ts';
 const PLAN = 'src/replication-plan/next-split-step.ts';
 const JOIN_PLAN = 'lib/sharding/join-plan.ts';
 const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
@@ -258,7 +257,7 @@ const RECOVERY: readonly Mutant[] = [
   {
     name: 'reclaim reuses revisions',
     file: STEP_APPLIER,
-    replace: "if (step.step === 'reclaim') skipRevisions(store, stampMs);",
+    replace: 'skipRevisions(store, stampMs);',
     by: '',
     why: 'the source repeats the fencing tokens of a target that has forgotten its take',
   },
