@@ -277,8 +277,27 @@ const RECOVERY: readonly Mutant[] = [
   },
 ];
 
-export const SHARD_MUTANTS: readonly Mutant[] = [...SPLITS, ...REQUESTS, ...RECOVERY].map((mutant) => ({
-  ...mutant,
-  name: `shards: ${mutant.name}`,
-  subject: 'shards',
-}));
+const GATEWAYS: readonly Mutant[] = [
+  {
+    name: 'gateway leaves a shard with open requests',
+    file: 'gateway/core/sharding/router.ts',
+    replace: '!isNext || !this.#changeShard',
+    by: '!this.#changeShard',
+    why: 'another shard gets requests that may already have run',
+  },
+  {
+    name: "redirection advances a gateway's session",
+    file: 'src/kv/execution/session-request.ts',
+    replace: 'if (reply instanceof ErrorReply && isRerouted(reply)) return reply;',
+    by: '',
+    why: 'later requests of the connection overtake the redirected one',
+  },
+];
+
+export const SHARD_MUTANTS: readonly Mutant[] = [...SPLITS, ...REQUESTS, ...RECOVERY, ...GATEWAYS].map(
+  (mutant) => ({
+    ...mutant,
+    name: `shards: ${mutant.name}`,
+    subject: 'shards',
+  }),
+);

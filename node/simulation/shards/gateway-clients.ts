@@ -21,7 +21,7 @@ import type { Shards } from './shards.ts';
 import { SpanningApplications } from './spanning-applications.ts';
 import type { ShardWorld } from './world.ts';
 
-const LOAD_MS = 400;
+const LOAD_MS = 300;
 
 /** A simulated gateway dials every machine, so it needs no addresses from the replicas. */
 const EMPTY_DIRECTORY: ShardDirectory = {

@@ -21,7 +21,7 @@ import { StraySteps } from './stray-steps.ts';
 import { drawShardRunOptions, type ShardWorld } from './world.ts';
 
 /** The faults end earlier if all splits have finished. */
-const FAULTS_MS_MAX = 400;
+const FAULTS_MS_MAX = 300;
 /** Late messages and clients get this much time after the last split. */
 const AFTERMATH_MS = 30;
 /** The probability that a change of a group's replication state is followed by a fault in that group. */
@@ -82,6 +82,8 @@ class ShardsRun {
     eventually(this.#world, () => this.#listings.prepare());
     for (const { workload } of this.#slots) eventually(this.#world, () => workload.prepareSession(first));
     for (const { workload } of this.#slots) workload.start();
+    // The applications may set a password, which the other clients do not have.
+    if (this.#gateways !== undefined) this.#listings.stop();
     this.#gateways?.start();
   }
 

@@ -5,22 +5,14 @@ import type { Random } from '../random.ts';
 /**
  * What a run has besides splits and faults. Each of these weakens some checks, so a run has at most one:
  * `rehearsal` also disables sharding, `flushes` deletes the keys of shards, `recovery` recovers one group by
- * force, and `restore` replaces all groups by their states at one earlier time. With `gateways`, the
- * clients are applications behind gateways.
+ * force, and `restore` replaces all groups by their states at one earlier time.
  */
-const THEMES = [
-  'splits',
-  'splits',
-  'rehearsal',
-  'flushes',
-  'recovery',
-  'recovery',
-  'restore',
-  'gateways',
-] as const;
+const THEMES = ['splits', 'splits', 'rehearsal', 'flushes', 'recovery', 'recovery', 'restore'] as const;
+/** In this fraction of the runs, the clients are applications behind gateways. Those runs take longer. */
+const GATEWAYS_SHARE = 0.08;
 
 export interface ShardRunOptions extends RunOptions {
-  readonly theme: (typeof THEMES)[number];
+  readonly theme: (typeof THEMES)[number] | 'gateways';
   /** The number of shards at the end. */
   readonly shards: number;
   /** The probability that a split gets a second target. */
@@ -32,15 +24,15 @@ export interface ShardRunOptions extends RunOptions {
 export type ShardWorld = World<ShardRunOptions>;
 
 export function drawShardRunOptions(random: Random): ShardRunOptions {
-  const theme = random.pick(THEMES);
+  const theme = random.chance(GATEWAYS_SHARE) ? 'gateways' : random.pick(THEMES);
   // Applications check that their waits do not end early.
   const hasExactClocks = theme === 'gateways';
   return {
     theme,
-    shards: random.pick([2, 2, 2, 3, 3, 4]),
+    shards: random.pick([2, 2, 2, 2, 2, 3, 3, 4]),
     duplicateShare: random.pick([0, 0, 0.6]),
     cancelShare: random.pick([0, 0.1, 0.3]),
-    largeGroupShare: random.chance(0.2) ? 0.5 : 0,
+    largeGroupShare: random.chance(0.15) ? 0.5 : 0,
     moversPerGroup: random.pick([1, 1, 2]),
     delayMeanMs: random.pick([0.3, 1, 2]),
     messageFaultShare: random.pick([0, 0.02, 0.08]),
