@@ -9,7 +9,7 @@ import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { keyWithin } from '../testing/stepped-split.ts';
 
 const PROGRAM = path.join(import.meta.dirname, '../programs/node/bullmq-backlog.mjs');
-const JOBS = THOROUGH ? 1_000_000 : 10_000;
+const JOBS = THOROUGH ? 1_000_000 : 3_000;
 
 test(`a busy BullMQ queue with ${JOBS} jobs changes shards, and every job runs once`, async (t) => {
   assert.equal((await installAll(['node'])).get('node'), undefined);

@@ -42,8 +42,8 @@ function keysOf(batch: number): string[] {
 }
 
 test('a split completes while its source is saturated and at 90% of its quota', async (t) => {
-  const limits = THOROUGH ? { replicas: 3, memoryLimit: '512MiB' } : { dataQuota: '32MiB' };
-  const cluster = await ShardedCluster.start(t, { shards: 1, ...limits });
+  const limits = THOROUGH ? { replicas: 3, memoryLimit: '512MiB' } : { dataQuota: '12MiB' };
+  const cluster = await ShardedCluster.start(t, { shards: 1, spawnsSeed: true, ...limits });
   const acknowledged = new Map<string, number>();
   const write = async (connection: RespConnection, batch: number, version: number): Promise<void> => {
     const keys = keysOf(batch);

@@ -5,11 +5,11 @@ import { nextSplit, withRanges } from '../../node/lib/sharding/layout.ts';
 import { containsSlot, type ShardStart } from '../../node/lib/sharding/ownership.ts';
 import { SINCE } from '../../node/src/paxos/cluster-version.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
-import { type ClusterChoices, RealCluster } from './real-cluster.ts';
+import { RealCluster } from './real-cluster.ts';
 import { Site } from './standby.ts';
-import { adminUrls, keyWithin, SteppedSplit, untilSwept } from './stepped-split.ts';
+import { adminUrls, keyWithin, type SplitChoices, SteppedSplit, untilSwept } from './stepped-split.ts';
 
-export interface ShardChoices extends ClusterChoices {
+export interface ShardChoices extends SplitChoices {
   /** The default is 2. With 0, sharding is not enabled. */
   readonly shards?: number;
   /** The number of replicas in each shard. The default is 1. */
@@ -21,7 +21,7 @@ export class ShardedCluster {
   readonly shards: Site[];
   readonly #starts: ShardStart[] = [{ shard: 0, firstSlot: 0 }];
   readonly #t: TestContext;
-  readonly #choices: ClusterChoices;
+  readonly #choices: SplitChoices;
 
   static async start(t: TestContext, choices: ShardChoices = {}): Promise<ShardedCluster> {
     const { shards = 2, replicas = 1 } = choices;
@@ -31,7 +31,7 @@ export class ShardedCluster {
   }
 
   /** `first` is a cluster that has not been split. */
-  constructor(t: TestContext, first: RealCluster, choices: ClusterChoices = {}) {
+  constructor(t: TestContext, first: RealCluster, choices: SplitChoices = {}) {
     this.#t = t;
     this.#choices = choices;
     this.shards = [new Site(t, first, choices.access)];

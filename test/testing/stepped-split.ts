@@ -27,9 +27,15 @@ import { directoryArguments } from '../../node/local/paxosctl-arguments.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { keySlot } from '../../node/src/redis/key-slot.ts';
 import { nextSplitStep, splittingStep } from '../../node/src/replication-plan/next-split-step.ts';
+import { paxosctl, succeeded } from './paxosctl.ts';
 import { poll } from './poll.ts';
 import { type ClusterChoices, RealCluster } from './real-cluster.ts';
 import { Site } from './standby.ts';
+
+export interface SplitChoices extends ClusterChoices {
+  /** Runs `paxosctl seed` as a process, for a test whose load keeps its own process busy. */
+  readonly spawnsSeed?: boolean;
+}
 
 export class SteppedSplit {
   readonly source: Site;
@@ -49,7 +55,7 @@ export class SteppedSplit {
     t: TestContext,
     source: Site,
     start: ShardStart,
-    choices: ClusterChoices,
+    choices: SplitChoices,
     onTaken: (target: Site) => void,
   ): Promise<SteppedSplit> {
     const { indexes } = source.cluster;
@@ -62,10 +68,14 @@ export class SteppedSplit {
     assert.deepEqual(status.handover?.split?.endpoints, endpoints, String(refusal));
     const directory = mkdtempSync(path.join(choices.parent ?? tmpdir(), 'paxoskv-shard-'));
     try {
-      await seed(t, source, [
+      const args = [
+        ...source.argumentsAs('primary'),
+        '--timeout=30s',
         `--shard=${start.shard}`,
         ...directoryArguments(directory, portBase, indexes.length),
-      ]);
+      ];
+      if (choices.spawnsSeed === true) succeeded(await paxosctl(['seed', ...args]));
+      else await seed(t, args);
     } catch (error) {
       rmSync(directory, { recursive: true, force: true });
       throw error;
@@ -222,11 +232,8 @@ export async function untilSwept(site: Site): Promise<ReplicationStatus> {
   );
 }
 
-async function seed(t: TestContext, source: Site, args: readonly string[]): Promise<void> {
-  const line = new CommandLine(
-    [...SEED.options, ...CONNECTION_OPTIONS],
-    [...source.argumentsAs('primary'), '--timeout=30s', ...args],
-  );
+async function seed(t: TestContext, args: readonly string[]): Promise<void> {
+  const line = new CommandLine([...SEED.options, ...CONNECTION_OPTIONS], args);
   const print = (text: string | Uint8Array): void => t.diagnostic(String(text));
   const output = new Output(true, { out: print, error: print, outIsTerminal: false, errorIsTerminal: false });
   await seedStandby({ line, output, signal: t.signal });

@@ -1,5 +1,5 @@
 /** The work of a replicator whose cluster is the target of a split. It logs the steps of both clusters. */
-import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { isInProgress } from '../../lib/admin-api/replication.ts';
 import {
   PACE_HOLD_MS,
   PACE_RENEWAL_MS,
