@@ -10,6 +10,7 @@ import { parseReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
 import { CLUSTER_SECRET_KEY } from '../src/desired/cluster-secret.ts';
 import { clusterSecretName } from '../src/desired/names.ts';
 import { PORTS } from '../src/desired/ports.ts';
+import { rootName } from '../src/desired/sharding/shard-labels.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { asFailure, type Kubectl } from './kubectl.ts';
 import { connectToPod, noAnswer, type Route } from './pod-socket.ts';
@@ -31,10 +32,10 @@ export class AdminPorts {
   /** Returns each pod with its status, or with the reason why it has none. */
   async survey(): Promise<Replica[]> {
     const pods = await replicaPods(this.#kubectl, this.#cluster.metadata.name);
-    return await Promise.all(pods.map((pod) => this.#replicaIn(pod)));
+    return await Promise.all(pods.map((pod) => this.replicaIn(pod)));
   }
 
-  async #replicaIn(pod: Pod): Promise<Replica> {
+  async replicaIn(pod: Pod): Promise<Replica> {
     const { name } = pod.metadata;
     if (whyNotRunning(pod) !== undefined) return { name, pod };
     try {
@@ -61,7 +62,7 @@ export class AdminPorts {
   async open(pod: string, path: string, body?: object): Promise<IncomingMessage> {
     const [kubectl, cluster] = [this.#kubectl, this.#cluster];
     this.#credentials ??= Promise.all([
-      readPassword(kubectl, clusterSecretName(cluster.metadata.name), CLUSTER_SECRET_KEY),
+      readPassword(kubectl, clusterSecretName(rootName(cluster)), CLUSTER_SECRET_KEY),
       readTls(kubectl, cluster),
     ]);
     const [secret, tls] = await this.#credentials;

@@ -6,6 +6,7 @@ import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../node/lib/cli/failure.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
 import { suggestion } from '../../node/lib/logging/suggestion.ts';
+import { rootName } from '../src/desired/sharding/shard-labels.ts';
 import { NAME_RULES } from '../src/resource/cluster-name.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import type { Condition, ConditionType } from '../src/resource/status/conditions.ts';
@@ -23,9 +24,15 @@ export function clusterName(field: string, text: string): string {
 
 export async function findCluster(kubectl: Kubectl, name: string): Promise<PaxosCluster | undefined> {
   const text = await kubectl.run(['get', RESOURCE, name, '--ignore-not-found', '--output=json']);
-  if (text.trim() === '') return undefined;
-  const cluster = JSON.parse(text) as PaxosCluster;
-  // A newly created cluster may not have these fields.
+  return text.trim() === '' ? undefined : withDefaults(JSON.parse(text) as PaxosCluster);
+}
+
+export async function listClusters(kubectl: Kubectl, selector: string): Promise<PaxosCluster[]> {
+  return (await kubectl.list<PaxosCluster>(RESOURCE, selector)).map(withDefaults);
+}
+
+/** A newly created cluster may not have these fields. */
+function withDefaults(cluster: PaxosCluster): PaxosCluster {
   return {
     ...cluster,
     status: { ...cluster.status },
@@ -55,7 +62,7 @@ export async function readCluster(kubectl: Kubectl, name: string): Promise<Paxos
 export async function readAwakeCluster(kubectl: Kubectl, name: string): Promise<PaxosCluster> {
   const cluster = await readCluster(kubectl, name);
   if (cluster.spec.hibernated === true && holds(cluster, 'Hibernated'))
-    throw refused(`${name} is hibernated`, `kubectl paxoskv hibernate off ${name}`);
+    throw refused(`${name} is hibernated`, `kubectl paxoskv hibernate off ${rootName(cluster)}`);
   return cluster;
 }
 
@@ -64,7 +71,7 @@ export function requireUnpaused({ metadata: { name }, spec }: PaxosCluster): voi
   if (spec.paused)
     throw refused(
       `${name} is paused, so the operator makes no changes`,
-      `kubectl patch pxc ${name} --type merge -p '{"spec":{"paused":false}}'`,
+      `kubectl patch pxc ${spec.shardOf?.name ?? name} --type merge -p '{"spec":{"paused":false}}'`,
     );
 }
 

@@ -22,6 +22,9 @@ export type Health =
   | 'NotBootstrapped'
   | 'NoLeader'
   | 'QuorumLost'
+  | 'NotJoined'
+  | 'HandingOver'
+  | 'Missing'
   | 'Unknown';
 
 type ReplicaRow = Readonly<
@@ -112,7 +115,10 @@ export function overviewOf(
   return {
     name,
     namespace,
-    health: healthOf(facts, replicas.filter(({ failure }) => failure !== undefined).length),
+    health:
+      leader?.status.replication?.ownership?.needsJoin === true
+        ? 'NotJoined'
+        : healthOf(facts, replicas.filter(({ failure }) => failure !== undefined).length),
     ...facts,
     replication: (spec.standby ?? status.standby) === undefined ? null : (best?.replication ?? null),
     operator: {

@@ -2,8 +2,9 @@
 import type { ReplicationStatus } from '../../node/lib/admin-api/replication.ts';
 import type { OptionSpec } from '../../node/lib/cli/command-line.ts';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
-import { CommandFailure } from '../../node/lib/cli/failure.ts';
+import { CommandFailure, refused } from '../../node/lib/cli/failure.ts';
 import { externalAddresses } from '../src/desired/external-addresses.ts';
+import { isSharded, rootName } from '../src/desired/sharding/shard-labels.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { lagText, ROLE_NAMES } from '../src/resource/status/standby.ts';
 import { AdminPorts } from './admin-ports.ts';
@@ -101,6 +102,11 @@ export async function peerSite({ line, output }: Invocation, own: Site): Promise
 
 function siteOf(kubectl: Kubectl, cluster: PaxosCluster, context: string | undefined): Site {
   const { namespace, name } = cluster.metadata;
+  if (isSharded(cluster))
+    throw refused(
+      `${namespace}/${rootName(cluster)} is sharded, so it can neither have a standby nor be one`,
+      'use spec.backup with a destination in another region',
+    );
   return { kubectl, cluster, title: `${namespace}/${name}${context === undefined ? '' : ` in ${context}`}` };
 }
 

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
-import { ARCHIVE_LABEL, CLUSTER_LABEL, podSelectorText } from '../src/desired/labels.ts';
+import { ARCHIVE_LABEL, CLUSTER_LABEL, podSelector, podSelectorText } from '../src/desired/labels.ts';
 import { asFailure, type Kubectl } from './kubectl.ts';
 
 export const REPLICA_CONTAINER = 'node';
@@ -52,14 +52,14 @@ export function replicaPods(kubectl: Kubectl, cluster: string): Promise<Pod[]> {
 }
 
 /** Includes the archiver and restore pods. */
-export async function allPods(kubectl: Kubectl, cluster: string): Promise<Pod[]> {
+export async function allPods(kubectl: Kubectl, clusters: readonly string[]): Promise<Pod[]> {
   return (
-    await Promise.all(allPodSelectors(cluster).map((selector) => kubectl.list<Pod>('pods', selector)))
+    await Promise.all(allPodSelectors(clusters).map((selector) => kubectl.list<Pod>('pods', selector)))
   ).flat();
 }
 
 /** Invokes the callback whenever the result of `allPods` may have changed, until the process exits. */
-export function watchAllPods(kubectl: Kubectl, cluster: string, changed: () => void): void {
+export function watchAllPods(kubectl: Kubectl, clusters: readonly string[], changed: () => void): void {
   const watch = async (selector: string): Promise<never> => {
     for (; ; await pause(WATCH_RETRY_MS)) {
       const { stdout, ended } = kubectl.start(['get', 'pods', selector, '--watch', '--output=name']);
@@ -69,11 +69,20 @@ export function watchAllPods(kubectl: Kubectl, cluster: string, changed: () => v
       changed();
     }
   };
-  for (const selector of allPodSelectors(cluster)) void watch(selector);
+  for (const selector of allPodSelectors(clusters)) void watch(selector);
 }
 
-function allPodSelectors(cluster: string): string[] {
-  return [`--selector=${podSelectorText(cluster)}`, `--selector=${ARCHIVE_LABEL}=${cluster}`];
+function allPodSelectors(clusters: readonly string[]): string[] {
+  const { [CLUSTER_LABEL]: _, ...ofReplicas } = podSelector('');
+  const terms = Object.entries(ofReplicas).map(([label, value]) => `${label}=${value}`);
+  return [
+    `--selector=${terms.join()},${oneOf(CLUSTER_LABEL, clusters)}`,
+    `--selector=${oneOf(ARCHIVE_LABEL, clusters)}`,
+  ];
+}
+
+function oneOf(label: string, values: readonly string[]): string {
+  return values.length === 1 ? `${label}=${values.join()}` : `${label} in (${values.join()})`;
 }
 
 /** Searches all namespaces, or only the current one if the user may not list pods in all of them. */

@@ -4,7 +4,7 @@ import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { CommandFailure } from '../../node/lib/cli/failure.ts';
 import type { Output } from '../../node/lib/cli/output.ts';
 import { asFailure } from './kubectl.ts';
-import { bytesOf, type RedisSession, wordsOf } from './redis-session.ts';
+import { bytesOf, type Session, wordsOf } from './redis-session.ts';
 import { raw } from './reply-text.ts';
 
 const HISTORY_LINES = 1_000;
@@ -12,7 +12,7 @@ const HELP = 'Tab completes commands, "help COMMAND" describes one, Ctrl-C inter
 
 export async function prompt(
   name: string,
-  connect: (database?: number) => Promise<RedisSession>,
+  connect: (database?: number) => Promise<Session>,
   output: Output,
 ): Promise<void> {
   let session = await connect();
@@ -43,6 +43,7 @@ export async function prompt(
         // The rest of a pasted transaction would run outside of it.
         if (session.inTransaction)
           throw new CommandFailure(EXIT.unreachable, 'the transaction was discarded');
+        session.close();
         session = await connect(session.database);
         output.note(
           `Connected to ${session.pod} again, in database ${session.database}. WATCH, AUTH and other connection state have been reset.`,
@@ -58,12 +59,12 @@ export async function prompt(
   }
 }
 
-function promptText(name: string, { database, inTransaction }: RedisSession): string {
+function promptText(name: string, { database, inTransaction }: Session): string {
   return `${name}${database === 0 ? '' : `[${database}]`}${inTransaction ? '(TX)' : ''}> `;
 }
 
 /** Returns false if the connection was closed. */
-async function runLine(line: string, session: RedisSession, output: Output): Promise<boolean> {
+async function runLine(line: string, session: Session, output: Output): Promise<boolean> {
   try {
     const [first, ...rest] = wordsOf(bytesOf(line));
     if (first === undefined) return true;

@@ -1,4 +1,4 @@
-/** One connection to the Redis port of a pod. A command is never sent twice. */
+/** One connection to the Redis port or the cluster port of a pod. A command is never sent twice. */
 import type { Socket } from 'node:net';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../node/lib/cli/failure.ts';
@@ -31,6 +31,16 @@ export function wordsOf(bytes: string): Words {
   return words;
 }
 
+export type RedisPort = 'redis' | 'cluster';
+
+/** What the prompt and a pipe need. */
+export interface Session extends Pick<
+  RedisSession,
+  'pod' | 'database' | 'inTransaction' | 'isOpen' | 'ask' | 'close'
+> {
+  run(words: Words, output: Output): Promise<string[]>;
+}
+
 export class RedisSession {
   readonly pod: string;
   readonly #socket: Socket;
@@ -45,8 +55,8 @@ export class RedisSession {
   }
 
   /** `login` is the first command to send. Throws `CommandFailure`. */
-  static async open(route: Route, pod: string, login: Words): Promise<RedisSession> {
-    const socket = await connectToPod(route, pod, PORTS.redis);
+  static async open(route: Route, pod: string, login: Words, port: RedisPort): Promise<RedisSession> {
+    const socket = await connectToPod(route, pod, PORTS[port]);
     const session = new RedisSession(pod, socket);
     const reply = await session.ask(login).catch((error: unknown) => {
       throw noAnswer(pod, (error as Error).cause ?? error);
@@ -91,15 +101,28 @@ export class RedisSession {
     return reply;
   }
 
-  /** Prints all replies, and returns the errors in them. A subscription ends only with the connection. */
-  async run(words: Words, output: Output): Promise<string[]> {
+  /** Prints nothing. If the command fails, closes the connection and throws `CommandFailure`. */
+  async require(words: Words): Promise<void> {
+    const reply = await this.ask(words);
+    if (reply.type === 'error') {
+      this.close();
+      throw refused(`${this.pod} refused ${words[0]}: ${reply.text}`);
+    }
+    this.inTransaction = words[0] === 'MULTI';
+  }
+
+  /**
+   * Prints all replies, and returns the errors in them. A subscription ends only with the connection. `first`
+   * is the first reply if the command has already been sent.
+   */
+  async run(words: Words, output: Output, first?: Reply): Promise<string[]> {
     const command = words[0]?.toLowerCase() ?? '';
     const isProse = PROSE.test(words.slice(0, 2).join(' '));
     const unsubscribes = UNSUBSCRIBE.test(command);
     let missing = unsubscribes ? words.length - 1 : 1;
     if (ENDLESS.test(command)) missing = Infinity;
     if (['exec', 'discard', 'reset'].includes(command)) this.inTransaction = false;
-    for (let reply = await this.ask(words); ; reply = await this.#next()) {
+    for (let reply = first ?? (await this.ask(words)); ; reply = await this.#next()) {
       print(isProse && reply.type === 'string' ? { ...reply, type: 'verbatim' } : reply, output);
       if (reply.type === 'push' && !unsubscribes) continue;
       if (command === 'multi' && reply.type === 'status') this.inTransaction = true;

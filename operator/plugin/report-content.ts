@@ -3,6 +3,7 @@ import { CommandFailure } from '../../node/lib/cli/failure.ts';
 import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { authSecretName } from '../src/desired/auth-secret.ts';
 import { clusterSecretName, ordersName, userSecretName } from '../src/desired/names.ts';
+import { rootName } from '../src/desired/sharding/shard-labels.ts';
 import { accessSecretName } from '../src/desired/standby/access.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { AdminPorts } from './admin-ports.ts';
@@ -13,6 +14,7 @@ import { overviewOf } from './overview.ts';
 import { allPods, clusterSelector, containersOf, operatorPods, type Pod } from './pods.ts';
 import { redactedLine, Redaction } from './redaction.ts';
 import { readSecret } from './secrets.ts';
+import { NO_RESOURCE, readShards } from './sharding/shards.ts';
 
 const KINDS = [
   'statefulsets',
@@ -36,17 +38,22 @@ export class Report {
   readonly #files = new Map<string, string>();
   readonly #missing: string[] = [];
 
-  constructor(kubectl: Kubectl, cluster: PaxosCluster) {
+  /** The reports of the shards of a cluster share one `redaction`. */
+  constructor(
+    kubectl: Kubectl,
+    cluster: PaxosCluster,
+    redaction = new Redaction(cluster.spec.podTemplate?.spec),
+  ) {
     this.#kubectl = kubectl;
     this.#cluster = cluster;
-    this.#redaction = new Redaction(cluster.spec.podTemplate?.spec);
+    this.#redaction = redaction;
   }
 
   async collect(): Promise<{ files: Map<string, string>; missing: string[] }> {
     const kubectl = this.#kubectl;
     const { name } = this.#cluster.metadata;
     const [pods = [], operators, versions] = await Promise.all([
-      this.#attempt('pods', allPods(kubectl, name)),
+      this.#attempt('pods', allPods(kubectl, [name])),
       operatorPods(kubectl).catch(asFailure),
       this.#attempt('versions', kubectl.json<object>(['version'])),
       this.#learnSecrets(),
@@ -61,11 +68,22 @@ export class Report {
       this.#add('operator/pods', operators);
       await this.#addLogs('operator/logs', operators);
     }
+    await this.#addShards();
     this.#add('missing', this.#missing);
     return {
       files: new Map([...this.#files].map(([file, text]) => [file, this.#redaction.text(text)])),
       missing: this.#missing,
     };
+  }
+
+  async #addShards(): Promise<void> {
+    const [, ...others] =
+      (await this.#attempt('the other shards', readShards(this.#kubectl, this.#cluster))) ?? [];
+    for (const { name, cluster } of others) {
+      const report = cluster && (await new Report(this.#kubectl, cluster, this.#redaction).collect());
+      for (const [file, text] of report?.files ?? []) this.#files.set(`shards/${name}/${file}`, text);
+      for (const each of report?.missing ?? [NO_RESOURCE]) this.#missing.push(`${name}: ${each}`);
+    }
   }
 
   async #learnSecrets(): Promise<void> {
@@ -74,7 +92,7 @@ export class Report {
       spec,
     } = this.#cluster;
     const names = new Set([
-      clusterSecretName(name),
+      clusterSecretName(rootName(this.#cluster)),
       authSecretName(this.#cluster),
       ...(spec.users ?? []).map((user) => userSecretName(name, user)),
       spec.sentinel?.secretName,
@@ -114,7 +132,7 @@ export class Report {
     );
     // Match by name, because the labels of a deleted pod are not available.
     const ours = new RegExp(
-      `^(?:data-)?${name}(?:-(?:\\d+|leader|read|peers|restore|archiver.*|gateway.*))?$`,
+      `^(?:data-)?${name}(?:-(?:\\d+|leader|read|peers|shards|restore|replicator.*|archiver.*|gateway.*))?$`,
     );
     this.#add(
       'events',

@@ -44,6 +44,12 @@ const TIME = /^\d{4}-\d\d-(\d\d)T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
 /** Throws `InvalidInput` and `CommandFailure`. */
 export function restoredManifest(request: RestoreRequest, nowMs: number): object {
   const { name, origin, fromFile } = request;
+  const whole = origin?.spec?.shardOf?.name;
+  if (whole !== undefined)
+    throw refused(
+      `${origin?.metadata.name} is only one shard of ${whole}, and all shards are restored together`,
+      `use --from ${whole}, or its manifest`,
+    );
   const copied = Object.fromEntries(
     Object.entries(origin?.spec ?? {}).filter(([field]) => !NOT_COPIED.has(field)),
   );
@@ -63,9 +69,13 @@ function tlsOf({ name, origin, tlsSecret }: RestoreRequest): object {
   const { certManager: _, managed: __, ...tls } = origin?.spec?.tls ?? {};
   if (tlsSecret !== undefined) return { tls: { ...tls, secretName: tlsSecret } };
   if (tls.secretName === undefined || origin?.metadata.name === name) return {};
+  const ofShards =
+    origin?.spec?.shards === undefined
+      ? ''
+      : `, ${name}-shards.NAMESPACE.svc, and *.${name}-sN-peers.NAMESPACE.svc for each further shard`;
   throw refused(
     `the certificate in the Secret ${tls.secretName} is for the pods of ${origin?.metadata.name}`,
-    `add --tls-secret with a Secret whose certificate names *.${name}-peers.NAMESPACE.svc`,
+    `add --tls-secret with a Secret whose certificate names *.${name}-peers.NAMESPACE.svc${ofShards}`,
   );
 }
 

@@ -15,6 +15,7 @@ for word; do case $word in
   --container=*|--previous) name="$name \${word##*[=-]}" ;;
   --selector=*component=operator) name="$name operator" ;;
   --selector=*archive-of*) name="$name archive" ;;
+  --selector=*/cluster=*-s[0-9]) name="$name \${word##*=}" ;;
   -*) ;;
   *) name="$name \${word#pod/}" ;;
 esac; done

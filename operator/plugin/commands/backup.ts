@@ -5,15 +5,21 @@
 import { randomUUID } from 'node:crypto';
 import { EXIT, type ExitCode } from '../../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../../node/lib/cli/failure.ts';
-import { openOutputFile, checkOutputFile, printSummary } from '../../../node/lib/cli/output-file.ts';
+import { checkOutputFile, printSummary } from '../../../node/lib/cli/output-file.ts';
 import { bytesText } from '../../../node/lib/cli/output.ts';
 import { BACKUP_ANNOTATION } from '../../src/resource/annotations.ts';
-import { AdminPorts } from '../admin-ports.ts';
-import { checkBackup } from '../backup-check.ts';
+import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
+import { type Download, downloadBackup } from '../backup-download.ts';
 import { conditionOf, holds, patchCluster, readAwakeCluster, requireUnpaused } from '../cluster.ts';
 import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
-import { noAnswer, SILENCE_MS_MAX } from '../pod-socket.ts';
-import { joined, leaderOf, unavailable } from '../survey.ts';
+import {
+  chosenShard,
+  hasSeveralShards,
+  noteSingleShard,
+  progressOfShards,
+  requireWholeCluster,
+  SHARD_OPTION,
+} from '../sharding/shards.ts';
 import { WAIT_OPTIONS, waiterOf } from '../waiting.ts';
 
 export const BACKUP: Command = {
@@ -21,10 +27,11 @@ export const BACKUP: Command = {
   operands: [CLUSTER_NAME],
   summary: 'Take a backup now',
   notes:
-    'Writes the backup to spec.backup.destination. With --file, writes it to a local file instead, which needs neither the operator nor a quorum. The file appears only when it is complete and verified.',
+    'Writes the backup to spec.backup.destination. With --file, writes it to a local file instead, which needs neither the operator nor a quorum. The file appears only when it is complete and verified. A sharded cluster is written to FILE.shard-0, FILE.shard-1 and so on.',
   examples: ['demo', 'demo --file monday.backup'],
   options: [
     { name: 'file', value: 'FILE', help: 'write to this new file, or to standard output with -' },
+    { ...SHARD_OPTION, help: 'write only this shard to --file' },
     ...WAIT_OPTIONS,
   ],
   run(invocation) {
@@ -36,7 +43,13 @@ export const BACKUP: Command = {
 async function toArchive(invocation: Invocation): Promise<ExitCode> {
   const { kubectl, name, line, output } = invocation;
   const wait = waiterOf(invocation);
+  if (line.has('shard'))
+    throw new CommandFailure(
+      EXIT.usage,
+      '--shard needs --file, because the archivers back up all shards together',
+    );
   const before = await readAwakeCluster(kubectl, name);
+  requireWholeCluster(before, 'backup');
   if (before.spec.backup === undefined)
     throw refused(
       `${name} has no backup destination, because spec.backup is not set`,
@@ -49,78 +62,82 @@ async function toArchive(invocation: Invocation): Promise<ExitCode> {
     output.result({ request: id, done: false }, `requested backup ${id}`);
     return EXIT.ok;
   }
-  const { status } = await wait((cluster) => {
-    const { request, running } = cluster.status.backup ?? {};
+  const backups = new Map<string, string | undefined>();
+  await wait((parent) => {
+    backups.clear();
     // A later request replaces this one, and its backup contains at least the same writes.
-    const isOurs = request?.id === (cluster.metadata.annotations[BACKUP_ANNOTATION] ?? id);
-    if (!isOurs) return 'waiting for the operator';
-    if (request.phase === 'Completed') return undefined;
-    if (request.phase === 'Failed')
-      throw new CommandFailure(
-        EXIT.unknown,
-        `the backup failed, and the archiver will retry it: ${request.message}`,
-        `kubectl paxoskv logs ${name}`,
-      );
-    if (running !== undefined) return `backup in progress: ${bytesText(running.bytes)}`;
-    return `waiting for the archiver${holds(cluster, 'BackupsReady') ? '' : `: ${conditionOf(cluster, 'BackupsReady')?.message}`}`;
+    const latest = parent.metadata.annotations[BACKUP_ANNOTATION] ?? id;
+    return progressOfShards(kubectl, parent, (cluster, shard) => {
+      // The source of a split still has all keys of the new shard.
+      if (shard.isNew && parent.status.shards?.split?.phase !== 'HandingOver') return undefined;
+      backups.set(shard.name, cluster.status.backup?.request?.backup);
+      return progressOf(cluster, latest);
+    });
   });
-  const backup = status.backup?.request?.backup;
-  output.result({ request: id, done: true, backup }, `the backup ${backup} is complete and verified`);
+  const shards = Array.from(backups, ([shard, backup]) => ({ name: shard, backup }));
+  const isSharded = hasSeveralShards(before);
+  output.result(
+    { request: id, done: true, backup: backups.get(name), ...(isSharded && { shards }) },
+    shards
+      .map(
+        (each) => `the backup ${each.backup}${isSharded ? ` of ${each.name}` : ''} is complete and verified`,
+      )
+      .join('\n'),
+  );
   return EXIT.ok;
 }
 
-async function toFile(invocation: Invocation, file: string): Promise<ExitCode> {
-  const { kubectl, name, output } = invocation;
-  checkOutputFile(file);
-  const admin = new AdminPorts(kubectl, await readAwakeCluster(kubectl, name));
-  const { pod, upToDate } = await sourceOf(admin, name);
-  if (!upToDate) output.note(`${name} has no leader: ${pod} may lack the last acknowledged writes`);
-  const target = await openOutputFile(file);
-  try {
-    const response = await admin.open(pod, '/v1/backup');
-    const { header, bytes } = await checkBackup(`the backup from ${pod}`, response, output, target).catch(
-      (error: unknown) => {
-        throw error === response.errored ? noAnswer(pod, error) : error;
-      },
+function progressOf(cluster: PaxosCluster, id: string): string | undefined {
+  const { name } = cluster.metadata;
+  const { request, running } = cluster.status.backup ?? {};
+  if (request?.id !== id) return 'waiting for the operator';
+  if (request.phase === 'Completed') return undefined;
+  if (request.phase === 'Failed')
+    throw new CommandFailure(
+      EXIT.unknown,
+      `the backup failed, and the archiver will retry it: ${request.message}`,
+      `kubectl paxoskv logs ${name}`,
     );
-    await target.finish();
-    const { keys, revision } = header.store;
-    printSummary(
-      output,
-      file,
-      { file, pod, keys, revision, bytes, upToDate },
-      `${file}: ${keys} keys at revision ${revision}, ${bytesText(bytes)}, from ${pod}`,
-    );
-    return EXIT.ok;
-  } catch (error) {
-    await target.discard();
-    throw error;
-  }
+  if (running !== undefined) return `backup in progress: ${bytesText(running.bytes)}`;
+  return `waiting for the archiver${holds(cluster, 'BackupsReady') ? '' : `: ${conditionOf(cluster, 'BackupsReady')?.message}`}`;
 }
 
-/**
- * Picks a replica that has applied every slot chosen so far, preferably a follower. If there is no leader,
- * picks the most up-to-date replica.
- */
-async function sourceOf(admin: AdminPorts, name: string): Promise<{ pod: string; upToDate: boolean }> {
-  let replicas = await admin.survey();
-  const leader = leaderOf(replicas)?.status;
-  if (leader === undefined) {
-    const [best] = joined(replicas);
-    if (best === undefined)
-      throw unavailable(replicas, name, `no replica of ${name} is running and has data`);
-    return { pod: best.name, upToDate: false };
-  }
-  // A new leader has accepted every slot that its predecessor chose, but may not know yet that they are
-  // chosen.
-  const slot = Math.max(leader.chosen, leader.durable);
-  for (const deadline = performance.now() + SILENCE_MS_MAX; performance.now() < deadline;) {
-    const current = joined(replicas).filter(
-      ({ status }) => status.cluster === leader.cluster && status.applied >= slot,
-    );
-    const source = current.find(({ status }) => status.id !== leader.id) ?? current[0];
-    if (source !== undefined) return { pod: source.name, upToDate: true };
-    replicas = await admin.survey();
-  }
-  throw unavailable(replicas, name, `no replica of ${name} has applied slot ${slot}`);
+async function toFile(invocation: Invocation, file: string): Promise<ExitCode> {
+  checkOutputFile(file);
+  const downloads = await download(invocation, file);
+  for (const [index, { target }] of downloads.entries())
+    await target.finish().catch(async (error: unknown) => {
+      for (const unfinished of downloads.slice(index)) await unfinished.target.discard();
+      throw error;
+    });
+  const rows = downloads.map(rowOf);
+  const lines = rows.map(
+    (row) =>
+      `${row.file}: ${row.keys} keys at revision ${row.revision}, ${bytesText(row.bytes)}, from ${row.pod}`,
+  );
+  printSummary(
+    invocation.output,
+    file,
+    rows.find((row) => row.file === file) ?? { shards: rows },
+    lines.join('\n'),
+  );
+  return EXIT.ok;
+}
+
+async function download(invocation: Invocation, file: string): Promise<Download[]> {
+  const { kubectl, name } = invocation;
+  const cluster = await readAwakeCluster(kubectl, name);
+  const chosen = chosenShard(invocation, cluster);
+  if (chosen !== undefined)
+    return [await downloadBackup(invocation, await readAwakeCluster(kubectl, chosen), file)];
+  noteSingleShard(invocation, cluster);
+  if (cluster.spec.shards === undefined) return [await downloadBackup(invocation, cluster, file)];
+  // Imported lazily, so that other commands start faster.
+  const { downloadShards } = await import('../sharding/shard-backups.ts');
+  return await downloadShards(invocation, file);
+}
+
+function rowOf({ file, pod, header, bytes, upToDate }: Download) {
+  const { keys, revision } = header.store;
+  return { file, pod, keys, revision, bytes, upToDate };
 }

@@ -1,12 +1,13 @@
 /** `cli`: Redis commands at a prompt, from the arguments or from standard input. */
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { EXIT } from '../../../node/lib/cli/exit-code.ts';
-import { CommandFailure } from '../../../node/lib/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../../node/lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../../node/lib/cli/failure.ts';
 import { InvalidInput } from '../../../node/lib/errors.ts';
 import { DATABASES_MAX } from '../../../node/src/kv/limits.ts';
 import { authSecretName, PASSWORD_KEY } from '../../src/desired/auth-secret.ts';
 import { userSecretName } from '../../src/desired/names.ts';
+import { isSharded } from '../../src/desired/sharding/shard-labels.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { readAwakeCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
@@ -14,8 +15,17 @@ import { asFailure } from '../kubectl.ts';
 import type { Route } from '../pod-socket.ts';
 import { isReady, namedPod, type Pod, replicaPods, whyNotRunning } from '../pods.ts';
 import { prompt } from '../prompt.ts';
-import { bytesOf, RedisSession, type Words, wordsOf } from '../redis-session.ts';
+import {
+  bytesOf,
+  type RedisPort,
+  RedisSession,
+  type Session,
+  type Words,
+  wordsOf,
+} from '../redis-session.ts';
 import { readPassword, readTls } from '../secrets.ts';
+import { ShardedSession } from '../sharding/sharded-session.ts';
+import { noteSingleShard, readShardOfPod, readShards, SHARD_OPTION } from '../sharding/shards.ts';
 
 /** The error with which a replica reports that a write may or may not have taken effect. */
 const UNKNOWN_OUTCOME = /^UNKNOWNOUTCOME /;
@@ -33,6 +43,7 @@ export const CLI: Command = {
       value: 'POD',
       help: 'connect to this pod (default: the leader, or any pod that responds)',
     },
+    { ...SHARD_OPTION, help: 'use only this shard, or "all" to run COMMAND on each (default: by key)' },
     { name: 'db', value: 'N', help: 'the database', fallback: '0' },
     { name: 'redis-user', value: 'NAME', help: 'log in as this user of spec.users' },
     { name: 'tls-cert-file', value: 'FILE', help: 'client certificate, if the cluster requires one' },
@@ -43,29 +54,85 @@ export const CLI: Command = {
     const first = line.integer('db', 0, DATABASES_MAX - 1);
     const cluster = await readAwakeCluster(kubectl, name);
     const [tls, login] = await Promise.all([tlsOf(invocation, cluster), loginOf(invocation, cluster)]);
-    const connect = async (database = first): Promise<RedisSession> => {
-      const opened = await openSession(invocation, { kubectl, cluster, tls }, login);
-      await opened.select(database);
-      return opened;
-    };
-    if (operands.length === 0 && process.stdin.isTTY) {
-      await prompt(name, connect, output);
-      return EXIT.ok;
-    }
-    const session = await connect();
-    try {
-      for await (const words of commandsOf(operands)) {
-        const [error] = await session.run(words, output);
-        if (error !== undefined) return UNKNOWN_OUTCOME.test(error) ? EXIT.unknown : EXIT.no;
-      }
-      if (session.inTransaction)
-        throw new CommandFailure(EXIT.no, 'MULTI without EXEC: the transaction was discarded');
-      return EXIT.ok;
-    } finally {
-      session.close();
-    }
+    const route = { kubectl, cluster, tls };
+    if (line.text('shard') === 'all' && cluster.spec.shards !== undefined)
+      return await runOnAll(invocation, route, login);
+    noteSingleShard(invocation, cluster);
+    const isChosen = line.has('shard') || line.has('pod');
+    const chosen = isChosen ? await readShardOfPod(invocation, cluster, line.text('pod')) : cluster;
+    const connect = (database = first): Promise<Session> =>
+      connectTo(invocation, { ...route, cluster: chosen }, login, database);
+    if (operands.length > 0 || !process.stdin.isTTY) return await runCommands(invocation, await connect());
+    await prompt(chosen.metadata.name, connect, output);
+    return EXIT.ok;
   },
 };
+
+async function connectTo(
+  invocation: Invocation,
+  route: Route,
+  login: Words,
+  database: number,
+): Promise<Session> {
+  const { kubectl, line, output } = invocation;
+  const { cluster } = route;
+  const open = async (name: string, port: RedisPort): Promise<RedisSession> => {
+    const shard = name === cluster.metadata.name ? cluster : await readAwakeCluster(kubectl, name);
+    return await openSession(invocation, { ...route, cluster: shard }, login, port);
+  };
+  if (isSharded(cluster)) {
+    if (line.has('pod')) output.note('With --pod, commands reach only the shard of that pod.');
+    const isPinned = line.has('shard') || line.has('pod') || cluster.spec.shardOf !== undefined;
+    return await ShardedSession.open({ cluster, isPinned, open }, database);
+  }
+  const session = await open(cluster.metadata.name, 'redis');
+  await session.select(database);
+  return session;
+}
+
+/** Connects to all shards first, so that a shard without running pods stops the command before any change. */
+async function runOnAll(invocation: Invocation, route: Route, login: Words): Promise<ExitCode> {
+  const { kubectl, name, operands, line, output } = invocation;
+  if (operands.length === 0 || line.has('pod') || line.text('db') !== '0')
+    throw new CommandFailure(EXIT.usage, '--shard all needs a COMMAND, and allows neither --pod nor --db');
+  if (/^(?:scan|monitor|[ps]?subscribe)$/i.test(operands[0] ?? ''))
+    throw new CommandFailure(EXIT.usage, `${operands[0]} works on one shard at a time`, 'use --shard N');
+  const shards = await readShards(kubectl, route.cluster);
+  if (shards.filter(({ isNew }) => !isNew).length !== route.cluster.spec.shards)
+    throw refused(
+      `${name} is being split, so the command could miss a shard`,
+      `kubectl paxoskv status ${name}`,
+    );
+  const sessions: Session[] = [];
+  try {
+    for (const shard of shards) {
+      const cluster = shard.cluster ?? (await readAwakeCluster(kubectl, shard.name));
+      sessions.push(await connectTo(invocation, { ...route, cluster }, login, 0));
+    }
+    for (const [shard, session] of sessions.entries()) {
+      output.note(`Shard ${shard}:`);
+      const code = await runCommands(invocation, session);
+      if (code !== EXIT.ok) return code;
+    }
+    return EXIT.ok;
+  } finally {
+    for (const session of sessions) session.close();
+  }
+}
+
+async function runCommands({ operands, output }: Invocation, session: Session): Promise<ExitCode> {
+  try {
+    for await (const words of commandsOf(operands)) {
+      const [error] = await session.run(words, output);
+      if (error !== undefined) return UNKNOWN_OUTCOME.test(error) ? EXIT.unknown : EXIT.no;
+    }
+    if (session.inTransaction)
+      throw new CommandFailure(EXIT.no, 'MULTI without EXEC: the transaction was discarded');
+    return EXIT.ok;
+  } finally {
+    session.close();
+  }
+}
 
 async function* commandsOf(operands: readonly string[]): AsyncGenerator<Words> {
   if (operands.length > 0) return yield operands.map(bytesOf);
@@ -110,10 +177,12 @@ async function loginOf({ kubectl, name, line }: Invocation, cluster: PaxosCluste
 
 /** Every replica accepts every command, so an outdated leader in the status does no harm. */
 async function openSession(
-  { kubectl, name, line }: Invocation,
+  { kubectl, line }: Invocation,
   route: Route,
   login: Words,
+  port: RedisPort,
 ): Promise<RedisSession> {
+  const { name } = route.cluster.metadata;
   const all = await replicaPods(kubectl, name);
   const wanted = line.text('pod');
   const rank = (pod: Pod): number =>
@@ -126,7 +195,7 @@ async function openSession(
       : [namedPod('--pod', wanted, all)];
   let failure: CommandFailure | undefined;
   for (const pod of pods) {
-    const session = await RedisSession.open(route, pod.metadata.name, login).catch(asFailure);
+    const session = await RedisSession.open(route, pod.metadata.name, login, port).catch(asFailure);
     if (session instanceof RedisSession) return session;
     failure ??= session;
   }

@@ -4,6 +4,7 @@ import { refused } from '../../../node/lib/cli/failure.ts';
 import { patchCluster, readCluster, requireUnpaused } from '../cluster.ts';
 import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { progressTowards, WAIT_OPTIONS, waiterOf } from '../waiting.ts';
+import { progressOfShards, requireWholeCluster } from '../sharding/shards.ts';
 
 export const HIBERNATE_ON: Command = {
   name: 'hibernate on',
@@ -28,13 +29,23 @@ export const HIBERNATE_OFF: Command = {
 async function hibernate(invocation: Invocation, hibernated: boolean): Promise<ExitCode> {
   const { kubectl, name, line, output } = invocation;
   const wait = waiterOf(invocation);
-  requireUnpaused(await readCluster(kubectl, name));
+  const before = await readCluster(kubectl, name);
+  requireWholeCluster(before, `hibernate ${hibernated ? 'on' : 'off'}`);
+  requireUnpaused(before);
   const { spec } = await patchCluster(kubectl, name, { spec: { hibernated: hibernated || null } });
   // The API server silently drops a field that the installed CRD does not define.
   if (hibernated && spec.hibernated !== true)
     throw refused('the installed operator does not support hibernation', 'upgrade the operator');
   const done = !line.has('no-wait');
-  if (done) await wait((cluster) => progressTowards(cluster, hibernated ? 'Hibernated' : 'MembersReady'));
+  if (done)
+    await wait((parent) =>
+      progressOfShards(kubectl, parent, (cluster, { isNew }) => {
+        if (cluster !== parent && (cluster.spec.hibernated === true) !== hibernated)
+          return 'waiting for the operator';
+        if (hibernated) return progressTowards(cluster, 'Hibernated');
+        return isNew ? undefined : progressTowards(cluster, 'MembersReady');
+      }),
+    );
   output.result(
     { name, hibernated, done },
     `${name} ${done ? 'is' : 'will be'} ${hibernated ? 'hibernated' : 'awake'}`,

@@ -9,6 +9,7 @@ import { REPLACEMENT_FORBIDDEN } from '../../src/resource/status/replacement.ts'
 import { conditionOf, holds, patchCluster, readAwakeCluster, requireUnpaused } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
 import { WAIT_OPTIONS, waiterOf } from '../waiting.ts';
+import { readShardOfPod, SHARD_OPTION } from '../sharding/shards.ts';
 
 export const REPLACE: Command = {
   name: 'replace',
@@ -17,18 +18,19 @@ export const REPLACE: Command = {
   notes:
     'POD is a pod name or ordinal. The other replicas must have a quorum. The old volume is retained until the new replica votes, and then follows its reclaim policy.',
   examples: ['demo demo-2'],
-  options: WAIT_OPTIONS,
+  options: [SHARD_OPTION, ...WAIT_OPTIONS],
   async run(invocation) {
     const {
       kubectl,
-      name,
       operands: [wanted = ''],
       line,
       output,
     } = invocation;
-    const wait = waiterOf(invocation);
+    const shard = await readShardOfPod(invocation, await readAwakeCluster(kubectl, invocation.name), wanted);
+    const { name } = shard.metadata;
+    const wait = waiterOf({ ...invocation, name });
     const pod = /^\d+$/.test(wanted) ? `${name}-${wanted}` : wanted;
-    const id = replaceableMember(await readAwakeCluster(kubectl, name), pod);
+    const id = replaceableMember(shard, pod);
     const request = (value: string | null): Promise<unknown> =>
       patchCluster(kubectl, name, { metadata: { annotations: { [REPLACE_MEMBER_ANNOTATION]: value } } });
     await request(id);

@@ -13,6 +13,7 @@ import { bytesText } from '../../../node/lib/cli/output.ts';
 import { readCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
 import { Report } from '../report-content.ts';
+import { noteSingleShard } from '../sharding/shards.ts';
 
 export const REPORT: Command = {
   name: 'report',
@@ -24,11 +25,14 @@ export const REPORT: Command = {
   options: [
     { name: 'file', value: 'FILE', help: 'write to this new file (default: report-NAME-TIME.tar.gz)' },
   ],
-  async run({ kubectl, name, line, output }) {
+  async run(invocation) {
+    const { kubectl, name, line, output } = invocation;
     const folder = `report-${name}-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
     const file = line.text('file') ?? `${folder}.tar.gz`;
     checkOutputFile(file);
-    const { files, missing } = await new Report(kubectl, await readCluster(kubectl, name)).collect();
+    const cluster = await readCluster(kubectl, name);
+    noteSingleShard(invocation, cluster);
+    const { files, missing } = await new Report(kubectl, cluster).collect();
     const archive = pack(folder, files);
     const target = await openOutputFile(file);
     await target.write(archive);

@@ -4,6 +4,7 @@ import { EXIT } from '../../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../../node/lib/cli/failure.ts';
 import { InvalidInput } from '../../../node/lib/errors.ts';
 import { podHost, podName } from '../../src/desired/names.ts';
+import { possibleShardNames } from '../../src/desired/sharding/shard-labels.ts';
 import { AWAIT_RESTORE_ANNOTATION } from '../../src/resource/annotations.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { KIND } from '../../src/resource/release.ts';
@@ -14,6 +15,7 @@ import { asFailure, outputOf } from '../kubectl.ts';
 import { clusterSelector, isReady, REPLICA_CONTAINER, replicaPods, whyNotRunning } from '../pods.ts';
 import { type Origin, restoredManifest } from '../restored-manifest.ts';
 import { progressTowards, type Wait, WAIT_OPTIONS, waiterOf } from '../waiting.ts';
+import { progressOfShards, readShards } from '../sharding/shards.ts';
 
 /**
  * `paxosctl prepare` adopts a directory named `next` when the pod restarts, so the directory gets this name
@@ -74,23 +76,18 @@ export const RESTORE: Command = {
       { name, origin, fromFile: file !== undefined, time, backup, clusterId, tlsSecret },
       Date.now(),
     );
-    const archiving = origin?.status?.conditions?.find(({ type }) => type === 'BackupsReady');
-    if (
-      (file ?? time ?? backup ?? clusterId) === undefined &&
-      archiving !== undefined &&
-      archiving.status !== 'True'
-    )
-      output.note(
-        `the archive of ${origin?.metadata.name} may be missing the latest writes: ${archiving.message}`,
-      );
+    if ((file ?? time ?? backup ?? clusterId) === undefined && origin?.status !== undefined)
+      await noteStaleArchives(invocation, origin);
     if (line.has('dry-run')) {
       output.value(manifest);
       return EXIT.ok;
     }
-    await create(invocation, manifest);
+    await create(invocation, manifest, origin?.spec?.shards);
     if (file !== undefined) await upload(invocation, file, wait);
     const done = !line.has('no-wait');
-    const message = done ? (await wait(progressOf)).status.restore?.message : undefined;
+    const message = done
+      ? (await wait((cluster) => progressOfAll(invocation, cluster))).status.restore?.message
+      : undefined;
     if (done && file !== undefined)
       await patchCluster(kubectl, name, { metadata: { annotations: { [AWAIT_RESTORE_ANNOTATION]: null } } });
     output.result(
@@ -103,10 +100,27 @@ export const RESTORE: Command = {
   },
 };
 
+/** All shards are restored to one time, so the archive that is furthest behind decides. */
+async function noteStaleArchives({ kubectl, line, output }: Invocation, origin: Origin): Promise<void> {
+  const shards = line.has('from')
+    ? await readShards(kubectl, origin as PaxosCluster)
+    : [{ name: origin.metadata.name, cluster: origin, isNew: false }];
+  for (const { name, cluster, isNew } of shards) {
+    const archiving = cluster?.status?.conditions?.find(({ type }) => type === 'BackupsReady');
+    if (!isNew && archiving !== undefined && archiving.status !== 'True')
+      output.note(`the archive of ${name} may be missing the latest writes: ${archiving.message}`);
+  }
+}
+
 async function checkFile({ output }: Invocation, file: string): Promise<void> {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
     throw new InvalidInput('--file', file, 'must be an existing file');
   const { header } = await checkBackup(file, createReadStream(file), output);
+  if ((header.applier.replication?.ownership ?? null) !== null)
+    throw refused(
+      `${file} is the backup of a shard, and the operator restores shards only from an archive`,
+      'omit --file, or restore the files of all shards outside Kubernetes with paxosctl restore --shard',
+    );
   output.note(`${file}: ${header.store.keys} keys at revision ${header.store.revision}`);
 }
 
@@ -147,25 +161,32 @@ async function originOf({ kubectl, line }: Invocation): Promise<Origin | undefin
 }
 
 /** Creates the cluster, or reuses a cluster that an interrupted restore left waiting for its file. */
-async function create({ kubectl, name, line }: Invocation, manifest: object): Promise<void> {
+async function create({ kubectl, name, line }: Invocation, manifest: object, shards = 1): Promise<void> {
   const existing = await findCluster(kubectl, name);
   if (existing !== undefined) {
     const isEmpty =
       AWAIT_RESTORE_ANNOTATION in existing.metadata.annotations && existing.status.clusterId === undefined;
     // If the operator is down, the status does not show that the restored replica is already serving clients.
     if (line.has('file') && isEmpty && !(await replicaPods(kubectl, name)).some(isReady)) return;
-    throw refused(
-      `the PaxosCluster ${name} already exists, and a restore never replaces data`,
-      'choose another name',
-    );
+    throw nameInUse(name);
   }
-  if ((await kubectl.list('persistentvolumeclaims', clusterSelector(name))).length > 0)
-    throw refused(
-      `volumes of an earlier cluster ${name} still exist, and a restore never replaces data`,
-      `choose another name, or list the volumes: kubectl get pvc ${clusterSelector(name)}`,
-    );
+  for (const shard of possibleShardNames(name).slice(0, shards)) {
+    if (shard !== name && (await findCluster(kubectl, shard)) !== undefined) throw nameInUse(shard);
+    if ((await kubectl.list('persistentvolumeclaims', clusterSelector(shard))).length > 0)
+      throw refused(
+        `volumes of an earlier cluster ${shard} still exist, and a restore never replaces data`,
+        `choose another name, or list the volumes: kubectl get pvc ${clusterSelector(shard)}`,
+      );
+  }
   // Validation is strict, because an older CRD would drop spec.bootstrap and the cluster would start empty.
   await kubectl.run(['create', '--validate=strict', '--filename=-'], manifest);
+}
+
+function nameInUse(name: string): CommandFailure {
+  return refused(
+    `the PaxosCluster ${name} already exists, and a restore never replaces data`,
+    'choose another name',
+  );
 }
 
 function awaitsFile(cluster: PaxosCluster): boolean {
@@ -201,6 +222,13 @@ async function upload({ kubectl, name, output }: Invocation, file: string, wait:
       { cause },
     );
   }
+}
+
+async function progressOfAll({ kubectl }: Invocation, parent: PaxosCluster): Promise<string | undefined> {
+  const pending = await progressOfShards(kubectl, parent, (cluster, { isNew }) =>
+    isNew ? undefined : progressOf(cluster),
+  );
+  return pending ?? (parent.spec.shards === undefined ? undefined : progressTowards(parent, 'ShardsReady'));
 }
 
 function progressOf(cluster: PaxosCluster): string | undefined {

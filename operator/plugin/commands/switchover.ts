@@ -6,6 +6,7 @@ import { readAwakeCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
 import { isReady, namedPod } from '../pods.ts';
 import { type Answering, joined, leaderOf, unavailable } from '../survey.ts';
+import { readShardOfPod, SHARD_OPTION } from '../sharding/shards.ts';
 
 export const SWITCHOVER: Command = {
   name: 'switchover',
@@ -14,9 +15,17 @@ export const SWITCHOVER: Command = {
   notes:
     'POD is a pod name or ordinal. The default is the most up-to-date ready voter. No pod restarts, and clients keep their connections. To make a standby cluster the primary, use "standby switchover".',
   examples: ['demo', 'demo demo-2'],
-  options: [],
-  async run({ kubectl, name, operands: [wanted], output }) {
-    const admin = new AdminPorts(kubectl, await readAwakeCluster(kubectl, name));
+  options: [SHARD_OPTION],
+  async run(invocation) {
+    const { kubectl, operands, output } = invocation;
+    const [wanted] = operands;
+    const cluster = await readShardOfPod(
+      invocation,
+      await readAwakeCluster(kubectl, invocation.name),
+      wanted,
+    );
+    const { name } = cluster.metadata;
+    const admin = new AdminPorts(kubectl, cluster);
     const replicas = await admin.survey();
     const pod =
       wanted === undefined

@@ -84,9 +84,10 @@ test('the target of a split is a new shard', () => {
   assert.match(found([view(1, {}, { ...state, declined: 1 })]), /^warning split-stopped: .*cancelled/);
 });
 
+const after = (own: number, other: number, state = {}): string =>
+  found([view(0), view(1)], [view(0, { revision: own }), view(1, { revision: other }, state)]);
+
 test('a shard is hot if it is busy and the others are not, but not because it skips revisions', () => {
-  const after = (own: number, other: number, state = {}): string =>
-    found([view(0), view(1)], [view(0, { revision: own }), view(1, { revision: other }, state)]);
   assert.match(after(100, 60_000), /\nnotice shard-hot: Shard 1 .* 3,000 changes per second/);
   for (const text of [after(40_000, 60_000), after(0, 600), after(0, 1e12, { cluster: 'recovered' })])
     assert.match(text, /^healthy .*$/);

@@ -1,0 +1,69 @@
+/** Downloads and verifies a backup from one of the replicas of a PaxosCluster. */
+import { checkOutputFile, openOutputFile, type OutputFile } from '../../node/lib/cli/output-file.ts';
+import type { SnapshotSummary } from '../../node/src/snapshot/format/snapshot.ts';
+import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
+import { AdminPorts } from './admin-ports.ts';
+import { checkBackup } from './backup-check.ts';
+import type { Invocation } from './command.ts';
+import { noAnswer, SILENCE_MS_MAX } from './pod-socket.ts';
+import { joined, leaderOf, unavailable } from './survey.ts';
+
+export interface Download extends Pick<SnapshotSummary, 'header' | 'bytes'> {
+  readonly file: string;
+  readonly pod: string;
+  readonly upToDate: boolean;
+  /** The caller must finish or discard it. */
+  readonly target: OutputFile;
+}
+
+export async function downloadBackup(
+  { kubectl, output }: Invocation,
+  cluster: PaxosCluster,
+  file: string,
+): Promise<Download> {
+  const { name } = cluster.metadata;
+  checkOutputFile(file);
+  const admin = new AdminPorts(kubectl, cluster);
+  const { pod, upToDate } = await sourceOf(admin, name);
+  if (!upToDate) output.note(`${name} has no leader: ${pod} may lack the last acknowledged writes`);
+  const target = await openOutputFile(file);
+  try {
+    const response = await admin.open(pod, '/v1/backup');
+    const { header, bytes } = await checkBackup(`the backup from ${pod}`, response, output, target).catch(
+      (error: unknown) => {
+        throw error === response.errored ? noAnswer(pod, error) : error;
+      },
+    );
+    return { file, pod, upToDate, target, header, bytes };
+  } catch (error) {
+    await target.discard();
+    throw error;
+  }
+}
+
+/**
+ * Picks a replica that has applied every slot chosen so far, preferably a follower. If there is no leader,
+ * picks the most up-to-date replica.
+ */
+async function sourceOf(admin: AdminPorts, name: string): Promise<{ pod: string; upToDate: boolean }> {
+  let replicas = await admin.survey();
+  const leader = leaderOf(replicas)?.status;
+  if (leader === undefined) {
+    const [best] = joined(replicas);
+    if (best === undefined)
+      throw unavailable(replicas, name, `no replica of ${name} is running and has data`);
+    return { pod: best.name, upToDate: false };
+  }
+  // A new leader has accepted every slot that its predecessor chose, but may not know yet that they are
+  // chosen.
+  const slot = Math.max(leader.chosen, leader.durable);
+  for (const deadline = performance.now() + SILENCE_MS_MAX; performance.now() < deadline;) {
+    const current = joined(replicas).filter(
+      ({ status }) => status.cluster === leader.cluster && status.applied >= slot,
+    );
+    const source = current.find(({ status }) => status.id !== leader.id) ?? current[0];
+    if (source !== undefined) return { pod: source.name, upToDate: true };
+    replicas = await admin.survey();
+  }
+  throw unavailable(replicas, name, `no replica of ${name} has applied slot ${slot}`);
+}
