@@ -1,4 +1,4 @@
-/** Applications behind gateways that check what concerns several shards: the order of requests, and listings. */
+/** Applications behind gateways that check the order of requests and the listings across shards. */
 import { Violation } from '../checkers/violation.ts';
 import type { ApplicationConnection, Request, Value } from '../gateway/application-connection.ts';
 import type { Applications } from '../gateway/applications.ts';
