@@ -26,11 +26,18 @@ import { addressesOf } from '../../node/local/options.ts';
 import { directoryArguments } from '../../node/local/paxosctl-arguments.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { keySlot } from '../../node/src/redis/key-slot.ts';
-import { nextSplitStep, splittingStep } from '../../node/src/replication-plan/next-split-step.ts';
+import {
+  nextSplitStep,
+  splittingStep,
+  STALL_MS_MAX,
+} from '../../node/src/replication-plan/next-split-step.ts';
 import { paxosctl, succeeded } from './paxosctl.ts';
 import { poll } from './poll.ts';
 import { type ClusterChoices, RealCluster } from './real-cluster.ts';
 import { Site } from './standby.ts';
+
+/** A mover gives up earlier, and says why. A target may need minutes to catch up with a busy source. */
+const SPLIT_MS_MAX = 2 * STALL_MS_MAX;
 
 export interface SplitChoices extends ClusterChoices {
   /** Runs `paxosctl seed` as a process, for a test whose load keeps its own process busy. */
@@ -169,9 +176,13 @@ export class SteppedSplit {
   /** Completes the split, and waits until both shards have deleted the keys of the other. */
   async finish(): Promise<void> {
     if (!this.#ended.signal.aborted) await this.runThrough('drop');
-    const { handover } = await this.source.until(
+    const handover = await poll(
       'the split ends',
-      (status) => !isInProgress(status.handover),
+      async () => {
+        const status = await this.source.replication();
+        return !isInProgress(status.handover) && status.handover;
+      },
+      SPLIT_MS_MAX,
     );
     assert.equal(handover?.phase, 'completed', String(handover?.reason));
     this.#onTaken(this.target);
