@@ -81,7 +81,11 @@ export function splitStatus(
     return { ...common, phase: 'HandingOver', message: trouble ?? 'the new shard is taking over' };
   const status = target?.resource?.status;
   if (status?.clusterId === undefined)
-    return { ...common, phase: 'Seeding', message: trouble ?? 'the new shard is starting' };
+    return {
+      ...common,
+      phase: 'Seeding',
+      message: (target && conditionOf(target, 'Ready')?.message) ?? 'the new shard is starting',
+    };
   const backups = status.conditions.find((each) => each.type === 'BackupsReady' && each.status !== 'True');
   return {
     ...common,
