@@ -215,3 +215,21 @@ test('the figures of a busy shard change the status only once a minute', () => {
   });
   assert.equal(new Set(counts.filter((keys) => keys !== undefined)).size, 2);
 });
+
+test('the status keeps the number of restored shards even after many warnings', () => {
+  const sentence = restoredShardsText({ count: 4, time: '2026-11-21T16:53:00.000Z' });
+  const result = `${'A file is damaged. '.repeat(100)}${sentence}`;
+  const restorePod = {
+    name: 'demo-restore',
+    uid: 'u',
+    deleting: false,
+    obsolete: false,
+    result,
+    trouble: undefined,
+  };
+  const spec = { ...healthy().spec, restores: true };
+  const { restore } = statusAfter(
+    notBootstrapped(3, { spec, restorePod, pods: [], volumes: [], reports: new Map() }),
+  );
+  assert.ok(restore?.message.endsWith(sentence), restore?.message);
+});

@@ -3,7 +3,7 @@
  * replica runs, a dedicated pod fills the first volume. The status records its success before the replicas
  * start, and the source is never read again. A standby is seeded in the same way.
  */
-import { type RestoreStatus, statusMessage } from '../../resource/status/backup.ts';
+import { MESSAGE_CHARACTERS_MAX, type RestoreStatus, statusMessage } from '../../resource/status/backup.ts';
 import type { PlannedEvent, Step } from '../decision.ts';
 import type { Observed, RestorePod } from '../observed.ts';
 
@@ -28,7 +28,8 @@ function nextStep(observed: Observed, clusterId: string | undefined): Step | und
   }
   if (pod.deleting || pod.obsolete || leaving !== undefined) return remove(pod);
   if (pod.result !== undefined) {
-    const message = statusMessage(pod.result);
+    // The result follows any warnings, and says which other shards must be restored.
+    const message = statusMessage(pod.result.slice(-MESSAGE_CHARACTERS_MAX));
     return { ...running(message), restore: { phase: 'Completed', message } };
   }
   // Progress takes precedence over the failure of an earlier attempt.

@@ -11,7 +11,7 @@ import {
 } from '../schema/description.ts';
 
 export const REQUEST_CHARACTERS_MAX = 64;
-const MESSAGE_CHARACTERS_MAX = 1_024;
+export const MESSAGE_CHARACTERS_MAX = 1_024;
 const AMOUNT = { min: 0, max: Number.MAX_SAFE_INTEGER };
 
 const MESSAGE = text('A human-readable message.', { charactersMax: MESSAGE_CHARACTERS_MAX });
