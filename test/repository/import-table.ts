@@ -530,6 +530,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/observe': [
+    'node/lib/sharding/ownership.ts',
     'node/lib/admin-api/replication.ts',
     'node/lib/memory-limit.ts',
     'node/lib/addresses.ts',
