@@ -174,6 +174,29 @@ test('a deleted shard returns without a seed, even while shard 0 is down, and ne
   assert.equal(conditionAfter(empty, 'Stalled').reason, 'ShardDataLost');
 });
 
+test('shard 0 does not start empty while the volumes of another shard have data', () => {
+  const all = [[], [volumeExample(0)]].map((volumes, shard) => ({
+    shard,
+    name: shard === 0 ? 'demo' : 'demo-s1',
+    endpoints: [],
+    volumes,
+    isLeaving: false,
+  }));
+  const empty = notBootstrapped(3, { shards: { desired: 2, all } });
+  assert.deepEqual(decide(empty).actions, []);
+  assert.match(conditionAfter(empty, 'Stalled').message, /demo-s1 still has data/);
+});
+
+test('a restored shard 0 is not joined with the retained volumes of another shard', () => {
+  const original = splitUntil('dropped');
+  const world = new ShardWorld(2);
+  world.groups.set(0, original.copyOf(0, 'restored')).set(1, original.group(1));
+  const message = restoredShardsText({ count: 2, time: '2026-11-21T16:53:00.000Z' });
+  world.status = { ...world.status, restore: { phase: 'Completed', message } };
+  assert.deepEqual(world.reconcile(), []);
+  assert.match(conditionText(world, 'Stalled'), /^True ShardsBlocked.*demo-s1 hold data from another time/);
+});
+
 test('the status names a sick shard, which also holds up the next split', () => {
   const world = new ShardWorld(4).settle();
   world.statuses.set(2, statusAfter(VOTER_DOWN));

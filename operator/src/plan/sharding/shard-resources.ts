@@ -24,6 +24,10 @@ export function createMissing(survey: ShardSurvey): Step | undefined {
   if (next === undefined) return undefined;
   const { name, origin, fault, isLeaving } = next;
   if (fault !== undefined) return blocked(fault);
+  if (origin.restoreTime !== undefined && hasData(next))
+    return blocked(
+      `shard 0 was restored, but the volumes of ${name} hold data from another time: restore into a PaxosCluster with a different name, or delete the claims with the label paxoskv.dev/cluster=${name}`,
+    );
   const actions: Action[] = isLeaving ? [] : [{ kind: 'createShard', origin }];
   const message = isLeaving
     ? `waiting until the former ${name} is gone`

@@ -6,6 +6,7 @@
 import { MESSAGE_CHARACTERS_MAX, type RestoreStatus, statusMessage } from '../../resource/status/backup.ts';
 import type { PlannedEvent, Step } from '../decision.ts';
 import type { Observed, RestorePod } from '../observed.ts';
+import { hasData } from '../sharding/shard-survey.ts';
 
 /** Each step costs a write of the status. */
 const PERCENT_STEP = 10;
@@ -48,7 +49,7 @@ function nextStep(observed: Observed, clusterId: string | undefined): Step | und
  * Called instead of the bootstrap when all replicas are empty. Reports a failure if they should hold restored
  * data.
  */
-export function refuseEmptyCluster({ spec, status, name }: Observed): Step | undefined {
+export function refuseEmptyCluster({ spec, status, name, shards }: Observed): Step | undefined {
   const claims = `the claims with the label paxoskv.dev/cluster=${name}`;
   if (status.restore?.phase === 'Completed')
     return failed(
@@ -56,6 +57,11 @@ export function refuseEmptyCluster({ spec, status, name }: Observed): Step | und
     );
   if (spec.restores !== true && spec.isShard === true) {
     const message = `the volumes of this shard are empty, and a shard never starts without its data: restore ${claims}, or restore a backup into a new PaxosCluster`;
+    return { ...failed(message), reason: 'ShardDataLost' };
+  }
+  const survivor = shards?.all.find((each) => each.shard > 0 && hasData(each));
+  if (spec.restores !== true && survivor !== undefined) {
+    const message = `the volumes of shard 0 are empty, but ${survivor.name} still has data: restore ${claims}, or restore a backup into a PaxosCluster with a different name. To start without any data, delete the other shards and their claims`;
     return { ...failed(message), reason: 'ShardDataLost' };
   }
   if (spec.restores !== true) return undefined;
