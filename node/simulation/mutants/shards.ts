@@ -257,9 +257,14 @@ const RECOVERY: readonly Mutant[] = [
   {
     name: 'reclaim reuses revisions',
     file: STEP_APPLIER,
-    replace: 'skipRevisions(store, stampMs);',
+    replace: 'raiseRevision(store, revisionAfterReclaim(store.state.revision));',
     by: '',
     why: 'the source repeats the fencing tokens of a target that has forgotten its take',
+    // The target must serve, and then be recovered by force, in the short time before `drop`.
+    seenBy: {
+      file: 'src/replica/sharding/split.test.ts',
+      name: 'a declined range returns with its keys, and with revisions that the target cannot have used',
+    },
   },
   {
     name: 'take is earlier than give',

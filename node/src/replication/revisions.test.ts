@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { revisionAfter } from './revisions.ts';
+import { revisionAfter, revisionAfterReclaim } from './revisions.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 1);
 
@@ -16,4 +16,12 @@ test('revisionAfter() does not depend on a right clock, and refuses when no revi
   assert.equal(revisionAfter(7, Date.UTC(9999, 0, 1)), 1_000_000_007);
   assert.equal(revisionAfter(2 ** 47, NOW_MS), 2 ** 47 + 1_000_000_000);
   assert.throws(() => revisionAfter(2 ** 48 - 2 ** 40, NOW_MS), /^InvalidInput: revision must leave room/);
+});
+
+test('a recovery that has lost several reclaims continues above their revisions', () => {
+  for (const known of [7, revisionAfter(7, NOW_MS)]) {
+    let lost = known;
+    for (let count = 0; count < 9; count += 1) lost = revisionAfterReclaim(lost) + 1_000;
+    assert.ok(revisionAfter(known, NOW_MS) > lost);
+  }
 });

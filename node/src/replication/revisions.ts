@@ -37,6 +37,14 @@ export function revisionAfter(revision: number, nowMs: number): number {
   return next;
 }
 
+/**
+ * Returns the revision of a shard that reclaims a range, which the target of its split may have served for a
+ * while. The gap is small enough for `revisionAfter` to cover nine such steps that a recovery has lost.
+ */
+export function revisionAfterReclaim(revision: number): number {
+  return hasRevisionsAfter(revision) ? revision + GAP_MIN / 10 : revision;
+}
+
 export function hasRevisionsAfter(revision: number): boolean {
   return revision + GAP_MIN <= REVISION_MAX;
 }

@@ -10,6 +10,7 @@ import type { Store } from '../../kv/store.ts';
 import type { Entry } from '../../paxos/entry.ts';
 import { historyProblem, isPermanent, shardedProblem, versionProblem } from '../../replication/problems.ts';
 import type { Receipt } from '../../replication/receipt.ts';
+import { revisionAfterReclaim } from '../../replication/revisions.ts';
 import { afterRun, entriesOf, refuseRun } from '../../replication/runs.ts';
 import { isShardStep, refuseShardStep } from '../../replication/sharding/shard-steps.ts';
 import {
@@ -30,7 +31,7 @@ import { refuseStep, type StepOf } from '../../replication/steps.ts';
 import { afterResuming, afterStep, isResuming } from '../../replication/transitions.ts';
 import { clearOtherDatabases, enforceOwnership, sweepForeignKeys } from '../sharding/shard-store.ts';
 import { memoryProblem } from '../standby/memory-problem.ts';
-import { forgetGateways, forgetProcesses, skipLostHistory, skipRevisions } from '../standby/resume-store.ts';
+import { forgetGateways, forgetProcesses, raiseRevision, skipLostHistory } from '../standby/resume-store.ts';
 import { AppliedLog } from './applied-log.ts';
 import type { BatchExecutor, StepHandler } from './batch-executor.ts';
 
@@ -91,7 +92,7 @@ export class StepApplier implements StepHandler {
     }
     // The target may have issued revisions for the range, and then lost its `take` in a forced recovery.
     if (step.step === 'reclaim') {
-      skipRevisions(store, stampMs);
+      raiseRevision(store, revisionAfterReclaim(store.state.revision));
       store.changes.advance(store.state.revision);
     }
     const after =

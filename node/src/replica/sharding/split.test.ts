@@ -122,7 +122,7 @@ test('a declined range returns with its keys, and with revisions that the target
   source.accepts(RECLAIM);
   assert.equal(source.read('GET foo'), '2');
   assert.deepEqual([source.state.ownership?.slots, source.state.ownership?.shards], [ALL_SLOTS, [FIRST]]);
-  assert.ok(source.applier.store.state.revision > 1e9);
+  assert.ok(source.applier.store.state.revision > 1e8);
   target.follow(source);
 });
 

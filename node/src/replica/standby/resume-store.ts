@@ -1,7 +1,7 @@
 /** Prepares the store for its next primary. Every cluster does this at the same point of the history. */
 import { TOPIC_KINDS } from '../../kv/keyspace/channel-message.ts';
 import type { Store } from '../../kv/store.ts';
-import { hasRevisionsAfter, revisionAfter } from '../../replication/revisions.ts';
+import { revisionAfter } from '../../replication/revisions.ts';
 
 /** The writes that a forced promotion loses cannot have used this many numbers for resumable sessions. */
 const SESSION_NUMBERS_GAP = 2 ** 32;
@@ -24,13 +24,11 @@ export function skipLostHistory(store: Store, nowMs: number): void {
   const { state, changes } = store;
   forgetGateways(store);
   state.gateways.lastNumber += SESSION_NUMBERS_GAP;
-  skipRevisions(store, nowMs);
+  raiseRevision(store, revisionAfter(state.revision, nowMs));
   changes.reset(state.revision);
 }
 
-/** Raises the revision above all that another copy of the store can have issued, unless none are left. */
-export function skipRevisions({ state }: Store, nowMs: number): void {
-  if (!hasRevisionsAfter(state.revision)) return;
-  state.restoreCounters(revisionAfter(state.revision, nowMs), state.createSequence);
-  state.digest.mixInteger(state.revision);
+export function raiseRevision({ state }: Store, revision: number): void {
+  state.restoreCounters(revision, state.createSequence);
+  state.digest.mixInteger(revision);
 }
