@@ -101,7 +101,10 @@ test('preallocation changes no content, and fails instead of waiting for a stopp
   const { preallocate } = new Preallocator(directory, (reason) => warnings.push(reason));
   const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim().split(' ');
   const shell = Number(children.at(-1));
-  assert.ok(readFileSync(`/proc/${shell}/cmdline`, 'utf8').includes(directory));
+  // The command line is empty until the kernel has loaded the program.
+  await eventually('the shell runs', () =>
+    readFileSync(`/proc/${shell}/cmdline`, 'utf8').includes(directory),
+  );
   const reserves = (name: string) => new Promise<boolean>((done) => preallocate(name, 65_536, done));
   writeFileSync(path.join(directory, 'present'), 'abc');
   assert.equal(await reserves('absent'), false);
