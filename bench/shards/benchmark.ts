@@ -34,8 +34,10 @@ export class ShardsBenchmark {
     const figures: ScalingFigures[] = [];
     for (const count of SCALING_MIN.keys()) {
       this.#progress(`growing to ${count} shards, and to as many independent clusters`);
-      await this.#shards.growTo(count);
-      await this.#independent.growTo(count);
+      for (const groups of [this.#shards, this.#independent]) {
+        this.#runOnly(groups.all);
+        await groups.growTo(count);
+      }
       for (const [load, start] of Object.entries(SHARD_LOADS)) figures.push(await this.#compare(load, start));
     }
     return figures;
@@ -71,6 +73,7 @@ export class ShardsBenchmark {
     groups: readonly Group[],
     work: (load: RunningLoad) => Promise<Result>,
   ): Promise<Result> {
+    this.#runOnly(groups);
     const load = (this.#load = await start(groups, this.#options.keys));
     try {
       await load.completed();
@@ -79,6 +82,12 @@ export class ShardsBenchmark {
     } finally {
       await load.stop();
     }
+  }
+
+  /** Even idle replicas would take a large part of the CPU time that the quotas leave for the clients. */
+  #runOnly(groups: readonly Group[]): void {
+    for (const group of [...this.#shards.all, ...this.#independent.all])
+      group.cluster.setSuspended(!groups.includes(group));
   }
 
   async #run(load: RunningLoad, groups: readonly Group[]): Promise<{ rate: number; throttledShare: number }> {

@@ -162,8 +162,15 @@ export class Cluster {
     return await this.#metrics.disturbances(this.addresses);
   }
 
+  setSuspended(isSuspended: boolean): void {
+    this.#isOutage ||= isSuspended;
+    for (const { pid } of this.#supervisor?.processes ?? [])
+      if (pid !== undefined) process.kill(pid, isSuspended ? 'SIGSTOP' : 'SIGCONT');
+  }
+
   async stop(): Promise<void> {
     this.#isOutage = true;
+    this.setSuspended(false);
     await this.#supervisor?.stop();
   }
 
