@@ -19,8 +19,8 @@ story(
     const cluster = new Cluster(namespace, 'demo');
     const spec = { ...SMALL_SPEC, replicas: 1, shards: 2, tls: { managed: true } };
     await cluster.apply({ ...spec, gateway: {} });
-    await assert.rejects(cluster.patch({ shards: 3 }), /must be a multiple of its previous value/);
     await shardsReady(world, cluster, 2);
+    await assert.rejects(cluster.patch({ shards: 3 }), /must be a multiple of its previous value/);
     const { members = [] } = (await cluster.read()).status?.shards ?? {};
     assert.deepEqual(
       members.map(({ name, slots }) => `${name} ${slots}`),

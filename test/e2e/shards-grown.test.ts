@@ -28,7 +28,8 @@ story(
       tls: { managed: true },
     });
     await fill(cluster, 'from 0.3.0');
-    await cluster.patch({ image: NODE_IMAGE, gateway: {} });
+    // A shard with a single replica has no quorum while its pod restarts.
+    await cluster.patch({ image: NODE_IMAGE, gateway: THOROUGH ? {} : { quorumTimeoutSeconds: 300 } });
     await cluster.healthy(SPLIT_MS);
     const podIds = async (): Promise<string[]> => (await cluster.pods()).map(({ metadata }) => metadata.uid);
     const pods = await podIds();

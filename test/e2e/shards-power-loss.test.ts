@@ -16,11 +16,11 @@ story(
     await fill(cluster, 'before the split');
     const application = await startShardedApplication(cluster);
 
+    const { nodeName = '' } = (await namespace.get<Pod>('pod', await cluster.leader())).spec;
     await cluster.patch({ shards: 2 });
     await untilTrue('the new shard follows its source', SPLIT_MS, async () => {
       return (await cluster.read()).status?.shards?.split?.phase === 'Following';
     });
-    const { nodeName = '' } = (await namespace.get<Pod>('pod', await cluster.leader())).spec;
     await nodes.kill(nodeName);
     assert.equal((await cluster.read()).status?.shards?.count, 1, 'the node failed during the split');
     await operator.scale(0);

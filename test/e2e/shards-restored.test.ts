@@ -18,20 +18,32 @@ story('all shards are backed up, and restored to one moment beside the original'
   const time = (await inPod(demo, 'date -u +%FT%T.%3NZ')).trim();
   await fill(demo, 'too late');
   await demo.annotate({ 'paxoskv.dev/backup': 'all' });
-  for (const shard of [demo, new Cluster(namespace, 'demo-s1')])
-    await untilTrue(`${shard.name} has the requested backup`, SPLIT_MS, async () => {
-      return (await shard.read()).status?.backup?.request?.phase === 'Completed';
-    });
+  await untilTrue('all shards have the requested backup', SPLIT_MS, async () => {
+    return (await demo.read()).status?.backup?.request?.phase === 'Completed';
+  });
 
   const restored = new Cluster(namespace, 'restored');
   await restored.apply({
     ...SMALL_SPEC,
     replicas: 1,
     shards: 2,
+    storage: { ...SMALL_SPEC.storage, retentionPolicy: { whenDeleted: 'Delete' } },
     bootstrap: { recovery: { source: archive, time } },
   });
   await shardsReady(world, restored, 2);
   await assertFilled(restored, 'in time');
   await fill(restored, 'only in the copy');
   await assertFilled(demo, 'too late');
+  await demo.remove();
+
+  await world.context.test("a shard's volumes are deleted only with the whole cluster", async () => {
+    await new Cluster(namespace, 'restored-s1').remove();
+    await restored.condition('Ready', ({ status }) => status !== 'True', SPLIT_MS);
+    await shardsReady(world, restored, 2);
+    await assertFilled(restored, 'only in the copy');
+    await restored.remove();
+    await untilTrue('the volumes of all shards are gone', SPLIT_MS, async () => {
+      return !(await namespace.list('pvc')).some(({ metadata }) => metadata.name.includes('restored'));
+    });
+  });
 });

@@ -41,7 +41,7 @@ export async function startSidekiq(t: TestContext, cluster: Cluster): Promise<()
     t.after(() => started.stop());
     return started;
   };
-  run('sidekiq', '--require', './sidekiq_app.rb');
+  const worker = run('sidekiq', '--require', './sidekiq_app.rb');
   const client = run('ruby', 'sidekiq_app.rb');
   const stop = new AbortController();
   const adding = addJobs(client, AbortSignal.any([stop.signal, t.signal]));
@@ -54,6 +54,7 @@ export async function startSidekiq(t: TestContext, cluster: Cluster): Promise<()
       [],
     );
     await untilTrue('all jobs have run', DRAIN_MS, async () => done.length >= answers.length);
+    await Promise.all([worker.stop(), client.stop()]);
     assert.deepEqual(
       done.toSorted((one, other) => one - other),
       [...answers.keys()],
