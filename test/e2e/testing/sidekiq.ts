@@ -54,7 +54,8 @@ export async function startSidekiq(t: TestContext, cluster: Cluster): Promise<()
       [],
     );
     await untilTrue('all jobs have run', DRAIN_MS, async () => done.length >= answers.length);
-    await Promise.all([worker.stop(), client.stop()]);
+    worker.stop();
+    client.stop();
     assert.deepEqual(
       done.toSorted((one, other) => one - other),
       [...answers.keys()],
