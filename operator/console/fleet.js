@@ -93,6 +93,7 @@ function shardItem(shard, index) {
     '',
     make('p', '', consoleLink(shard), ` ${isOfCluster ? 'serves' : standingText(shard)}`),
     ...factLines(shard, shard.slots === '' ? 'no hash slots yet' : `hash slots ${shard.slots}`),
+    ...(shard.isHot ? [make('p', '', 'Hot: it gets far more writes than the other shards.')] : []),
     ...(index === 0 ? [] : conditionLines(shard)),
   );
 }

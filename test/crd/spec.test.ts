@@ -173,6 +173,24 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     });
   }
 
+  it('lets the number of shards fall as far as the splits so far allow', async () => {
+    await make('mistaken', { shards: 16 });
+    const shards = {
+      desired: 16,
+      count: 2,
+      minimum: 2,
+      ready: 2,
+      text: '2/16',
+      members: [],
+      countedAt: '2026-11-21T16:53:00Z',
+    };
+    assert.ok((await patchStatus('mistaken', { shards })).accepted);
+    for (const count of [undefined, 1, 2, 3, 6]) {
+      const { accepted, stderr } = await tryToApply(cluster('mistaken', { shards: count, paused: true }));
+      assert.equal(accepted, count === 2 || count === 6, `${count}: ${stderr}`);
+    }
+  });
+
   it('leaves room in the name for the suffix of a shard', async () => {
     assert.ok((await tryToCreate(cluster('a'.repeat(36), { shards: 2 }))).accepted);
     const { stderr } = await tryToCreate(cluster('a'.repeat(37), { shards: 2 }));

@@ -1,6 +1,11 @@
 /** The state of a cluster for the operator's metrics. */
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
-import { CONDITION_TYPES, type ConditionType, NOT_PRIMARY } from '../resource/status/conditions.ts';
+import {
+  CONDITION_TYPES,
+  type ConditionType,
+  isShardReason,
+  NOT_PRIMARY,
+} from '../resource/status/conditions.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
 import type { LooseObject } from './cluster-objects.ts';
 
@@ -34,7 +39,10 @@ export function clusterSummary(resource: LooseObject): ClusterSummary {
   const status = (resource['status'] ?? {}) as PaxosClusterStatus;
   // A standby is not meant to be writable, so it must not fire the alert for refused writes.
   const applicable = (status.conditions ?? []).filter(({ reason }) => reason !== NOT_PRIMARY);
-  const statuses = new Map(applicable.map((each) => [each.type, each.status]));
+  // Each shard has its own series, so an alert fires once, and names the shard that has the problem.
+  const statuses = new Map(
+    applicable.map((each) => [each.type, isShardReason(each.reason) ? 'True' : each.status]),
+  );
   const conditions = Object.fromEntries(
     CONDITION_TYPES.map((type) => {
       const text = statuses.get(type);

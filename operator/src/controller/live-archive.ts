@@ -13,6 +13,7 @@ import {
 } from '../replica-client/replica-client.ts';
 import { BACKUP_ANNOTATION } from '../resource/annotations.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import { ownBackupOf } from '../resource/status/shards.ts';
 import {
   activePods,
   creationFailureOf,
@@ -83,7 +84,7 @@ export class LiveArchive {
     const hasTakenOver = pod !== undefined && isReady(pod);
     const ready = hasTakenOver ? undefined : activePods(this.#objects, 'archiver').find(isReady);
     const fault = scheduleFault(spec.backup.schedule);
-    const until = status.backup?.restorableUntil;
+    const until = ownBackupOf(status)?.restorableUntil;
     return {
       report,
       predecessor: ready && (await this.#reportOf(ready)),

@@ -49,6 +49,7 @@ import {
 } from './retained-objects.ts';
 import { isMounted, mustGrow } from './read-objects.ts';
 import type { ApplyRefusal } from './refusals.ts';
+import { changedClaimOwners, setClaimOwners } from './sharding/claim-owners.ts';
 import { shardLabelPatch } from './sharding/siblings.ts';
 
 /** Pods can use objects of these kinds that a user has created. */
@@ -197,6 +198,14 @@ export class ObjectWriter {
     const { api, cached } = this.#tools;
     const refusals: (Written['refusals'][number] | undefined)[] = [];
     const retained = cached.retained(metadata).filter((live) => !awaitsScheduler(live, Date.now()));
+    for (const claim of retained.filter(({ kind }) => kind === PERSISTENT_VOLUME_CLAIM.kind)) {
+      const owners = changedClaimOwners({ metadata, spec }, objects.resource, claim);
+      if (owners === undefined) continue;
+      const own = async (): Promise<void> => await setClaimOwners(api, claim, owners);
+      refusals.push(
+        await this.#attempt(refused, { kind: claim.kind, name: claim.metadata.name }, owners, own),
+      );
+    }
     for (const live of retained.filter(hasArgoCdLabel)) {
       const what = { kind: live.kind, name: live.metadata.name };
       const stop = async (): Promise<void> => await removeArgoCdLabel(api, kindOf(live), live);

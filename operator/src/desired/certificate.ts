@@ -14,7 +14,7 @@ import type { DesiredStateInput } from './desired-state-input.ts';
 import { DEFAULT_NETWORK } from './cluster-network.ts';
 import { possibleShardNames } from './sharding/shard-labels.ts';
 
-const IP_ADDRESS = /^[\d.]+$|:/;
+export const IP_ADDRESS = /^[\d.]+$|:/;
 
 /** Undefined unless the spec asks for cert-manager and it is installed. */
 export function certificate(input: DesiredStateInput): OwnedObject | undefined {

@@ -17,6 +17,7 @@ export const promotionPodName = (cluster: string): string => `${cluster}-promote
 /** The Service and the generated Secret of `spec.standby.access`. */
 export const replicationName = (cluster: string): string => `${cluster}-replication`;
 export const gatewayName = (cluster: string): string => `${cluster}-gateway`;
+export const gatewayExternalName = (cluster: string): string => `${cluster}-gateway-external`;
 export const gatewayBindingName = (cluster: string): string => `${cluster}-gateway-binding`;
 export const gatewayAuthorityName = (cluster: string): string => `${cluster}-gateway-ca`;
 /** Unless the spec names another one. */

@@ -26,6 +26,9 @@ export const UNLABELLED_REVISION_ANNOTATION = 'paxoskv.dev/unlabelled-revision';
 
 export function statefulSet(input: DesiredStateInput): Owned<V1StatefulSet> {
   const { metadata, spec } = input;
+  // With Delete, the StatefulSet controller writes an owner to each new claim. The claims of a shard get
+  // theirs from `controller/sharding/claim-owners.ts`.
+  const retains = input.placingFirstPods === true || spec.shardOf !== undefined;
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
@@ -42,8 +45,7 @@ export function statefulSet(input: DesiredStateInput): Owned<V1StatefulSet> {
       updateStrategy: { type: 'OnDelete' },
       revisionHistoryLimit: REVISIONS_KEPT,
       persistentVolumeClaimRetentionPolicy: {
-        // With Delete, the StatefulSet controller writes an owner to each new claim.
-        whenDeleted: input.placingFirstPods === true ? 'Retain' : spec.storage.retentionPolicy.whenDeleted,
+        whenDeleted: retains ? 'Retain' : spec.storage.retentionPolicy.whenDeleted,
         // Otherwise, scaling the StatefulSet by hand could delete the volumes of members.
         whenScaled: input.surplusVolumesGo ? spec.storage.retentionPolicy.whenScaled : 'Retain',
       },

@@ -11,7 +11,7 @@ function resource(name: string, spec: object, available = 'True', more: object =
 
 const members = [
   { name: 'demo', slots: '0-8191' },
-  { name: 'demo-s1', slots: '8192-16383' },
+  { name: 'demo-s1', slots: '8192-16383', hot: true },
 ];
 const PARENT = resource('demo', { shards: 4 }, 'True', { shards: { members } });
 
@@ -43,4 +43,14 @@ test('a shard without its cluster stays visible, even if another namespace has o
   const other = resource('demo', { shards: 1 });
   const elsewhere = { ...other, metadata: { ...other.metadata, namespace: 'test' } };
   assert.deepEqual(shown(elsewhere, child(1)), ['demo-s1 serves () ', 'demo serves () ']);
+});
+
+test('the hot shard is marked, and shard 0 is not blamed for the outage of another one', () => {
+  const conditions = [{ type: 'Available', status: 'False', reason: 'ShardUnavailable' }];
+  const parent = resource('demo', { shards: 2 }, 'False', { conditions, shards: { members } });
+  assert.deepEqual(shown(parent, child(1, 'False')), ['demo down (demo-s1) 0-8191,8192-16383']);
+  assert.deepEqual(
+    fleetOf([PARENT, child(1)])[0]?.shards?.map(({ isHot }) => isHot),
+    [false, true],
+  );
 });

@@ -2,7 +2,7 @@
  * The state of all clusters from the informers' caches, for the console. Clusters with problems come first.
  */
 import type { LooseObject } from '../controller/cluster-objects.ts';
-import { type ConditionType, NOT_PRIMARY } from '../resource/status/conditions.ts';
+import { type ConditionType, isShardReason, NOT_PRIMARY } from '../resource/status/conditions.ts';
 
 export type Health = 'serves' | 'impaired' | 'down' | 'unknown' | 'hibernated';
 
@@ -35,6 +35,7 @@ export interface ClusterSummary {
 export interface ShardSummary extends Omit<ClusterSummary, 'shards'> {
   /** Its hash slots, such as `0-8191`. Empty until it owns some. */
   readonly slots: string;
+  readonly isHot: boolean;
 }
 
 /** The answer for the page. */
@@ -93,7 +94,12 @@ function shardedSummaryOf(parent: LooseObject, children: readonly LooseObject[])
   const { members } = recordOf(recordOf(parent['status'])['shards']);
   const owners = Array.isArray(members) ? members.map(recordOf) : [];
   const ranges = new Map(owners.map(({ name, slots }) => [textOf(name), textOf(slots)]));
-  const present = new Map([own, ...children.map(summaryOf)].map((each) => [each.name, each]));
+  const hot = new Set(owners.filter((each) => each['hot'] === true).map(({ name }) => name));
+  const isOthersFault = own.conditions.some(
+    ({ type, reason }) => type === 'Available' && isShardReason(reason),
+  );
+  const first: ClusterSummary = isOthersFault ? { ...own, standing: 'impaired' } : own;
+  const present = new Map([first, ...children.map(summaryOf)].map((each) => [each.name, each]));
   const missing = {
     ...own,
     standing: 'down' as const,
@@ -105,12 +111,19 @@ function shardedSummaryOf(parent: LooseObject, children: readonly LooseObject[])
   };
   const shards = [...new Set([...ranges.keys(), ...present.keys()])]
     .toSorted((a, b) => a.length - b.length || compareTexts(a, b))
-    .map((name) => ({ ...(present.get(name) ?? missing), name, slots: ranges.get(name) ?? '' }));
+    .map((name) => ({
+      ...(present.get(name) ?? missing),
+      name,
+      slots: ranges.get(name) ?? '',
+      isHot: hot.has(name),
+    }));
   // Clients do not depend on a new shard yet. The conditions of the parent report its split.
   const needed = shards.filter(({ name }) => name === own.name || ranges.has(name));
-  const standing = ORDER.find((health) => needed.some((each) => each.standing === health)) ?? own.standing;
+  const standing =
+    ORDER.find((health) => [own, ...needed].some((each) => each.standing === health)) ?? own.standing;
   const worst = needed.filter((each) => each.standing === standing).map(({ name }) => name);
-  const reason = standing === own.standing && standing !== 'down' ? own.reason : worst.join();
+  const reason =
+    worst.length === 0 || (standing === first.standing && standing !== 'down') ? own.reason : worst.join();
   return { ...own, standing, reason, shards };
 }
 

@@ -5,6 +5,8 @@ import { CLUSTER, healthy, NOW_MS } from '../../testing/observed-example.ts';
 import { openRequest } from './backup-status.ts';
 import { decide } from './decide.ts';
 import type { ArchiverReport, Observed } from './observed.ts';
+import { ShardWorld } from './sharding/testing/shard-world.ts';
+import { wholeBackup } from './sharding/whole-backup.ts';
 
 const at = (seconds: number): string => new Date(NOW_MS + seconds * 1_000).toISOString();
 const BACKUP = {
@@ -188,4 +190,48 @@ test('while new settings fail, the status shows the archive that the previous ar
   });
   history.see(600, {}, { archiver: { report, predecessor: reportAt(60, {}), trouble: undefined } });
   assert.equal(history.message, 'no bucket');
+});
+
+test('a sharded cluster reports a backup only when all its shards have one', () => {
+  const world = new ShardWorld(2).settle();
+  const backups = [{ ...BACKUP, requests: ['now'] }];
+  const asked = { backupRequest: 'now' };
+  const archiver = { report: reportAt(0, { backups }), recordedUntilMs: NOW_MS, trouble: undefined };
+  const second = new History().see(0, {}, asked);
+  const reconcile = (): void => {
+    world.statuses.set(1, second.status);
+    world.reconcile({ archiver, ...asked });
+  };
+  second.see(0, { errors: { ...NO_ERRORS, backup: 'the bucket is full' } }, asked);
+  reconcile();
+  const message = 'demo-s1: the bucket is full';
+  assert.deepEqual(world.status.backup?.request, { id: 'now', phase: 'Failed', message });
+  assert.partialDeepStrictEqual(world.status.conditions, [
+    { type: 'BackupsReady', status: 'False', message },
+  ]);
+  assert.equal(openRequest(healthy(3, asked), world.status), undefined, 'shard 0 is not asked again');
+  second.see(0, { backups }, asked);
+  reconcile();
+  assert.partialDeepStrictEqual(world.status.backup, {
+    request: { phase: 'Completed' },
+    lastBackup: { bytes: 200 },
+  });
+  const { status } = world;
+  reconcile();
+  assert.deepEqual(world.status, status);
+  assert.equal(world.events.filter((reason) => reason === 'BackupCompleted').length, 1);
+});
+
+test('all shards limit the restorable period, except before their split', () => {
+  const first = { name: 'demo', restorableFrom: at(0), restorableUntil: at(90) };
+  const second = { name: 'demo-s1', splitAt: at(20) };
+  for (const [own, whole] of [
+    [10, 0],
+    [30, 30],
+  ] as const)
+    assert.deepEqual(
+      wholeBackup(first, [first, { ...second, restorableFrom: at(own), restorableUntil: at(80) }]),
+      { restorableFrom: at(whole), restorableUntil: at(80), gaps: 0 },
+    );
+  assert.deepEqual(wholeBackup(first, [first, second]), {});
 });

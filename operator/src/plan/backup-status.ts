@@ -3,6 +3,7 @@
  * status follows it in coarse steps: an idle cluster costs the API server one write in five minutes.
  */
 import { type BackupStatus, REQUEST_CHARACTERS_MAX, statusMessage } from '../resource/status/backup.ts';
+import { ownBackupOf } from '../resource/status/shards.ts';
 import type { PlannedEvent } from './decision.ts';
 import type { ArchiverReport, Observed, ObservedArchiver, RecordedStatus } from './observed.ts';
 
@@ -11,9 +12,9 @@ const PERCENT_STEP = 10;
 const REQUEST_ID = new RegExp(`^[\\w.:+-]{1,${REQUEST_CHARACTERS_MAX}}$`);
 
 export function backupStatusOf(observed: Observed): BackupStatus | undefined {
-  if (isLogAboutToFollow(reportInForce(observed.archiver))) return observed.status.backup;
+  if (isLogAboutToFollow(reportInForce(observed.archiver))) return ownBackupOf(observed.status);
   const request = requestOf(observed);
-  const { request: _, ...before } = observed.status.backup ?? {};
+  const { request: _, ...before } = ownBackupOf(observed.status) ?? {};
   const archive = observed.archiver === undefined ? {} : archiveOf(observed.archiver, before);
   const status = { ...archive, ...(request && { request }) };
   return Object.keys(status).length === 0 ? undefined : status;
@@ -22,8 +23,9 @@ export function backupStatusOf(observed: Observed): BackupStatus | undefined {
 /** The id of a backup that the archiver has yet to make. */
 export function openRequest(
   { backupRequest: id = '' }: Observed,
-  { backup }: RecordedStatus,
+  status: RecordedStatus,
 ): string | undefined {
+  const backup = ownBackupOf(status);
   return REQUEST_ID.test(id) && backup?.request?.id === id && backup.request.phase !== 'Completed'
     ? id
     : undefined;
@@ -91,7 +93,8 @@ function runningOf({ running }: ArchiverReport, before: BackupStatus['running'])
 function requestOf({ backupRequest, archiver, status, spec }: Observed): BackupStatus['request'] {
   if (backupRequest === undefined) return undefined;
   const id = backupRequest.slice(0, REQUEST_CHARACTERS_MAX).toWellFormed();
-  const before = status.backup?.request?.id === id ? status.backup.request : undefined;
+  const last = ownBackupOf(status)?.request;
+  const before = last?.id === id ? last : undefined;
   const failed = (message: string): BackupStatus['request'] => ({
     id,
     phase: 'Failed',
@@ -136,11 +139,11 @@ export function steadyMessage(text: string, before = ''): string {
 export function backupEvents(before: RecordedStatus, next: RecordedStatus): PlannedEvent[] {
   const events: PlannedEvent[] = [];
   const { lastBackup: last, gaps = 0, restorableFrom } = next.backup ?? {};
-  if (last !== undefined && last.name !== before.backup?.lastBackup?.name) {
+  if (last !== undefined && last.name !== ownBackupOf(before)?.lastBackup?.name) {
     const message = `backup ${last.name} was written and verified: ${last.bytes} bytes`;
     events.push({ type: 'Normal', reason: 'BackupCompleted', message });
   }
-  if (gaps > (before.backup?.gaps ?? 0)) {
+  if (gaps > (ownBackupOf(before)?.gaps ?? 0)) {
     const message = `the archiver missed part of the log: some points in time before ${restorableFrom} cannot be restored`;
     events.push({ type: 'Warning', reason: 'ArchiveGap', message });
   }

@@ -126,6 +126,8 @@ export interface ObservedStandby {
 export interface ObservedShards {
   /** `spec.shards`, or 0 without it. */
   readonly desired: number;
+  /** The present time, in the format of the archives. */
+  readonly time: string;
   /** Every possible shard, indexed by its number. */
   readonly all: readonly ObservedShard[];
 }
@@ -144,8 +146,8 @@ export interface ObservedShard {
   readonly certificateFault?: string | undefined;
   /** The result of a linearizable read. */
   readonly replication?: ReplicationStatus | undefined;
-  readonly figures?: { readonly keys: number; readonly dataBytes: number } | undefined;
-  /** Why none of its movers runs. */
+  readonly figures?: Readonly<Record<'keys' | 'dataBytes' | 'revision', number>> | undefined;
+  /** Why none of its movers runs, or why its seed pod cannot be replaced. */
   readonly moverTrouble?: string | undefined;
 }
 

@@ -3,7 +3,7 @@
  * `QuorumLost,OOMKilled`, and says `Serving` only if there is neither.
  */
 import assert from 'node:assert/strict';
-import type { ConditionType } from '../resource/status/conditions.ts';
+import { type ConditionType, isShardReason } from '../resource/status/conditions.ts';
 import { statusMessage } from '../resource/status/backup.ts';
 import { refusesWrites } from './conditions/writable.ts';
 import type { Condition } from './decision.ts';
@@ -82,7 +82,9 @@ function activityOf(find: Conditions, conditions: readonly Condition[]): Summary
     ({ type, reason }) => type !== 'Progressing' && reason === progressing?.reason,
   );
   if (progressing !== undefined && (isStep || isHibernationReason(progressing.reason))) return progressing;
-  return find('Degraded', 'True') ?? progressing ?? find('ShardsReady', 'False');
+  const shards = find('ShardsReady', 'False');
+  const isNamed = shards?.reason === 'ShardNotReady' && isShardReason(find('Available', 'False')?.reason);
+  return find('Degraded', 'True') ?? progressing ?? (isNamed ? undefined : shards);
 }
 
 /** Problems that the replicas' clients do not notice at present. */

@@ -2,6 +2,7 @@
  * How full the cluster is. The figures change all the time, so the status gets new ones only when they differ
  * noticeably. An idle cluster then causes no writes.
  */
+import { isShardReason } from '../resource/status/conditions.ts';
 import { reportsOf } from './cluster-view.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { Condition } from './decision.ts';
@@ -54,5 +55,6 @@ function differNoticeably(now: RecordedUsage, before: RecordedUsage): boolean {
 }
 
 function writableReason(conditions: readonly Condition[]): string | undefined {
-  return conditions.find(({ type }) => type === 'Writable')?.reason;
+  const reason = conditions.find(({ type }) => type === 'Writable')?.reason;
+  return isShardReason(reason) ? 'AcceptsWrites' : reason;
 }

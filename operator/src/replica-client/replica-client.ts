@@ -203,7 +203,9 @@ export class ReplicaClient {
   /** Unlike `status`, this does not wait for a busy replica. */
   async figures(endpoint: ReplicaEndpoint): Promise<ObservedShard['figures']> {
     const status = await this.#status(endpoint, parseReplicaStatus, { timeoutMs: this.#timeouts.statusMs });
-    return status && { keys: status.keys, dataBytes: status.usage?.dataBytes ?? 0 };
+    return (
+      status && { keys: status.keys, dataBytes: status.usage?.dataBytes ?? 0, revision: status.revision }
+    );
   }
 
   async #status<Status>(

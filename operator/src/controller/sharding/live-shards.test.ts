@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../../../../node/src/testing/eventually.ts';
-import { POD, SECRET, SERVICE, STATEFUL_SET } from '../../kube/builtin-kinds.ts';
+import { retainedLabels } from '../../desired/labels.ts';
+import { claimSpec } from '../../desired/stateful-set.ts';
+import { PERSISTENT_VOLUME_CLAIM, POD, SECRET, SERVICE, STATEFUL_SET } from '../../kube/builtin-kinds.ts';
 import { PAXOS_CLUSTER } from '../cluster-objects.ts';
 import { ControlledCluster } from '../testing/controlled-cluster.ts';
 
@@ -41,6 +43,35 @@ test('the controller labels shard 0 in place, and keeps the resource of a known 
   await eventually('the shard has a workload', () => server.find(STATEFUL_SET, named('demo-s1')));
   await eventually('Ready names the shard', () => cluster.condition('Ready')?.message.startsWith('demo-s1,'));
   assert.equal(server.find(SECRET, named('demo-s1-cluster-secret')), undefined);
+
+  await t.test('its claims are deleted with the whole cluster, and not with the shard', async () => {
+    const { apiVersion, kind } = PERSISTENT_VOLUME_CLAIM;
+    const [needed, surplus] = ['data-demo-s1-0', 'data-demo-s1-1'];
+    for (const name of [needed, surplus]) {
+      const claim = {
+        apiVersion,
+        kind,
+        metadata: { ...named(name), labels: retainedLabels('demo-s1') },
+        spec: claimSpec({ size: '10Gi' }),
+      };
+      server.create(PERSISTENT_VOLUME_CLAIM, claim);
+    }
+    const ownersOf = (claim: string): string =>
+      (server.get(PERSISTENT_VOLUME_CLAIM, named(claim)).metadata.ownerReferences ?? [])
+        .map((owner) => `${owner.kind}/${owner.name}`)
+        .join();
+    for (const [whenDeleted, owners] of [
+      ['Delete', 'PaxosCluster/demo'],
+      ['Retain', ''],
+    ]) {
+      await cluster.patch({ storage: { retentionPolicy: { whenDeleted } } });
+      await eventually(`the claim has the owners for ${whenDeleted}`, () => ownersOf(needed) === owners);
+      assert.equal(ownersOf(surplus), '');
+      assert.partialDeepStrictEqual(server.get(STATEFUL_SET, named('demo-s1')), {
+        spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } },
+      });
+    }
+  });
 
   const isPaused = (): unknown =>
     (server.get(PAXOS_CLUSTER, named('demo-s1')) as { spec?: { paused: boolean } }).spec?.paused;

@@ -16,7 +16,7 @@ import type { ObservedShard, ObservedShards, ShardResource } from '../../plan/ob
 import type { ReplicaClient, ReplicaEndpoint } from '../../replica-client/replica-client.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../../resource/paxos-cluster.ts';
 import type { ShardOrigin } from '../../resource/spec/shards.ts';
-import { activePods, creationFailureOf, isRunning, troubleOf } from '../archive-pods.ts';
+import { activePods, archivePodsOf, creationFailureOf, isRunning, troubleOf } from '../archive-pods.ts';
 import {
   type CachedObjects,
   type ClusterObjects,
@@ -30,6 +30,9 @@ import { replicaEndpoint } from '../replica-endpoint.ts';
 import { unlessGone } from '../retained-objects.ts';
 import type { ClusterCredentials } from '../shared-secrets.ts';
 import { readStatus } from '../status-record.ts';
+
+/** A pod on a dead node stays for as long as the Node exists. */
+const TERMINATION_MS_MAX = 120_000;
 
 interface ShardTools {
   readonly api: KubeApi;
@@ -75,7 +78,8 @@ export class LiveShards {
         ...(live && (await this.#observeShard(shard, live))),
       };
     });
-    return { desired: spec.shards ?? 0, all: await Promise.all(all) };
+    const time = new Date(this.#tools.clockMs()).toISOString();
+    return { desired: spec.shards ?? 0, time, all: await Promise.all(all) };
   }
 
   async #observeShard(shard: number, live: LooseObject): Promise<Partial<ObservedShard>> {
@@ -126,6 +130,9 @@ export class LiveShards {
   #moverTroubleOf(objects: ClusterObjects): string | undefined {
     const { cached, clockMs } = this.#tools;
     const { name, namespace = '' } = objects.resource.metadata;
+    const [seed] = archivePodsOf(objects, 'restore');
+    if (clockMs() - Date.parse(seed?.metadata.deletionTimestamp ?? '') > TERMINATION_MS_MAX)
+      return `${seed?.metadata.name} does not terminate: check its node`;
     const movers = activePods(objects, 'replicator');
     if (movers.some(isRunning)) return undefined;
     const trouble =

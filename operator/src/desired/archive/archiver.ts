@@ -179,7 +179,13 @@ function services(input: DesiredStateInput): Owned<V1Service>[] {
   return [
     {
       ...objectOf(input, 'Service'),
-      spec: { clusterIP: 'None', selector: selectorOf(input).matchLabels, ports },
+      spec: {
+        clusterIP: 'None',
+        selector: selectorOf(input).matchLabels,
+        ports,
+        // The archiver is not ready during its first backup, whose progress keeps the split from timing out.
+        ...(spec.shardOf?.split && { publishNotReadyAddresses: true }),
+      },
     },
   ];
 }

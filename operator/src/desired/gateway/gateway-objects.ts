@@ -2,6 +2,7 @@
 import type { V1NetworkPolicy, V1Secret, V1Service } from '@kubernetes/client-node';
 import { withAppProtocols } from '../app-protocols.ts';
 import { connectionEntries, secretOf } from '../auth-secret.ts';
+import { serviceFor } from '../client-service.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { gatewayPodSelector } from '../labels.ts';
 import { managedTlsSecret } from '../managed-tls-secrets.ts';
@@ -10,6 +11,7 @@ import {
   certManagerSecretName,
   gatewayAuthorityName,
   gatewayBindingName,
+  gatewayExternalName,
   gatewayName,
   managedCertificateName,
 } from '../names.ts';
@@ -33,6 +35,7 @@ export function gatewayObjects(input: DesiredStateInput): OwnedObject[] {
     managedSecret === undefined ? undefined : managedTlsSecret(input, managedSecret),
     networkPolicy.enabled ? policy(input) : undefined,
     withAppProtocols(service(input), input.tls),
+    externalService(input),
     rollout !== undefined && input.podCount > 0 ? gatewayDaemonSet(input, gateway, rollout) : undefined,
     binding(input),
     monitor(input),
@@ -46,6 +49,7 @@ export function optionalGatewayObjects(input: DesiredStateInput): ObjectHeader[]
   const bySetting = (['NetworkPolicy', 'ServiceMonitor', 'PodMonitor'] as const).map((kind) =>
     gatewayHeader(input, kind),
   );
+  bySetting.push(gatewayHeader(input, 'Service', { name: gatewayExternalName(metadata.name) }));
   if (spec.gateway !== undefined) return podCount === 0 ? [daemonSet, ...bySetting] : bySetting;
   // Stopping gateways still accept connections, so their policy stays until they are gone.
   if (gateways?.exist === true) return [daemonSet];
@@ -74,6 +78,23 @@ function service(input: DesiredStateInput): Owned<V1Service> {
       ports: servicePorts(GATEWAY_PORTS),
     },
   };
+}
+
+/** Unlike the other Service, it leads to the gateways of all nodes, and not to their admin ports. */
+function externalService(input: DesiredStateInput): Owned<V1Service> | undefined {
+  const { metadata, spec, tls } = input;
+  if (spec.gateway?.externalService === undefined) return undefined;
+  const { host: _, ...settings } = spec.gateway.externalService;
+  const target = {
+    name: gatewayExternalName(metadata.name),
+    purpose: 'gateway-external',
+    ports: servicePorts(['redis']),
+  };
+  const exposed = serviceFor(input, target, settings);
+  return withAppProtocols(
+    { ...exposed, spec: { ...exposed.spec, selector: gatewayPodSelector(metadata.name) } },
+    tls,
+  );
 }
 
 function policy(input: DesiredStateInput): Owned<V1NetworkPolicy> {

@@ -3,7 +3,7 @@
  * of their own, with which nobody can pose as a replica.
  */
 import { base64 } from '../cluster-secret.ts';
-import { certificateSpec, serviceHosts } from '../certificate.ts';
+import { certificateSpec, IP_ADDRESS, serviceHosts } from '../certificate.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { ALLOW_PLAINTEXT_OPTION, clientAuthorityMount, type Mount, secretMount } from '../mounts.ts';
 import {
@@ -26,8 +26,10 @@ export function knowsSource({ spec, tls }: Cluster): boolean {
   return spec.standby?.source?.gatewayEndpoints !== undefined && tls.pods !== undefined;
 }
 
-export function gatewayHosts({ metadata }: Pick<Cluster, 'metadata'>): string[] {
-  return serviceHosts(gatewayName(metadata.name), metadata.namespace);
+export function gatewayHosts({ metadata, spec }: Pick<Cluster, 'metadata' | 'spec'>): string[] {
+  const inside = serviceHosts(gatewayName(metadata.name), metadata.namespace);
+  const outside = spec.gateway?.externalService?.host;
+  return outside === undefined ? inside : [...new Set([...inside, outside])];
 }
 
 /** The Secret with the certificate that applications see. By default, it has the issuer of the replicas. */
@@ -95,8 +97,11 @@ export function gatewayCertificate(input: DesiredStateInput): OwnedObject | unde
   if (spec.tls?.certManager === undefined || !served.certificate) return undefined;
   if (spec.gateway?.tlsSecretName !== undefined) return undefined;
   const name = certManagerSecretName(gatewayName(metadata.name));
+  const hosts = Object.groupBy(gatewayHosts(input), (host) =>
+    IP_ADDRESS.test(host) ? 'ipAddresses' : 'dnsNames',
+  );
   return {
     ...gatewayHeader(input, 'Certificate', { name }),
-    spec: { ...certificateSpec(input, name, ['server auth']), dnsNames: gatewayHosts(input) },
+    spec: { ...certificateSpec(input, name, ['server auth']), ...hosts },
   };
 }

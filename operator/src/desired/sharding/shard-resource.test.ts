@@ -5,6 +5,7 @@ import { restorePod, shardSeedPod } from '../archive/restore-pod.ts';
 import { managedCertificateHosts } from '../certificate.ts';
 import { desiredObjects, surplusObjects } from '../desired-objects.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
+import { gatewayHosts } from '../gateway/gateway-tls.ts';
 import { monitor } from '../monitor.ts';
 import { networkPolicy } from '../network-policy.ts';
 import { podTemplate } from '../pod-template.ts';
@@ -122,4 +123,23 @@ test('only a restored shard reads the archive, at the time that shard 0 has chos
     specOf(restorePod(shard, shard.spec.bootstrap.recovery, 1)).containers[0].args.slice(0, 3),
     ['--from=/archive', '--time=2026-11-21T16:53:00.123Z', '--shard=3'],
   );
+});
+
+test('the movers reach the archiver of a new shard while it writes its first backup', () => {
+  const service = desiredObjects(shardOf()).find(
+    ({ kind, metadata }) => kind === 'Service' && metadata.name === 'demo-s3-archiver',
+  );
+  assert.equal(specOf(service).publishNotReadyAddresses, true);
+});
+
+test('external clients reach only the Redis port of the gateways, under a name on their certificate', () => {
+  const externalService = { host: '192.0.2.1', nodePorts: { redis: 30_001 } };
+  const input = inputExample({ shards: 2, gateway: { externalService } });
+  const { type, selector, ports } = specOf(
+    desiredObjects(input).find(({ metadata }) => metadata.name === 'demo-gateway-external'),
+  );
+  assert.deepEqual([type, selector['paxoskv.dev/gateway-of'], ports.length], ['LoadBalancer', 'demo', 1]);
+  assert.partialDeepStrictEqual(ports, [{ port: 6379, nodePort: 30_001 }]);
+  assert.ok(gatewayHosts(input).includes('192.0.2.1'));
+  assert.ok(surplusObjects(inputExample(SPEC)).some(({ name }) => name === 'demo-gateway-external'));
 });

@@ -12,7 +12,7 @@ import {
 import { conditionAfter, statusAfter } from '../../../testing/reconciled-status.ts';
 import { decide } from '../decide.ts';
 import { RETRY_MS_MIN, TARGET_START_MS_MAX } from './splits.ts';
-import { ShardWorld } from './testing/shard-world.ts';
+import { ShardWorld, TIME } from './testing/shard-world.ts';
 
 const STAGES = ['created', 'seeded', 'given', 'taken', 'dropped'] as const;
 const HALVES = ['0-8191', '8192-16383'];
@@ -41,6 +41,7 @@ test('a new cluster splits until it has all shards, stops its movers, and then c
   world.desired = 16;
   const { status } = world.settle();
   assert.equal(status.shards?.text, '16/16');
+  assert.equal(status.shards?.members[2]?.splitAt, TIME);
   assert.ok([...world.resources.values()].every(({ split }) => split === undefined));
   world.nowMs += 3_600_000;
   assert.deepEqual(world.reconcile(), []);
@@ -182,7 +183,7 @@ test('shard 0 does not start empty while the volumes of another shard have data'
     volumes,
     isLeaving: false,
   }));
-  const empty = notBootstrapped(3, { shards: { desired: 2, all } });
+  const empty = notBootstrapped(3, { shards: { desired: 2, all, time: TIME } });
   assert.deepEqual(decide(empty).actions, []);
   assert.match(conditionAfter(empty, 'Stalled').message, /demo-s1 still has data/);
 });
@@ -232,7 +233,7 @@ test('the figures of a busy shard change the status only once a minute', () => {
   const world = new ShardWorld(1).settle();
   const counts = [1, 2, 3, 4].map((keys) => {
     world.nowMs += 30_000;
-    world.changes.set(0, { figures: { keys, dataBytes: keys } });
+    world.changes.set(0, { figures: { keys, dataBytes: keys, revision: keys } });
     world.reconcile();
     return world.status.shards?.members[0]?.keys;
   });
@@ -255,4 +256,74 @@ test('the status keeps the number of restored shards even after many warnings', 
     notBootstrapped(3, { spec, restorePod, pods: [], volumes: [], reports: new Map() }),
   );
   assert.ok(restore?.message.endsWith(sentence), restore?.message);
+});
+
+for (const stage of STAGES)
+  test(`a mistaken number of shards is lowered as far as the data allows, with a ${stage} target`, () => {
+    const world = splitUntil(stage);
+    world.desired = 16;
+    world.reconcile();
+    world.desired = stage === 'created' || stage === 'seeded' ? 1 : 2;
+    assert.equal(world.status.shards?.minimum, world.desired);
+    assert.equal(world.settle().resources.size, world.desired);
+    assert.equal(world.status.shards?.lastFailure, undefined);
+  });
+
+test('the time that seeding took does not count against the movers', () => {
+  const world = splitUntil('seeded');
+  world.nowMs += 2 * TARGET_START_MS_MAX;
+  world.statuses.set(1, statusAfter(healthy(3, { nowMs: world.nowMs })));
+  world.changes.set(1, { moverTrouble: 'no node has room yet' });
+  assert.deepEqual(world.reconcile(), []);
+  world.nowMs += TARGET_START_MS_MAX;
+  assert.deepEqual(world.reconcile(), ['abort']);
+});
+
+test('an election in shard 0 during a restore creates no shard without its archive', () => {
+  const world = new ShardWorld(3);
+  world.groups.set(0, new ShardWorld(3).settle().copyOf(0, 'restored'));
+  const message = restoredShardsText({ count: 3, time: TIME });
+  world.status = { ...world.status, restore: { phase: 'Completed', message } };
+  assert.deepEqual(world.reconcile(), ['createShard']);
+  assert.match(conditionText(world, 'Available'), /^False ShardUnavailable: demo: it has not joined/);
+  world.changes.set(0, { replication: undefined });
+  assert.deepEqual(world.reconcile(), []);
+  world.changes.clear();
+  world.reconcile();
+  assert.deepEqual(world.resources.get(2), { shard: 2, restoreTime: TIME });
+});
+
+test('the cluster is available only while all shards with hash slots are', () => {
+  const stopped = { ready: false, running: false };
+  const down = answering(withPods(healthy(), { 1: stopped, 2: stopped }), { 1: undefined, 2: undefined });
+  const conditions = statusAfter(down).conditions.map((each) =>
+    each.type === 'Available' ? { ...each, status: 'False' as const } : each,
+  );
+  for (const stage of ['seeded', 'given', 'dropped'] as const) {
+    const world = splitUntil(stage);
+    world.statuses.set(1, { ...statusAfter(down), conditions });
+    world.reconcile();
+    assert.match(
+      conditionText(world, 'Available'),
+      stage === 'seeded' ? /^True/ : /^False ShardUnavailable: demo-s1: /,
+    );
+    const { status } = world;
+    world.nowMs += 5_000;
+    world.reconcile();
+    assert.deepEqual(world.status, status, 'a lasting outage causes no further writes');
+    world.statuses.clear();
+    assert.match(conditionText(world.settle(), 'Available'), /^True Serving/);
+  }
+});
+
+test('the status names a hot shard until its writes stop', () => {
+  const world = new ShardWorld(2).settle();
+  const texts = [0, 600_000, 600_000].map((revision) => {
+    world.nowMs += 60_000;
+    for (const shard of [0, 1])
+      world.changes.set(shard, { figures: { keys: 1, dataBytes: 1, revision: shard * revision } });
+    world.reconcile();
+    return world.status.shards?.text;
+  });
+  assert.deepEqual(texts, ['2/2', '2/2 (demo-s1 is hot)', '2/2']);
 });

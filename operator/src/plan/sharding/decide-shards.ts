@@ -4,12 +4,14 @@
  */
 import { withHealth } from '../conditions/health.ts';
 import { type Decision, isIntent, type Step } from '../decision.ts';
-import type { Observed } from '../observed.ts';
+import type { Observed, ObservedShard, RecordedShards, RecordedStatus } from '../observed.ts';
 import { dated } from '../status.ts';
 import { createMissing, discardFailed, joinShards, keptOrigins } from './shard-resources.ts';
 import { type ShardSurvey, surveyShards } from './shard-survey.ts';
 import { shardEvents, shardsReady, shardsStatusOf } from './shards-status.ts';
 import { openSplit, superviseSplit, switchSharding } from './splits.ts';
+import { wholeBackup } from './whole-backup.ts';
+import { wholeCondition } from './whole-conditions.ts';
 
 /** No object changes when a split advances, so the operator polls. */
 const POLL_MS = 1_000;
@@ -23,17 +25,40 @@ export function withShards(decision: Decision, observed: Observed): Decision {
   const isSuspended = observed.spec.paused || observed.spec.hibernated === true;
   const step = isSuspended ? undefined : nextShardStep(survey, observed.nowMs);
   const shards = shardsStatusOf(survey, observed);
-  const conditions = [...decision.status.conditions, dated(shardsReady(survey, shards, step), observed)];
+  const { split } = shards;
+  const needed = [
+    ...survey.owners,
+    ...survey.candidates.filter(({ shard }) => split?.phase === 'HandingOver' && shard === split.target),
+  ];
+  const conditions = [
+    ...decision.status.conditions.map((each) => wholeCondition(each, needed)),
+    shardsReady(survey, shards, step),
+  ].map((each) => dated(each, observed));
   // They come last, so that a refusal does not hold up the repair of shard 0.
   const actions = decision.actions.some(isIntent) ? [] : (step?.actions ?? []);
   return {
     ...decision,
     shards: keptOrigins(survey),
     actions: [...decision.actions, ...actions],
-    status: { ...decision.status, shards, conditions },
+    status: { ...decision.status, ...withBackups(shards, needed, observed), conditions },
     events: [...decision.events, ...shardEvents(before, shards)],
     requeueAfterMs: step === undefined ? decision.requeueAfterMs : Math.min(decision.requeueAfterMs, POLL_MS),
   };
+}
+
+function withBackups(
+  shards: RecordedShards,
+  needed: readonly ObservedShard[],
+  { status }: Observed,
+): Pick<RecordedStatus, 'shards' | 'backup'> {
+  const ownBackup = needed[0]?.resource?.status.backup;
+  if (ownBackup === undefined || needed.length === 1) return { shards };
+  const all = needed.map(({ name, resource }, index) => ({
+    ...shards.members[index],
+    ...resource?.status.backup,
+    name,
+  }));
+  return { shards: { ...shards, ownBackup }, backup: wholeBackup(ownBackup, all, status.backup) };
 }
 
 function nextShardStep(survey: ShardSurvey, nowMs: number): Step | undefined {

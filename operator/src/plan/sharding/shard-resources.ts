@@ -4,7 +4,7 @@ import type { ShardOrigin } from '../../resource/spec/shards.ts';
 import type { Action, Step } from '../decision.ts';
 import type { ObservedShard } from '../observed.ts';
 import { blocked, splitting } from './shard-steps.ts';
-import { hasData, type ShardSurvey, whyNotReady } from './shard-survey.ts';
+import { hasData, isResponding, type ShardSurvey, whyNotReady } from './shard-survey.ts';
 
 /** An existing shard keeps its origin only while it needs it. Without a split, its movers stop. */
 export function keptOrigins({ all, owners }: ShardSurvey): ShardOrigin[] {
@@ -38,11 +38,13 @@ export function createMissing(survey: ShardSurvey): Step | undefined {
 /** A shard that owns hash slots is never seeded again. It starts from its volumes, or not at all. */
 function originOf(
   missing: ObservedShard,
-  { restored, owners, split, needsJoin }: ShardSurvey,
+  { all, restored, owners, split, needsJoin }: ShardSurvey,
 ): ShardOrigin | undefined {
   const { shard } = missing;
-  if (restored !== undefined)
+  if (restored !== undefined && isResponding(all[0]))
     return shard < restored.count ? { shard, restoreTime: restored.time } : undefined;
+  // Only shard 0 knows whether this shard is still to be restored, or has served since then.
+  if (restored !== undefined && shard < restored.count) return undefined;
   if (owners.some((owner) => owner.shard === shard)) return { shard };
   if (split?.shard === shard && split.handover.from === split.source.replication.cluster) {
     const { from: clusterId, number } = split.handover;

@@ -15,6 +15,9 @@ import type {
   RecordedStatus,
 } from '../observed.ts';
 
+export const NO_RESOURCE = 'its PaxosCluster does not exist';
+export const NOT_JOINED = 'it has not joined the other shards yet';
+
 /** A shard whose quorum has responded. */
 export type Responding = ObservedShard & { readonly replication: ReplicationStatus };
 
@@ -30,7 +33,7 @@ export interface ShardSurvey extends ObservedShards {
   readonly candidates: readonly ObservedShard[];
   readonly split: OpenSplit | undefined;
   readonly needsJoin: boolean;
-  /** Set from the restore of shard 0 until it has joined the other restored shards. */
+  /** Set after a restore of shard 0, unless that shard is seen to have joined the others. */
   readonly restored: RestoredShards | undefined;
 }
 
@@ -42,9 +45,10 @@ export function surveyShards(observed: ObservedShards, own: RecordedStatus): Sha
       : each,
   );
   const starts = firstSlotsOf(all, own);
-  const isRestoring = all[0]?.replication?.ownership?.needsJoin === true && own.recovery === undefined;
+  const isRestoring =
+    (!isResponding(all[0]) || all[0].replication.ownership?.needsJoin === true) && own.recovery === undefined;
   return {
-    desired: observed.desired,
+    ...observed,
     all,
     owners: all.flatMap((each) => {
       const firstSlot = starts.get(each.shard);
@@ -97,11 +101,11 @@ export function conditionOf({ resource }: ObservedShard, type: ConditionType): R
 /** Returns undefined if the shard is healthy and matches the spec. */
 export function whyNotReady(shard: ObservedShard): string | undefined {
   const { resource, replication, fault } = shard;
-  if (resource === undefined) return fault ?? 'its PaxosCluster does not exist';
+  if (resource === undefined) return fault ?? NO_RESOURCE;
   const { summary } = resource.status;
   if (conditionOf(shard, 'Ready')?.status !== 'True')
     return summary === undefined ? 'it is starting' : `${summary.reason}: ${summary.message}`;
-  if (replication?.ownership?.needsJoin === true) return 'it has not joined the other shards yet';
+  if (replication?.ownership?.needsJoin === true) return NOT_JOINED;
   return resource.isCurrent ? undefined : 'it does not have the current spec yet';
 }
 

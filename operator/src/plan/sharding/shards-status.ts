@@ -1,56 +1,73 @@
 /** `status.shards`, the condition `ShardsReady`, and the events of their changes. */
-import { withRanges } from '../../../../node/lib/sharding/layout.ts';
+import { hotShards } from '../../../../node/lib/sharding/hot-shard.ts';
+import { reachableCounts, withRanges } from '../../../../node/lib/sharding/layout.ts';
 import { rangeText } from '../../../../node/lib/sharding/ownership.ts';
 import { statusMessage } from '../../resource/status/backup.ts';
 import type { ShardStatus, SplitStatus } from '../../resource/status/shards.ts';
 import type { Condition, PlannedEvent, Step } from '../decision.ts';
 import type { Observed, ObservedShard, RecordedShards } from '../observed.ts';
+import { countShards } from './shard-figures.ts';
 import { SHARDS_BLOCKED } from './shard-steps.ts';
 import { conditionOf, isResponding, type ShardSurvey, whyNotReady } from './shard-survey.ts';
 import { splitStatus } from './splits.ts';
 
-/** The figures change with every write, and each change of the status starts another reconcile. */
-const COUNT_INTERVAL_MS = 60_000;
 const HEALTHY_REASONS = new Set(['Serving', 'Hibernated', 'Paused', 'Hibernated,Paused']);
 
 export function shardsStatusOf(survey: ShardSurvey, { status, nowMs }: Observed): RecordedShards {
   const before = status.shards;
-  const isDue = before?.count !== survey.owners.length || nowMs - before.countedMs >= COUNT_INTERVAL_MS;
-  const members = withRanges(survey.owners)
-    .toSorted((one, other) => one.shard - other.shard)
-    .map((owner, index) => {
-      const figures = (isDue ? owner.figures : undefined) ?? before?.members[index];
-      return memberOf(owner, rangeText(owner.slots), figures);
-    });
-  const isUnchanged = members.every(
-    ({ keys, dataBytes }, index) =>
-      keys === before?.members[index]?.keys && dataBytes === before?.members[index]?.dataBytes,
+  const { owners, desired, time } = survey;
+  const { figures, countedMs } = countShards(owners, before, nowMs);
+  const hot = hotShards(
+    figures.map(({ revision, changesPerSecond = 0 }, index) => ({
+      index,
+      changesPerSecond: revision === undefined ? null : changesPerSecond,
+    })),
   );
+  const members = withRanges(owners)
+    .toSorted((one, other) => one.shard - other.shard)
+    .map((owner, index): ShardStatus => {
+      const splitAt =
+        before?.members[index]?.splitAt ?? (before?.split?.target === owner.shard ? time : undefined);
+      return {
+        ...memberOf(owner, rangeText(owner.slots)),
+        ...figures[index],
+        ...(hot.some((each) => each.index === index) && { hot: true }),
+        ...(splitAt !== undefined && { splitAt }),
+      };
+    });
   const ready = members.filter((member) => member.ready).length;
-  const troubled =
-    members.find((member) => !member.ready) ?? members.find(({ problem }) => problem !== undefined);
   const split = splitOf(survey, before?.split);
+  const given =
+    split?.phase === 'HandingOver'
+      ? [{ shard: split.target, firstSlot: Number.parseInt(split.slots, 10) }]
+      : [];
+  const [minimum] = reachableCounts([...owners, ...given]);
   const updating = split === undefined ? nextToUpdate(survey, before?.updating) : undefined;
+  const isComplete = members.length === desired && before?.split === undefined;
   const lastFailure =
     failureOf(survey) ?? (before?.count === members.length ? before.lastFailure : undefined);
   return {
-    desired: survey.desired,
+    desired,
     count: members.length,
+    ...(minimum !== undefined && { minimum }),
     ready,
-    text: `${ready}/${survey.desired}${troubled === undefined ? '' : ` (${troubled.name})`}`,
+    text: `${ready}/${desired}${remarkOn(members)}`,
     ...(updating !== undefined && { updating }),
     ...(split && { split }),
-    ...(lastFailure !== undefined && { lastFailure }),
+    ...(lastFailure !== undefined && !isComplete && { lastFailure }),
     members,
-    countedMs: before !== undefined && isUnchanged ? before.countedMs : nowMs,
+    countedMs,
   };
 }
 
-function memberOf(
-  owner: ObservedShard,
-  slots: string,
-  { keys, dataBytes }: Pick<ShardStatus, 'keys' | 'dataBytes'> = {},
-): ShardStatus {
+function remarkOn(members: readonly ShardStatus[]): string {
+  const sick = members.find(({ ready }) => !ready) ?? members.find(({ problem }) => problem !== undefined);
+  if (sick !== undefined) return ` (${sick.name})`;
+  const hot = members.find((member) => member.hot === true);
+  return hot === undefined ? '' : ` (${hot.name} is hot)`;
+}
+
+function memberOf(owner: ObservedShard, slots: string): ShardStatus {
   const { leader, summary } = owner.resource?.status ?? {};
   const obstacle = whyNotReady(owner);
   const isHealthy = summary === undefined || HEALTHY_REASONS.has(summary.reason);
@@ -61,7 +78,6 @@ function memberOf(
     slots,
     ready: obstacle === undefined,
     ...(leader !== undefined && { leader }),
-    ...(keys !== undefined && dataBytes !== undefined && { keys, dataBytes }),
     ...(problem !== undefined && { problem: statusMessage(problem) }),
   };
 }

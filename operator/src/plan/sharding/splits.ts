@@ -2,7 +2,7 @@
 import { nextSplit, reachableCounts } from '../../../../node/lib/sharding/layout.ts';
 import { rangeText } from '../../../../node/lib/sharding/ownership.ts';
 import type { SplitStatus } from '../../resource/status/shards.ts';
-import type { Step } from '../decision.ts';
+import type { Action, Step } from '../decision.ts';
 import type { ObservedShard } from '../observed.ts';
 import { blocked, logAt, splitting } from './shard-steps.ts';
 import {
@@ -49,25 +49,32 @@ export function switchSharding({ all, owners, candidates, desired, split }: Shar
   return { reason: 'EnablingShards', message: `making ${first.name} shard 0`, actions };
 }
 
-export function superviseSplit({ split, all }: ShardSurvey, nowMs: number): Step | undefined {
+export function superviseSplit(
+  { split, all, owners, desired }: ShardSurvey,
+  nowMs: number,
+): Step | undefined {
   if (split === undefined) return undefined;
   const { source, handover } = split;
+  const abort = (reason: string): Action => logAt(source, { step: 'abort', number: handover.number, reason });
+  const starts = [...owners, { shard: split.shard, firstSlot: split.slots.first }];
+  if (handover.phase === 'open' && !reachableCounts(starts).includes(desired))
+    return splitting('aborting a split that spec.shards no longer needs', abort('spec.shards has changed'));
   const target = all[split.shard];
   const { message } = splitStatus(split, target);
   const isStuck =
     target?.resource === undefined ||
     target.moverTrouble !== undefined ||
     conditionOf(target, 'Stalled')?.status === 'True';
+  // Seeding may take any time, and the replicas and movers start only afterwards.
+  const seeded = target && conditionOf(target, 'Bootstrapped');
+  const startMs = Math.max(handover.openedAtMs, seeded?.status === 'True' ? seeded.sinceMs : 0);
   // The movers abort a split that does not converge, so this covers only the time before they run.
-  if (handover.phase === 'given' || !isStuck || nowMs - handover.openedAtMs < TARGET_START_MS_MAX)
+  if (handover.phase === 'given' || !isStuck || nowMs - startMs < TARGET_START_MS_MAX)
     return splitting(
       `moving the hash slots ${rangeText(split.slots)} from ${source.name} to ${target?.name}: ${message}`,
     );
   const reason = `the new shard or its movers did not run after ${TARGET_START_MS_MAX / 60_000} minutes`;
-  return splitting(
-    `${reason}: ${message}`,
-    logAt(source, { step: 'abort', number: handover.number, reason }),
-  );
+  return splitting(`${reason}: ${message}`, abort(reason));
 }
 
 export function splitStatus(

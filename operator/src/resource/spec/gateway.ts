@@ -1,13 +1,48 @@
 /** The gateways, which run on the nodes of applications. */
-import { defaulted, integer, optional, record, type Rule, type ValueOf } from '../schema/description.ts';
-import { objectName, selectorLabels } from '../schema/names.ts';
+import {
+  choice,
+  defaulted,
+  integer,
+  optional,
+  record,
+  type Rule,
+  type ValueOf,
+} from '../schema/description.ts';
+import { objectName, ownAnnotations, ownLabels, selectorLabels } from '../schema/names.ts';
 import { POD } from './pod.ts';
 import { RESOURCES } from './resources.ts';
 import { TOLERATIONS } from './scheduling.ts';
+import { EXPOSURE_FIELDS, EXPOSURE_RULES, hostText, PORT } from './service.ts';
 import type { TLS } from './tls.ts';
 
 /** A stopping gateway may wait this long too, which delays the shutdown of its node. */
 const QUORUM_TIMEOUT_SECONDS_MAX = 600;
+
+const EXTERNAL_SERVICE = record(
+  'Creates the Service <name>-gateway-external, through which Redis clients outside Kubernetes reach the gateways, and so all shards.',
+  {
+    type: defaulted(
+      choice('The type of the Service.', ['ClusterIP', 'NodePort', 'LoadBalancer']),
+      'LoadBalancer',
+    ),
+    host: optional(
+      hostText(
+        "The DNS name or IP address that clients use. It is added to the gateways' certificate, if the operator or cert-manager issues that.",
+      ),
+    ),
+    labels: optional(ownLabels('Labels of the Service.')),
+    annotations: optional(
+      ownAnnotations('Annotations of the Service, for example for load balancers and DNS.'),
+    ),
+    nodePorts: optional(
+      record('The node port. By default, Kubernetes assigns it.', {
+        redis: optional(integer('The node port for Redis clients.', PORT)),
+      }),
+    ),
+    ...EXPOSURE_FIELDS,
+  },
+  { rules: EXPOSURE_RULES },
+);
 
 export const GATEWAY = record(
   'Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Requires release 0.4.0 or later.',
@@ -29,6 +64,7 @@ export const GATEWAY = record(
       30,
     ),
     pod: optional({ ...POD, meaning: 'Additions to the pods of the gateways.' }),
+    externalService: optional(EXTERNAL_SERVICE),
     tlsSecretName: optional(
       objectName(
         'A Secret with tls.crt and tls.key for <name>-gateway.<namespace>.svc, signed by the CA of the cluster, for server authentication only. It is required with tls.secretName.',

@@ -23,7 +23,7 @@ export function shardName(cluster: string, shard: number): string {
 }
 
 export const SHARDS = integer(
-  'The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. After that, the number can only grow to a multiple. Requires release 0.4.0 or later.',
+  'The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum. Requires release 0.4.0 or later.',
   { min: 1, max: SHARDS_MAX },
 );
 
@@ -91,7 +91,7 @@ export const SHARD_RULES: readonly Rule<ShardedSpec>[] = [
     cel: `!has(self.shards) || !(${SERVICES.map((name) => `(has(self.${name}) && has(self.${name}.external))`).join(' || ')})`,
     holds: (spec) =>
       spec.shards === undefined || SERVICES.every((name) => spec[name]?.external === undefined),
-    must: 'must be absent while a Service has an external address, because one address cannot lead to several shards',
+    must: 'must be absent while a Service has an external address, because one address cannot lead to several shards: use gateway.externalService instead',
     field: 'shards',
   },
 ];
@@ -103,11 +103,6 @@ export const SHARD_TRANSITIONS: readonly Transition[] = [
     field: 'shards',
   },
   {
-    cel: '!has(oldSelf.shards) || oldSelf.shards == 1 || (has(self.shards) && self.shards % oldSelf.shards == 0)',
-    must: 'must be a multiple of its previous value, because shards split and never merge',
-    field: 'shards',
-  },
-  {
     cel: 'has(self.shardOf) == has(oldSelf.shardOf)',
     must: 'must not be added or removed: use spec.shards to shard a cluster',
     field: 'shardOf',
@@ -116,9 +111,22 @@ export const SHARD_TRANSITIONS: readonly Transition[] = [
 
 const SHARDED_NAME_CHARACTERS_MAX = NAME_CHARACTERS_MAX - shardName('', SHARD_NUMBER.max).length;
 
-/** A rule of the whole resource, which only the API server checks. */
-export const SHARDED_NAME_RULE: Transition = {
+const SHARDED_NAME_RULE: Transition = {
   cel: `!has(self.spec.shards) || size(self.metadata.name) <= ${SHARDED_NAME_CHARACTERS_MAX}`,
   must: `must be absent if metadata.name has more than ${SHARDED_NAME_CHARACTERS_MAX} characters, because the names of the shards add a suffix`,
   field: 'spec.shards',
 };
+
+const HAS_MINIMUM = 'has(oldSelf.status) && has(oldSelf.status.shards) && has(oldSelf.status.shards.minimum)';
+const IS_REACHABLE = `self.spec.shards % oldSelf.spec.shards == 0 || (${HAS_MINIMUM} && self.spec.shards % oldSelf.status.shards.minimum == 0)`;
+const IS_UNDIVIDED = `oldSelf.spec.shards == 1 && !(${HAS_MINIMUM} && (oldSelf.status.shards.minimum > 1 || has(oldSelf.status.shards.split)))`;
+
+/** The status may be outdated. The operator then reports that it cannot reach the number. */
+const SHARD_COUNT_RULE: Transition = {
+  cel: `!has(oldSelf.spec.shards) || (has(self.spec.shards) ? (${IS_REACHABLE}) : (${IS_UNDIVIDED}))`,
+  must: 'must be a multiple of its previous value or of status.shards.minimum, because shards never merge. It can be removed only while it is 1 and no split is in progress',
+  field: 'spec.shards',
+};
+
+/** Rules of the whole resource, which only the API server checks. */
+export const SHARDED_RESOURCE_RULES: readonly Transition[] = [SHARDED_NAME_RULE, SHARD_COUNT_RULE];

@@ -62,6 +62,17 @@ export type ConditionType = (typeof CONDITION_TYPES)[number] | 'ShardsReady';
 /** The reason of `Writable` on a standby, where refused writes are not a fault. */
 export const NOT_PRIMARY = 'NotPrimary';
 
+/** The reasons of the conditions that hold for the replicas of shard 0, but not for the whole cluster. */
+export const SHARD_REASONS: Readonly<Partial<Record<ConditionType, string>>> = {
+  Available: 'ShardUnavailable',
+  Writable: 'ShardNotWritable',
+  BackupsReady: 'ShardBackupsNotReady',
+};
+
+export function isShardReason(reason: string | undefined): boolean {
+  return Object.values(SHARD_REASONS).some((each) => each === reason);
+}
+
 /** As in Kubernetes. */
 const MESSAGE_CHARACTERS_MAX = 32_768;
 const REASON_CHARACTERS_MAX = 1_024;

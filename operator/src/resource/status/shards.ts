@@ -13,6 +13,7 @@ import {
   type ValueOf,
 } from '../schema/description.ts';
 import { SHARD_NUMBER } from '../spec/shards.ts';
+import { BACKUP_STATUS, type BackupStatus } from './backup.ts';
 
 const COUNT = { min: 0, max: SHARDS_MAX };
 const AMOUNT = { min: 0, max: Number.MAX_SAFE_INTEGER };
@@ -28,6 +29,10 @@ const MEMBER = record('One shard.', {
   leader: optional(text("The leader's pod.", NAME)),
   keys: optional(integer('The number of keys.', AMOUNT)),
   dataBytes: optional(integer('The size of the data.', AMOUNT)),
+  revision: optional(integer('The revision of the data.', AMOUNT)),
+  changesPerSecond: optional(integer('The recent rate of changes, unless it is 0 or unknown.', AMOUNT)),
+  hot: optional(boolean('True if the shard gets far more writes than the others.')),
+  splitAt: optional(time('When the split that created the shard was seen to be complete.')),
   problem: optional(text('Why the shard is not ready, or a warning about it.', MESSAGE)),
 });
 
@@ -45,20 +50,43 @@ const SPLIT = record('The split in progress.', {
   message: required(text('A human-readable message.', MESSAGE)),
 });
 
-export const SHARDS_STATUS = record('All shards. The other fields of the status describe shard 0.', {
-  desired: required(integer('The value of spec.shards, or 0 without it.', COUNT)),
-  count: required(integer('The number of shards that own hash slots.', COUNT)),
-  ready: required(integer('The number of ready shards.', COUNT)),
-  text: required(
-    text('Ready and desired shards, and the first one with a problem, such as 3/4 (demo-s2).', NAME),
-  ),
-  updating: optional(integer('The shard whose turn it is to restart outdated pods.', SHARD_NUMBER)),
-  split: optional(SPLIT),
-  lastFailure: optional(text('Why the last split was aborted, until a split succeeds.', MESSAGE)),
-  members: required(list('The shards that own hash slots.', MEMBER, { itemsMax: SHARDS_MAX })),
-  countedAt: required(time('When keys and dataBytes last changed. They are updated about once a minute.')),
-});
+export const SHARDS_STATUS = record(
+  'All shards. The fields about replicas elsewhere in the status describe shard 0.',
+  {
+    desired: required(integer('The value of spec.shards, or 0 without it.', COUNT)),
+    count: required(integer('The number of shards that own hash slots.', COUNT)),
+    minimum: optional(
+      integer('The lowest possible value of spec.shards, which must be a multiple of it.', {
+        ...COUNT,
+        min: 1,
+      }),
+    ),
+    ready: required(integer('The number of ready shards.', COUNT)),
+    text: required(
+      text(
+        'Ready and desired shards, and the first one that has a problem or is hot, such as 3/4 (demo-s2).',
+        NAME,
+      ),
+    ),
+    updating: optional(integer('The shard whose turn it is to restart outdated pods.', SHARD_NUMBER)),
+    split: optional(SPLIT),
+    lastFailure: optional(text('Why the last split was aborted, until a split succeeds.', MESSAGE)),
+    members: required(list('The shards that own hash slots.', MEMBER, { itemsMax: SHARDS_MAX })),
+    ownBackup: optional({ ...BACKUP_STATUS, meaning: 'The archive of shard 0 alone.' }),
+    countedAt: required(
+      time('When the figures of the members last changed. They are updated about once a minute.'),
+    ),
+  },
+);
 
 export type ShardsStatus = ValueOf<typeof SHARDS_STATUS>;
 export type ShardStatus = ValueOf<typeof MEMBER>;
 export type SplitStatus = ValueOf<typeof SPLIT>;
+
+/** The status of the resource's own archiver. With several shards, `status.backup` sums up all of them. */
+export function ownBackupOf(status: {
+  readonly backup?: BackupStatus;
+  readonly shards?: Pick<ShardsStatus, 'ownBackup'>;
+}): BackupStatus | undefined {
+  return status.shards?.ownBackup ?? status.backup;
+}

@@ -81,6 +81,7 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
         nodeSelector: { pool: 'workers' },
         tolerations: [{ operator: 'Exists' }],
         pod: { labels: { team: 'orders' } },
+        externalService: { type: 'LoadBalancer', host: 'kv.example.com' },
         tlsSecretName: 'gateways',
         clientCertificateSecretName: 'gateway-client',
       },

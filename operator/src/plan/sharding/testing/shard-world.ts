@@ -29,6 +29,7 @@ export interface Group {
 
 const HEALTHY = statusAfter(healthy());
 const STARTING = { ...HEALTHY, clusterId: undefined, conditions: [] };
+export const TIME = '2026-11-21T12:00:00.000Z';
 const ROUNDS_MAX = 200;
 
 export class ShardWorld {
@@ -58,7 +59,7 @@ export class ShardWorld {
   reconcile(changes: Partial<Observed> = {}): string[] {
     const all = possibleShardNames('demo').map((name, shard) => this.#observe(name, shard));
     const { status, nowMs, desired } = this;
-    const observed = healthy(3, { status, nowMs, shards: { desired, all }, ...changes });
+    const observed = healthy(3, { status, nowMs, shards: { desired, all, time: TIME }, ...changes });
     const { shards = [], actions, events } = decide(observed);
     this.status = statusAfter(observed);
     this.events.push(...events.map(({ reason }) => reason));
