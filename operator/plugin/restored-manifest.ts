@@ -4,6 +4,7 @@ import { InvalidInput } from '../../node/lib/errors.ts';
 import { AWAIT_RESTORE_ANNOTATION } from '../src/resource/annotations.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { API_VERSION, KIND } from '../src/resource/release.ts';
+import { ownBackupOf } from '../src/resource/status/shards.ts';
 
 /** A cluster, or its manifest without defaults. */
 export interface Origin {
@@ -15,6 +16,8 @@ export interface Origin {
 export interface RestoreRequest {
   readonly name: string;
   readonly origin: Origin | undefined;
+  /** Replaces the number of shards of the origin. */
+  readonly shards?: number | undefined;
   readonly fromFile: boolean;
   readonly time: string | undefined;
   /** The name of a backup in the archive. */
@@ -43,7 +46,7 @@ const TIME = /^\d{4}-\d\d-(\d\d)T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
 
 /** Throws `InvalidInput` and `CommandFailure`. */
 export function restoredManifest(request: RestoreRequest, nowMs: number): object {
-  const { name, origin, fromFile } = request;
+  const { name, origin, shards, fromFile } = request;
   const whole = origin?.spec?.shardOf?.name;
   if (whole !== undefined)
     throw refused(
@@ -59,6 +62,7 @@ export function restoredManifest(request: RestoreRequest, nowMs: number): object
     metadata: fromFile ? { name, annotations: { [AWAIT_RESTORE_ANNOTATION]: 'yes' } } : { name },
     spec: {
       ...copied,
+      ...(shards !== undefined && { shards }),
       ...tlsOf(request),
       ...(fromFile ? {} : { bootstrap: { recovery: recoveryOf(request, nowMs) } }),
     },
@@ -99,7 +103,7 @@ function recoveryOf({ origin, time, backup, clusterId: otherId }: RestoreRequest
       'must be a timestamp with a time zone, such as 2026-03-01T14:30:00Z',
     );
   if (Date.parse(time) > nowMs) throw new InvalidInput('--time', time, 'must be in the past');
-  const { restorableFrom: from, gaps = 0 } = origin?.status?.backup ?? {};
+  const { restorableFrom: from, gaps = 0 } = ownBackupOf(origin?.status ?? {}) ?? {};
   if (otherId === undefined && gaps === 0 && from !== undefined && Date.parse(time) < Date.parse(from))
     throw new InvalidInput('--time', time, `must not be before ${from}, where the archive begins`);
   return { source, clusterId, time };

@@ -1,6 +1,6 @@
 /** `kubectl paxoskv` with real shards behind a fake kubectl. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { type Said, succeeded } from '../testing/paxosctl.ts';
 import { contentOf } from '../testing/plugin.ts';
@@ -53,6 +53,26 @@ function assertSays({ code, out, error }: Said, expected: number, message: RegEx
   assert.equal(code, expected, out + error);
 }
 
+async function restoreFiles(kubectl: StandInKubectl): Promise<void> {
+  assertSays(await kubectl.run('restore copy --file a --dry-run'), 0, /"shards": ?2/);
+  copyFileSync(kubectl.file('a.shard-0'), kubectl.file('b.shard-0'));
+  assertSays(await kubectl.run('restore copy --file b'), 4, /b.shard-1 is missing/);
+  copyFileSync(kubectl.file('a.shard-0'), kubectl.file('b.shard-1'));
+  assertSays(await kubectl.run('restore copy --file b'), 4, /not a backup of shard 1/);
+
+  const interrupted = {
+    copy: { clusterId: 'b'.repeat(32), conditions: [{ type: 'ShardsReady', reason: 'JoiningShards' }] },
+    'copy-s1': { conditions: [{ type: 'Progressing', reason: 'WaitingForRestore' }] },
+  };
+  const annotations = { 'paxoskv.dev/await-restore': 'yes' };
+  for (const [name, status] of Object.entries(interrupted))
+    kubectl.answer(`${LIST} ${name}`, { ...demo({}, { name, annotations }), status });
+  kubectl.answer('get pods copy-s1', [pod('copy-s1-0', { state: { running: {} } })]);
+  // The fake kubectl refuses the upload.
+  assertSays(await kubectl.run('restore copy --file a'), 5, /copy already has its data.*sending a.shard-1/s);
+  assert.match(readFileSync(kubectl.file('calls'), 'utf8'), /^exec .*copy-s1-0.copy-s1-peers\S* --shard=1$/m);
+}
+
 test('with two running shards', async (t) => {
   const kubectl = new StandInKubectl(t);
   const cluster = await ShardedCluster.start(t, { shards: 1 });
@@ -99,7 +119,7 @@ test('with two running shards', async (t) => {
 
   await t.test('backup, report and switchover reach the second shard', async () => {
     assertSays(await kubectl.run('backup demo --file a'), 0, /a.shard-0: 1 keys.*\na.shard-1: 1 keys/);
-    assertSays(await kubectl.run('restore copy --file a.shard-0'), 4, /backup of a shard/);
+    assertSays(await kubectl.run('restore copy --file a.shard-0'), 4, /backup of one shard/);
     assertSays(await kubectl.run('switchover demo demo-s1-0'), 0, /demo-s1-0 is already the leader/);
     kubectl.answer('logs demo-s1-0 node', '2026-03-01T10:00:00Z PLANTED-secret\n');
     assertSays(
@@ -109,6 +129,8 @@ test('with two running shards', async (t) => {
     );
     assert.doesNotMatch(contentOf(kubectl.file('r')), /PLANTED/);
   });
+
+  await t.test('restore takes the files of all shards', () => restoreFiles(kubectl));
 
   await t.test('a shard that is down fails status and backup, but not the keys of the other', async () => {
     kubectl.answer('get pods demo-s1', []);

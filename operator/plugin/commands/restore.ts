@@ -1,5 +1,5 @@
 /** `restore`: creates a cluster from an archive or from a local file. It never replaces data. */
-import { createReadStream, statSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { EXIT } from '../../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../../node/lib/cli/failure.ts';
 import { InvalidInput } from '../../../node/lib/errors.ts';
@@ -8,28 +8,29 @@ import { possibleShardNames } from '../../src/desired/sharding/shard-labels.ts';
 import { AWAIT_RESTORE_ANNOTATION } from '../../src/resource/annotations.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { KIND } from '../../src/resource/release.ts';
-import { checkBackup } from '../backup-check.ts';
+import { shardName } from '../../src/resource/spec/shards.ts';
+import { type BackupFiles, backupFiles } from '../backup-files.ts';
 import { clusterName, conditionOf, findCluster, patchCluster, readCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
-import { asFailure, outputOf } from '../kubectl.ts';
+import { asFailure, type Kubectl, outputOf } from '../kubectl.ts';
 import { clusterSelector, isReady, REPLICA_CONTAINER, replicaPods, whyNotRunning } from '../pods.ts';
 import { type Origin, restoredManifest } from '../restored-manifest.ts';
 import { progressTowards, type Wait, WAIT_OPTIONS, waiterOf } from '../waiting.ts';
-import { progressOfShards, readShards } from '../sharding/shards.ts';
+import { progressOfShards } from '../sharding/shards.ts';
 
 /**
  * `paxosctl prepare` adopts a directory named `next` when the pod restarts, so the directory gets this name
  * only when it is complete.
  */
 const RESTORE_IN_POD =
-  'cd /data && rm -rf next next.unfinished && paxosctl restore - --dir next.unfinished --address "$0" && mv next.unfinished next && sync .';
+  'cd /data && rm -rf next next.unfinished && paxosctl restore - --dir next.unfinished --address "$0" "$@" && mv next.unfinished next && sync .';
 
 export const RESTORE: Command = {
   name: 'restore',
   operands: [CLUSTER_NAME],
   summary: 'Create a cluster from an archive or a backup file',
   notes:
-    'NAME is the name of the new cluster. It copies the settings of --from or --from-manifest, except spec.backup, spec.gateway and the Service settings. Its data comes from the archive of the original cluster, or from --file.',
+    'NAME is the name of the new cluster. It copies the settings of --from or --from-manifest, except spec.backup, spec.gateway and the Service settings. Its data comes from the archive of the original cluster, or from --file. The shards of a cluster are read from FILE.shard-0, FILE.shard-1 and so on.',
   examples: [
     'copy --from demo --time 2026-03-01T14:30:00Z',
     'demo --from-manifest demo.yaml',
@@ -70,20 +71,21 @@ export const RESTORE: Command = {
     ].map((option) => line.text(option));
     if ([file, time, backup].filter((each) => each !== undefined).length > 1)
       throw new CommandFailure(EXIT.usage, 'only one of --time, --backup and --file may be given');
-    if (file !== undefined) await checkFile(invocation, file);
+    const { files = [], counts = [] } = file === undefined ? {} : await backupFiles(file, output);
     const origin = await originOf(invocation);
+    const wanted = origin?.spec?.shards;
+    const shards = counts.find((count) => count === wanted) ?? counts[0] ?? wanted;
     const manifest = restoredManifest(
-      { name, origin, fromFile: file !== undefined, time, backup, clusterId, tlsSecret },
+      { name, origin, shards, fromFile: file !== undefined, time, backup, clusterId, tlsSecret },
       Date.now(),
     );
-    if ((file ?? time ?? backup ?? clusterId) === undefined && origin?.status !== undefined)
-      await noteStaleArchives(invocation, origin);
+    if ((file ?? time ?? backup ?? clusterId) === undefined) noteStaleArchive(invocation, origin);
     if (line.has('dry-run')) {
       output.value(manifest);
       return EXIT.ok;
     }
-    await create(invocation, manifest, origin?.spec?.shards);
-    if (file !== undefined) await upload(invocation, file, wait);
+    await create(invocation, manifest, shards);
+    for (const each of files) await upload(invocation, each, wait);
     const done = !line.has('no-wait');
     const message = done
       ? (await wait((cluster) => progressOfAll(invocation, cluster))).status.restore?.message
@@ -100,28 +102,12 @@ export const RESTORE: Command = {
   },
 };
 
-/** All shards are restored to one time, so the archive that is furthest behind decides. */
-async function noteStaleArchives({ kubectl, line, output }: Invocation, origin: Origin): Promise<void> {
-  const shards = line.has('from')
-    ? await readShards(kubectl, origin as PaxosCluster)
-    : [{ name: origin.metadata.name, cluster: origin, isNew: false }];
-  for (const { name, cluster, isNew } of shards) {
-    const archiving = cluster?.status?.conditions?.find(({ type }) => type === 'BackupsReady');
-    if (!isNew && archiving !== undefined && archiving.status !== 'True')
-      output.note(`the archive of ${name} may be missing the latest writes: ${archiving.message}`);
-  }
-}
-
-async function checkFile({ output }: Invocation, file: string): Promise<void> {
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
-    throw new InvalidInput('--file', file, 'must be an existing file');
-  const { header } = await checkBackup(file, createReadStream(file), output);
-  if ((header.applier.replication?.ownership ?? null) !== null)
-    throw refused(
-      `${file} is the backup of a shard, and the operator restores shards only from an archive`,
-      'omit --file, or restore the files of all shards outside Kubernetes with paxosctl restore --shard',
+function noteStaleArchive({ output }: Invocation, origin: Origin | undefined): void {
+  const archiving = origin?.status?.conditions?.find(({ type }) => type === 'BackupsReady');
+  if (archiving !== undefined && archiving.status !== 'True')
+    output.note(
+      `the archive of ${origin?.metadata.name} may be missing the latest writes: ${archiving.message}`,
     );
-  output.note(`${file}: ${header.store.keys} keys at revision ${header.store.revision}`);
 }
 
 async function originOf({ kubectl, line }: Invocation): Promise<Origin | undefined> {
@@ -164,10 +150,9 @@ async function originOf({ kubectl, line }: Invocation): Promise<Origin | undefin
 async function create({ kubectl, name, line }: Invocation, manifest: object, shards = 1): Promise<void> {
   const existing = await findCluster(kubectl, name);
   if (existing !== undefined) {
-    const isEmpty =
-      AWAIT_RESTORE_ANNOTATION in existing.metadata.annotations && existing.status.clusterId === undefined;
-    // If the operator is down, the status does not show that the restored replica is already serving clients.
-    if (line.has('file') && isEmpty && !(await replicaPods(kubectl, name)).some(isReady)) return;
+    const isWaiting = line.has('file') && AWAIT_RESTORE_ANNOTATION in existing.metadata.annotations;
+    const lacksShards = shards > 1 && conditionOf(existing, 'ShardsReady')?.reason === 'JoiningShards';
+    if (isWaiting && (lacksShards || !(await hasData(kubectl, existing)))) return;
     throw nameInUse(name);
   }
   for (const shard of possibleShardNames(name).slice(0, shards)) {
@@ -180,6 +165,11 @@ async function create({ kubectl, name, line }: Invocation, manifest: object, sha
   }
   // Validation is strict, because an older CRD would drop spec.bootstrap and the cluster would start empty.
   await kubectl.run(['create', '--validate=strict', '--filename=-'], manifest);
+}
+
+/** If the operator is down, the status does not show that the restored replica is already serving clients. */
+async function hasData(kubectl: Kubectl, { metadata, status }: PaxosCluster): Promise<boolean> {
+  return status.clusterId !== undefined || (await replicaPods(kubectl, metadata.name)).some(isReady);
 }
 
 function nameInUse(name: string): CommandFailure {
@@ -196,17 +186,30 @@ function awaitsFile(cluster: PaxosCluster): boolean {
   );
 }
 
-async function upload({ kubectl, name, output }: Invocation, file: string, wait: Wait): Promise<void> {
-  const first = podName(name, 0);
+async function upload(
+  { kubectl, name, output }: Invocation,
+  { path: file, shard }: BackupFiles['files'][number],
+  wait: Wait,
+): Promise<void> {
+  const own = shardName(name, shard ?? 0);
+  const first = podName(own, 0);
   try {
-    const { metadata } = await wait(async (cluster) => {
-      if (!awaitsFile(cluster)) return 'waiting for the operator';
-      const pod = (await replicaPods(kubectl, name)).find((each) => each.metadata.name === first);
+    const existing = shard === undefined ? undefined : await findCluster(kubectl, own);
+    if (existing !== undefined && (await hasData(kubectl, existing))) {
+      output.note(`${own} already has its data`);
+      return;
+    }
+    const { metadata } = await wait(async (whole) => {
+      // The operator creates a shard when one that is running names it.
+      const cluster = own === name ? whole : await findCluster(kubectl, own);
+      if (cluster === undefined || !awaitsFile(cluster)) return 'waiting for the operator';
+      const pod = (await replicaPods(kubectl, own)).find((each) => each.metadata.name === first);
       const why = pod === undefined ? 'it does not exist yet' : whyNotRunning(pod);
       return why === undefined ? undefined : `waiting for ${first}: ${why}`;
     });
     output.note(`sending ${file} to ${first}`);
-    const inPod = ['sh', '-c', RESTORE_IN_POD, podHost(first, name, metadata.namespace)];
+    const inPod = ['sh', '-c', RESTORE_IN_POD, podHost(first, own, metadata.namespace)];
+    if (shard !== undefined) inPod.push(`--shard=${shard}`);
     await outputOf(
       kubectl.start(
         ['exec', first, '--stdin', `--container=${REPLICA_CONTAINER}`, '--', ...inPod],
