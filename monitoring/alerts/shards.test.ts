@@ -2,6 +2,7 @@ import { type CaseSeries, CLUSTER_LABELS, ofReplica, testAlerts, THREE_WELL } fr
 
 const INFO = ofReplica(0, 'paxoskv_replication_info', 'role="primary",cluster_id="a",lineage="a",shard="0"');
 const CPU = ofReplica(0, 'process_cpu_seconds_total');
+const REVISION = ofReplica(0, 'paxoskv_revision');
 const sibling = (series: string): string =>
   series.replaceAll('demo', 'demo-s1').replace('id="a"', 'id="b"').replace('shard="0"', 'shard="1"');
 const FIRST: readonly CaseSeries[] = [...THREE_WELL, { series: INFO, well: 1 }];
@@ -50,11 +51,12 @@ testAlerts('shards', [
         fault: { is: { perMinute: 54 } },
         below: { is: { perMinute: 54 } },
       },
-      { series: sibling(CPU), well: { perMinute: 6 }, below: { is: { perMinute: 30 } } },
+      { series: REVISION, well: { perMinute: 600_000 } },
+      { series: sibling(REVISION), well: { perMinute: 290_000 }, below: { is: { perMinute: 310_000 } } },
     ],
     labels,
-    summary: 'Shard 0 (shop/demo-peers) is much busier than another shard',
-    description: 'Its leader uses 90% of a core. A few keys or hash tags probably get most of the requests.',
+    summary: 'Shard 0 (shop/demo-peers) is much busier than the others',
+    description: 'Its leader uses 90% of a core. A few keys or hash tags probably get most of the writes.',
   },
   {
     // All shards are primaries of one lineage. Only a second primary of the same shard is wrong.

@@ -1,4 +1,5 @@
 /** Shards and splits. Each shard has its own job, so the alerts for replicas already name a sick shard. */
+import { HOT_CHANGES_PER_SECOND, HOT_FACTOR } from '../../node/lib/sharding/hot-shard.ts';
 import { type Alert, AT_LEADER, CLUSTER, PER_CLUSTER } from './alert.ts';
 
 /** One thread executes all requests of a shard, so this share of a core is close to its limit. */
@@ -12,6 +13,10 @@ function perShard(expression: string): string {
 }
 
 const CORES = perShard('rate(process_cpu_seconds_total[5m])');
+const CHANGES = perShard('deriv(paxoskv_revision[5m])');
+/** The rule of `hotShards`, solved for the shard's own rate. */
+const HOT_RATE = `${HOT_FACTOR} * sum by (lineage) (${CHANGES}) / (count by (lineage) (${CHANGES}) + ${HOT_FACTOR - 1})`;
+const HOT = `${CHANGES} >= ${HOT_CHANGES_PER_SECOND} > on (lineage) group_left () (${HOT_RATE})`;
 
 export const SHARD_ALERTS: readonly Alert[] = [
   {
@@ -46,9 +51,9 @@ export const SHARD_ALERTS: readonly Alert[] = [
     name: 'PaxosKVShardHot',
     severity: 'warning',
     for: '30m',
-    expr: `${CORES} > ${HOT_CORES} > on (lineage) group_left () (2 * min by (lineage) (${CORES}))`,
-    summary: `${SHARD} is much busier than another shard`,
+    expr: `${CORES} > ${HOT_CORES} and ${HOT}`,
+    summary: `${SHARD} is much busier than the others`,
     description:
-      'Its leader uses {{ $value | humanizePercentage }} of a core. A few keys or hash tags probably get most of the requests.',
+      'Its leader uses {{ $value | humanizePercentage }} of a core. A few keys or hash tags probably get most of the writes.',
   },
 ];

@@ -2,9 +2,9 @@
 import type { ReplicationStatus } from '../admin-api/replication.ts';
 
 /** Below this rate, an imbalance does no harm. */
-const HOT_CHANGES_PER_SECOND = 1_000;
+export const HOT_CHANGES_PER_SECOND = 1_000;
 /** A hot shard exceeds the average of the other shards by this factor. */
-const HOT_FACTOR = 2;
+export const HOT_FACTOR = 2;
 
 export interface RevisionSample {
   readonly atMs: number;
