@@ -141,7 +141,7 @@ spec:
                       message: 'must be 1, 3, 5 or 7: an even number tolerates no more failures than the odd number below it'
                   default: 3
                 shards:
-                  description: The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. After that, the number can only grow to a multiple. Requires release 0.4.0 or later.
+                  description: The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum. Requires release 0.4.0 or later.
                   type: integer
                   format: int32
                   minimum: 1
@@ -2155,6 +2155,102 @@ spec:
                                 description: The value of the variable.
                                 type: string
                                 maxLength: 4096
+                    externalService:
+                      description: Creates the Service <name>-gateway-external, through which Redis clients outside Kubernetes reach the gateways, and so all shards.
+                      type: object
+                      properties:
+                        type:
+                          description: The type of the Service.
+                          type: string
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                          default: LoadBalancer
+                        host:
+                          description: The DNS name or IP address that clients use. It is added to the gateways' certificate, if the operator or cert-manager issues that.
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
+                              message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
+                        labels:
+                          description: Labels of the Service.
+                          type: object
+                          maxProperties: 32
+                          additionalProperties:
+                            description: A label value.
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                              message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                            - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                              message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
+                        annotations:
+                          description: Annotations of the Service, for example for load balancers and DNS.
+                          type: object
+                          maxProperties: 32
+                          additionalProperties:
+                            description: Any text.
+                            type: string
+                            maxLength: 4096
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                              message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                            - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                              message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
+                        nodePorts:
+                          description: The node port. By default, Kubernetes assigns it.
+                          type: object
+                          properties:
+                            redis:
+                              description: The node port for Redis clients.
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 65535
+                        externalTrafficPolicy:
+                          description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
+                          type: string
+                          enum:
+                            - Cluster
+                            - Local
+                        loadBalancerClass:
+                          description: Which controller provides the load balancer.
+                          type: string
+                          maxLength: 317
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                        loadBalancerSourceRanges:
+                          description: The client IP ranges that the load balancer allows.
+                          type: array
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          items:
+                            description: A CIDR range.
+                            type: string
+                            maxLength: 43
+                            x-kubernetes-validations:
+                              - rule: isCIDR(self)
+                                message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                      x-kubernetes-validations:
+                        - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
+                          message: must be absent unless the type is NodePort or LoadBalancer
+                          fieldPath: .nodePorts
+                        - rule: '!has(self.externalTrafficPolicy) || self.type in ["NodePort","LoadBalancer"]'
+                          message: must be absent unless the type is NodePort or LoadBalancer
+                          fieldPath: .externalTrafficPolicy
+                        - rule: '!has(self.loadBalancerClass) || self.type in ["LoadBalancer"]'
+                          message: must be absent unless the type is LoadBalancer
+                          fieldPath: .loadBalancerClass
+                        - rule: '!has(self.loadBalancerSourceRanges) || self.type in ["LoadBalancer"]'
+                          message: must be absent unless the type is LoadBalancer
+                          fieldPath: .loadBalancerSourceRanges
                     tlsSecretName:
                       description: A Secret with tls.crt and tls.key for <name>-gateway.<namespace>.svc, signed by the CA of the cluster, for server authentication only. It is required with tls.secretName.
                       type: string
@@ -4412,7 +4508,7 @@ spec:
                   message: 'must be absent with an image of a release before 0.4.0: upgrade spec.image first'
                   fieldPath: .shards
                 - rule: '!has(self.shards) || !((has(self.service) && has(self.service.external)) || (has(self.writeService) && has(self.writeService.external)) || (has(self.readService) && has(self.readService.external)))'
-                  message: must be absent while a Service has an external address, because one address cannot lead to several shards
+                  message: 'must be absent while a Service has an external address, because one address cannot lead to several shards: use gateway.externalService instead'
                   fieldPath: .shards
                 - rule: '!has(self.bootstrap) || has(oldSelf.bootstrap)'
                   message: 'must not be added, since a restore never replaces the data of a cluster: create a new PaxosCluster with it'
@@ -4425,9 +4521,6 @@ spec:
                   fieldPath: .tls
                 - rule: has(oldSelf.shards) || !has(self.shards) || self.shards == 1
                   message: 'must be 1 at first on an existing cluster, because only that step can be undone: raise it when your applications work with it'
-                  fieldPath: .shards
-                - rule: '!has(oldSelf.shards) || oldSelf.shards == 1 || (has(self.shards) && self.shards % oldSelf.shards == 0)'
-                  message: must be a multiple of its previous value, because shards split and never merge
                   fieldPath: .shards
                 - rule: has(self.shardOf) == has(oldSelf.shardOf)
                   message: 'must not be added or removed: use spec.shards to shard a cluster'
@@ -5201,7 +5294,7 @@ spec:
                       format: date-time
                       maxLength: 40
                 shards:
-                  description: All shards. The other fields of the status describe shard 0.
+                  description: All shards. The fields about replicas elsewhere in the status describe shard 0.
                   type: object
                   required:
                     - desired
@@ -5223,6 +5316,12 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 16
+                    minimum:
+                      description: The lowest possible value of spec.shards, which must be a multiple of it.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 16
                     ready:
                       description: The number of ready shards.
                       type: integer
@@ -5230,7 +5329,7 @@ spec:
                       minimum: 0
                       maximum: 16
                     text:
-                      description: Ready and desired shards, and the first one with a problem, such as 3/4 (demo-s2).
+                      description: Ready and desired shards, and the first one that has a problem or is hot, such as 3/4 (demo-s2).
                       type: string
                       maxLength: 253
                     updating:
@@ -5327,12 +5426,149 @@ spec:
                             format: int64
                             minimum: 0
                             maximum: 9007199254740991
+                          revision:
+                            description: The revision of the data.
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 9007199254740991
+                          changesPerSecond:
+                            description: The recent rate of changes, unless it is 0 or unknown.
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 9007199254740991
+                          hot:
+                            description: True if the shard gets far more writes than the others.
+                            type: boolean
+                          splitAt:
+                            description: When the split that created the shard was seen to be complete.
+                            type: string
+                            format: date-time
+                            maxLength: 40
                           problem:
                             description: Why the shard is not ready, or a warning about it.
                             type: string
                             maxLength: 1024
+                    ownBackup:
+                      description: The archive of shard 0 alone.
+                      type: object
+                      properties:
+                        destination:
+                          description: The URL of the archive, or its directory in the archiver's pod.
+                          type: string
+                          maxLength: 1024
+                        backups:
+                          description: The number of backups.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                          maximum: 9007199254740991
+                        lastBackup:
+                          description: The newest backup that was written and verified.
+                          type: object
+                          required:
+                            - name
+                            - time
+                            - bytes
+                          properties:
+                            name:
+                              description: The name of the backup in the archive.
+                              type: string
+                              maxLength: 1024
+                            time:
+                              description: The point in time that the backup captures.
+                              type: string
+                              format: date-time
+                              maxLength: 40
+                            bytes:
+                              description: The size of the backup.
+                              type: integer
+                              format: int64
+                              minimum: 0
+                              maximum: 9007199254740991
+                        nextBackupAt:
+                          description: When the next backup is due.
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                        running:
+                          description: The backup in progress.
+                          type: object
+                          required:
+                            - startedAt
+                            - phase
+                            - percent
+                            - bytes
+                          properties:
+                            startedAt:
+                              description: When the backup started.
+                              type: string
+                              format: date-time
+                              maxLength: 40
+                            phase:
+                              description: The current phase. A backup is first written, and then read back to verify it.
+                              type: string
+                              enum:
+                                - Writing
+                                - Verifying
+                            percent:
+                              description: The progress of this phase, in steps of 10%.
+                              type: integer
+                              format: int32
+                              minimum: 0
+                              maximum: 100
+                            bytes:
+                              description: The bytes processed in this phase, as of the last 10% step.
+                              type: integer
+                              format: int64
+                              minimum: 0
+                              maximum: 9007199254740991
+                        restorableFrom:
+                          description: The start of the period that can be restored. The period ends at restorableUntil.
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                        restorableUntil:
+                          description: The latest point in time known to be restorable. It may lag the archive by up to five minutes.
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                        gaps:
+                          description: The number of gaps in the archived log before restorableFrom.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                          maximum: 9007199254740991
+                        request:
+                          description: The last backup requested with the annotation paxoskv.dev/backup.
+                          type: object
+                          required:
+                            - id
+                            - phase
+                          properties:
+                            id:
+                              description: The annotation's value, possibly truncated.
+                              type: string
+                              maxLength: 64
+                            phase:
+                              description: The state of the request. A failed backup is retried.
+                              type: string
+                              enum:
+                                - Pending
+                                - Running
+                                - Completed
+                                - Failed
+                            backup:
+                              description: The name of the backup, once the phase is Completed.
+                              type: string
+                              maxLength: 1024
+                            message:
+                              description: A human-readable message.
+                              type: string
+                              maxLength: 1024
                     countedAt:
-                      description: When keys and dataBytes last changed. They are updated about once a minute.
+                      description: When the figures of the members last changed. They are updated about once a minute.
                       type: string
                       format: date-time
                       maxLength: 40
@@ -5362,4 +5598,7 @@ spec:
               fieldPath: .spec.storage.storageClassName
             - rule: '!has(self.spec.shards) || size(self.metadata.name) <= 36'
               message: must be absent if metadata.name has more than 36 characters, because the names of the shards add a suffix
+              fieldPath: .spec.shards
+            - rule: '!has(oldSelf.spec.shards) || (has(self.spec.shards) ? (self.spec.shards % oldSelf.spec.shards == 0 || (has(oldSelf.status) && has(oldSelf.status.shards) && has(oldSelf.status.shards.minimum) && self.spec.shards % oldSelf.status.shards.minimum == 0)) : (oldSelf.spec.shards == 1 && !(has(oldSelf.status) && has(oldSelf.status.shards) && has(oldSelf.status.shards.minimum) && (oldSelf.status.shards.minimum > 1 || has(oldSelf.status.shards.split)))))'
+              message: must be a multiple of its previous value or of status.shards.minimum, because shards never merge. It can be removed only while it is 1 and no split is in progress
               fieldPath: .spec.shards

@@ -9,7 +9,7 @@ annotations: {}
 
 # -- The number of replicas: 1, 3, 5 or 7. These tolerate 0, 1, 2 and 3 failures, respectively. The operator adds or removes one replica at a time.
 replicas: 3
-# -- The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. After that, the number can only grow to a multiple. Requires release 0.4.0 or later.
+# -- The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum. Requires release 0.4.0 or later.
 shards: null
 # -- The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
 image: paxoskv/node:0.4.0
@@ -84,7 +84,7 @@ writeService: null
 readService: null
 # -- Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Requires release 0.3.0 or later. Fields: masterName, secretName.
 sentinel: null
-# -- Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Requires release 0.4.0 or later. Fields: nodeSelector, tolerations, priorityClassName, resources, quorumTimeoutSeconds, pod, tlsSecretName, clientCertificateSecretName.
+# -- Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Requires release 0.4.0 or later. Fields: nodeSelector, tolerations, priorityClassName, resources, quorumTimeoutSeconds, pod, externalService, tlsSecretName, clientCertificateSecretName.
 gateway: null
 # How the Prometheus operator finds the replicas' metrics.
 monitoring:

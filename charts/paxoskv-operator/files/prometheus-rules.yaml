@@ -583,11 +583,11 @@ groups:
           description: It was restored or recovered, and serves no hash slot until all shards have confirmed which ones it owns.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVShardNotJoined.md
       - alert: PaxosKVShardHot
-        expr: max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (rate(process_cpu_seconds_total[5m]) * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0.8 > on (lineage) group_left () (2 * min by (lineage) (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (rate(process_cpu_seconds_total[5m]) * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))))
+        expr: max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (rate(process_cpu_seconds_total[5m]) * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0.8 and max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (deriv(paxoskv_revision[5m]) * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) >= 1000 > on (lineage) group_left () (2 * sum by (lineage) (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (deriv(paxoskv_revision[5m]) * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))) / (count by (lineage) (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (deriv(paxoskv_revision[5m]) * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))) + 1))
         for: 30m
         labels:
           severity: warning
         annotations:
-          summary: Shard {{ $labels.shard }} ({{ $labels.namespace }}/{{ $labels.job }}) is much busier than another shard
-          description: Its leader uses {{ $value | humanizePercentage }} of a core. A few keys or hash tags probably get most of the requests.
+          summary: Shard {{ $labels.shard }} ({{ $labels.namespace }}/{{ $labels.job }}) is much busier than the others
+          description: Its leader uses {{ $value | humanizePercentage }} of a core. A few keys or hash tags probably get most of the writes.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVShardHot.md
