@@ -5,35 +5,8 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { test } from 'node:test';
 import { eventually } from '../../node/src/testing/eventually.ts';
-import { poll } from '../testing/poll.ts';
-import type { RealCluster } from '../testing/real-cluster.ts';
-import { RespConnection } from '../testing/resp-connection.ts';
+import { growLog, MIB, untilRetained } from '../testing/retained-log.ts';
 import { StandbyPair } from '../testing/standby.ts';
-
-const MIB = 2 ** 20;
-
-function adminUrl(cluster: RealCluster, index: number, route: string): string {
-  return `http://127.0.0.1:${cluster.address(index).adminPort}${route}`;
-}
-
-/** Overwrites one key until the log has grown by this much, and then lets every replica trim its log. */
-async function growLog(cluster: RealCluster, mebibytes: number): Promise<void> {
-  const client = await RespConnection.open(cluster.address(await cluster.leader()).redisPort);
-  for (let count = 0; count < mebibytes; count += 1)
-    assert.equal(await client.ask('SET', 'key', String(count).padEnd(MIB)), '+OK\r\n');
-  client.close();
-  for (const index of cluster.indexes)
-    assert.equal((await fetch(adminUrl(cluster, index, '/v1/snapshot'), { method: 'POST' })).status, 200);
-}
-
-async function untilRetained(cluster: RealCluster, holds: (bytes: number) => boolean): Promise<void> {
-  for (const index of cluster.indexes) {
-    await poll(`the log that replica ${index} retains satisfies ${String(holds)}`, async () => {
-      const page = await (await fetch(adminUrl(cluster, index, '/metrics'))).text();
-      return holds(Number(/^paxoskv_log_retained_bytes (\d+)/m.exec(page)?.[1]));
-    });
-  }
-}
 
 function directoryBytes(directory: string): number {
   const sizeOf = (name: string): number =>

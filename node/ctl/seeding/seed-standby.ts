@@ -63,5 +63,5 @@ export async function seedStandby({
 
 export function seededText({ cluster, primary, keys, slot, bytes, shard }: Seeded): string {
   const role = shard === undefined ? 'is a standby' : `will become shard ${shard}. It is a copy`;
-  return `Cluster ${cluster} ${role} of cluster ${primary}, with ${keys} keys (${bytesText(bytes)}) at slot ${slot}.`;
+  return `Cluster ${cluster} ${role} of cluster ${primary}, with ${keys} ${keys === 1 ? 'key' : 'keys'} (${bytesText(bytes)}) at slot ${slot}.`;
 }
