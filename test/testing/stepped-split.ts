@@ -237,10 +237,11 @@ export function keyWithin(slots: SlotRange, prefix: string): string {
 }
 
 export async function untilSwept(site: Site): Promise<ReplicationStatus> {
-  return await site.until(
-    'the keys of other shards are deleted',
-    ({ ownership }) => ownership?.isSweeping === false,
-  );
+  const swept = async (): Promise<ReplicationStatus | false> => {
+    const status = await site.replication();
+    return status.ownership?.isSweeping === false && status;
+  };
+  return await poll('the keys of other shards are deleted', swept, SPLIT_MS_MAX);
 }
 
 async function seed(t: TestContext, args: readonly string[]): Promise<void> {
