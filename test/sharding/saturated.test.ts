@@ -91,12 +91,11 @@ test('a source slows down for a target that has a third of its speed', async (t)
   const cluster = await ShardedCluster.start(t, { shards: 1 });
   const split = await cluster.seedSplit(2);
   const key = split.keyInside();
-  // The pause after a batch is limited, so a batch must be short even on a slow machine.
-  const script = "for i = 1, 50 do redis.call('GET', KEYS[1]) end return redis.call('INCR', KEYS[1])";
+  const script = "for i = 1, 200 do redis.call('GET', KEYS[1]) end return redis.call('INCR', KEYS[1])";
   let count = 0;
   const stop = saturate(t, cluster, async (connection) => {
     for (const reply of await connection.pipeline(
-      Array.from({ length: 2 }, () => ['EVAL', script, '1', key]),
+      Array.from({ length: 10 }, () => ['EVAL', script, '1', key]),
     )) {
       if (reply?.startsWith(':') === true) count += 1;
       else assert.match(String(reply), /^-(?:MOVED|CLUSTERDOWN) /);

@@ -12,7 +12,7 @@ import type { ClusterLink } from './cluster-link.ts';
 import { ContentAudit } from './content-audit.ts';
 import type { FaultLog } from './fault-log.ts';
 import { PrimaryLog } from './primary-log.ts';
-import { NotReplayed, replay } from './replay.ts';
+import { NotReplayed, type Replay, replay } from './replay.ts';
 import type { ReplicationClient } from './replication-client.ts';
 import type { Excerpt, LogSource } from './runs.ts';
 
@@ -28,7 +28,7 @@ const ARCHIVE_POLL_MS = 1_000;
 /** Each look at an archive with a gap lists all files after the gap. */
 const ARCHIVE_GAP_POLL_MS = 30_000;
 
-export interface FollowingOptions {
+export interface FollowingOptions extends Pick<Replay, 'betweenRuns'> {
   readonly own: ReplicationClient;
   readonly peer: ClusterLink;
   readonly destination: Destination | undefined;
@@ -141,7 +141,7 @@ export class Following {
   }
 
   async #replay(name: 'primary' | 'archive', source: LogSource): Promise<Error | undefined> {
-    const { own, logger, faults, signal } = this.#options;
+    const { own, logger, faults, signal, betweenRuns } = this.#options;
     const start = this.positionIn(own.latest);
     if (start === undefined) return undefined;
     const progress = ({ primary, slot }: FollowingStatus): void => {
@@ -159,7 +159,7 @@ export class Following {
       });
     };
     const failure = await attempt(
-      replay(source, { standby: own, cluster: this.#began.cluster, start, signal, progress }),
+      replay(source, { standby: own, cluster: this.#began.cluster, start, signal, progress, betweenRuns }),
     );
     signal.throwIfAborted();
     if (!(failure instanceof Error)) return undefined;

@@ -17,6 +17,8 @@ export interface Replay {
   readonly signal: AbortSignal;
   /** Is called after each run that the standby has accepted. */
   readonly progress?: (following: FollowingStatus) => void;
+  /** Is awaited before the next run. What it logs therefore does not wait behind that run. */
+  readonly betweenRuns?: (() => Promise<void>) | undefined;
 }
 
 /**
@@ -25,7 +27,7 @@ export interface Replay {
  */
 export async function replay(
   source: LogSource,
-  { standby, cluster, start, signal, progress }: Replay,
+  { standby, cluster, start, signal, progress, betweenRuns }: Replay,
 ): Promise<void> {
   signal.throwIfAborted();
   const ended = new AbortController();
@@ -33,13 +35,15 @@ export async function replay(
   signal.addEventListener('abort', end);
   const excerpts = source(start, ended.signal);
   let replayed = start.slot;
+  // The source of a split is paced by the progress of its target, which must therefore show it often.
+  const isBrief = (standby.latest?.target ?? null) !== null;
   try {
     let read = await excerpts.next();
     while (read.done !== true) {
       const ahead = excerpts.next();
       // Prevents Node.js from reporting an early rejection as unhandled.
       void Promise.allSettled([ahead]);
-      for (const run of runsOf(read.value, replayed)) {
+      for (const run of runsOf(read.value, replayed, isBrief)) {
         const { refusal, status } = await standby.follow(cluster, run).catch(notReplayed);
         const { following, problem } = status;
         if (following?.primary !== start.primary) return;
@@ -51,6 +55,7 @@ export async function replay(
           );
         replayed = following.slot;
         progress?.(following);
+        await betweenRuns?.().catch(notReplayed);
       }
       read = await ahead;
     }

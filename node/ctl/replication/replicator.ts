@@ -181,7 +181,12 @@ export class Replicator {
     this.#learnPeer(status);
     if (this.#following?.positionIn(status) === undefined)
       this.#following = new Following(
-        { ...this.#options, own: this.#own, faults: this.#faults },
+        {
+          ...this.#options,
+          own: this.#own,
+          faults: this.#faults,
+          betweenRuns: () => this.#mover.takeIfGiven(),
+        },
         status,
         status.following.primary,
       );

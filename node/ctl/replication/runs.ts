@@ -7,6 +7,13 @@ import { stampOf } from '../archive/log-follower.ts';
 
 /** A run is a single request in the standby's log. Only a run with one entry may be larger. */
 const RUN_BYTES_MAX = 1024 * 1024;
+/**
+ * A megabyte of scripts can take a minute to replay, during which the standby shows no progress. A run that
+ * has to be brief therefore covers only this much of the primary's time.
+ */
+const BRIEF_RUN_MS = 500;
+/** It still has this many entries, so that a standby needs far fewer rounds than its primary did. */
+const BRIEF_RUN_ENTRIES_MIN = 8;
 
 /** Any number of consecutive entries of the primary. */
 export interface Excerpt extends Omit<FollowedRun, 'records'> {
@@ -17,16 +24,22 @@ export interface Excerpt extends Omit<FollowedRun, 'records'> {
 export type LogSource = (start: FollowingStatus, signal: AbortSignal) => AsyncGenerator<Excerpt, void>;
 
 /** Leaves out the entries up to `replayed`. */
-export function* runsOf({ entries, ...end }: Excerpt, replayed: Slot): Generator<FollowedRun> {
+export function* runsOf(
+  { entries, ...end }: Excerpt,
+  replayed: Slot,
+  isBrief = false,
+): Generator<FollowedRun> {
   // A heartbeat would clear the problem of a standby that cannot replay the next entry.
   if (end.through < replayed || (end.through === replayed && end.primarySlot > replayed)) return;
   let records: Uint8Array[] = [];
   let bytes = 0;
   let stampMs = 0;
+  let firstStampMs = 0;
   for (const entry of entries) {
     if (entry.slot <= replayed) continue;
     const record = entryRecord(entry);
-    if (bytes > 0 && bytes + record.length > RUN_BYTES_MAX) {
+    const isLong = records.length >= BRIEF_RUN_ENTRIES_MIN && stampMs - firstStampMs >= BRIEF_RUN_MS;
+    if ((isBrief && isLong) || (bytes > 0 && bytes + record.length > RUN_BYTES_MAX)) {
       yield {
         ...end,
         records: Buffer.concat(records),
@@ -41,6 +54,7 @@ export function* runsOf({ entries, ...end }: Excerpt, replayed: Slot): Generator
     bytes += record.length;
     // A write that was acknowledged before an entry was proposed is in an earlier slot.
     stampMs = Math.max(stampMs, stampOf(entry));
+    if (records.length === 1) firstStampMs = stampMs;
   }
   yield {
     ...end,

@@ -14,6 +14,7 @@ import {
   obstacleToSplit,
   type SplitMove,
   type SplitObservation,
+  waitsOnlyForLag,
 } from '../../src/replication-plan/next-split-step.ts';
 import { attempt } from '../replication/attempt.ts';
 import { type ClusterLink, jsonOf } from '../replication/cluster-link.ts';
@@ -48,6 +49,7 @@ export class SplitMover {
   #cluster: string | undefined;
   #inspected = { atMs: -Infinity, hasAllVoters: false, archiveObstacle: undefined as string | undefined };
   #wasReady = false;
+  #waitsOnlyForLag = false;
   #explainAtMs = 0;
   #hasTriedTake = false;
 
@@ -66,11 +68,15 @@ export class SplitMover {
     return this.#isOpen ? OPEN_POLL_MS : IDLE_POLL_MS;
   }
 
+  /** Logs `take` if the last run has brought `give`, without the delay of an observation. */
+  async takeIfGiven(): Promise<void> {
+    const { target, logger } = this.#options;
+    const move = this.#moveOfTarget();
+    if (move?.step.step === 'take') await logStep(target, move.cluster, move.step, logger);
+  }
+
   async plan(): Promise<SplitMove | undefined> {
-    const status = this.#options.target.latest;
-    // Requests are waiting for `take`, so it does not wait for a source that may have failed.
-    const known = status && { status, hasAllVoters: false, uncertaintyMs: Infinity };
-    const urgent = this.#hasTriedTake ? undefined : nextSplitStep({ source: undefined, target: known });
+    const urgent = this.#hasTriedTake ? undefined : this.#moveOfTarget();
     this.#hasTriedTake = urgent !== undefined;
     return urgent ?? nextSplitStep(await this.#observe());
   }
@@ -88,6 +94,13 @@ export class SplitMover {
     });
     if (results.length === 0 && failures[0] !== undefined) throw failures[0];
     return PACE_RENEWAL_MS;
+  }
+
+  /** Requests are waiting for `take`, so it does not wait for a source that may have failed. */
+  #moveOfTarget(): SplitMove | undefined {
+    const status = this.#options.target.latest;
+    const target = status && { status, hasAllVoters: false, uncertaintyMs: Infinity };
+    return nextSplitStep({ source: undefined, target });
   }
 
   get #isOpen(): boolean {
@@ -117,6 +130,7 @@ export class SplitMover {
     const target = { status, hasAllVoters: hasAllVoters && status === taker, uncertaintyMs: nowMs - beganMs };
     const observation = { source, target, archiveObstacle, stalledMs: this.#convergence.stalledMs(nowMs) };
     if (source !== undefined && this.#isOpen) this.#explain(obstacleToSplit(source, target, observation));
+    this.#waitsOnlyForLag = waitsOnlyForLag(observation);
     return observation;
   }
 
@@ -141,11 +155,10 @@ export class SplitMover {
     const atMs = performance.now();
     const following = target.latest?.following ?? null;
     // The target learns the end of the source's log only with each read, which may have been long ago.
-    if (following !== null && !(wanted instanceof Error))
-      this.#convergence.note(atMs, {
-        ...following,
-        primarySlot: Math.max(wanted.chosen, following.primarySlot),
-      });
+    if (following !== null && !(wanted instanceof Error)) {
+      const primarySlot = Math.max(wanted.chosen, following.primarySlot);
+      this.#convergence.note(atMs, { slot: following.slot, primarySlot }, this.#waitsOnlyForLag);
+    }
     const isKnown = !(wanted instanceof Error) && !(present instanceof Error);
     const hasAllVoters = isKnown && present.areConnected && present.count >= wanted.count;
     const isGrowing = isKnown && present.count < wanted.count && present.hasConnectedLearner;

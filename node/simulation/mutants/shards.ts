@@ -2,6 +2,7 @@
 import type { Mutant } from './mutant.ts';
 
 const STEPS = 'src/replication/sharding/shard-steps.ts';
+const COMMON_PLAN = 'src/replication-plan/handover-steps.ts';
 const PLAN = 'src/replication-plan/next-split-step.ts';
 const JOIN_PLAN = 'lib/sharding/join-plan.ts';
 const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
@@ -69,21 +70,21 @@ const SPLITS: readonly Mutant[] = [
   {
     name: 'reclaim by timeout',
     file: PLAN,
-    replace: 'const { number, to } = handover;',
-    by: "const { number, to } = handover;\nif (target.taken === null && source.timeMs - handover.openedAtMs > 50) return { step: 'reclaim', number, to, reason: '' };",
+    replace: 'return closingStep(',
+    by: "const { number, to } = handover;\nif (target.cluster === to && target.taken === null && source.timeMs - handover.openedAtMs > 50) return { step: 'reclaim', number, to, reason: '' };\nreturn closingStep(",
     why: 'a slow target may still take the range',
   },
   {
     name: 'reclaim ignores its target',
-    file: PLAN,
-    replace: 'target?.cluster !== handover.to',
-    by: 'target === undefined',
+    file: COMMON_PLAN,
+    replace: 'cluster !== to',
+    by: 'false',
     why: 'the decline of one target undoes the split to another',
   },
   {
     name: 'no reclaim',
-    file: PLAN,
-    replace: 'target.declined >= number',
+    file: COMMON_PLAN,
+    replace: 'declined >= number',
     by: 'false',
     why: 'no group serves the range after a decline',
   },

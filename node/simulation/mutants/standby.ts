@@ -4,6 +4,7 @@ import type { Mutant } from './mutant.ts';
 const STEPS = 'src/replication/steps.ts';
 const TRANSITIONS = 'src/replication/transitions.ts';
 const RUNS = 'src/replication/runs.ts';
+const COMMON_PLAN = 'src/replication-plan/handover-steps.ts';
 const PLAN = 'src/replication-plan/next-step.ts';
 const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
 const EXECUTOR = 'src/replica/apply/batch-executor.ts';
@@ -70,27 +71,27 @@ const HANDOVER: readonly Mutant[] = [
   {
     name: 'reclaim by timeout',
     file: PLAN,
-    replace: "if (handover.phase === 'given' && peer?.cluster === handover.to)",
-    by: "if (handover.phase === 'given' && own.timeMs - handover.openedAtMs > 100) return { step: 'reclaim', number: handover.number, to: handover.to, reason: '' };\nif (handover.phase === 'given' && peer?.cluster === handover.to)",
+    replace: "if (handover.phase === 'given' && peer !== undefined)",
+    by: "if (handover.phase === 'given' && own.timeMs - handover.openedAtMs > 100) return { step: 'reclaim', number: handover.number, to: handover.to, reason: '' };\nif (handover.phase === 'given' && peer !== undefined)",
     why: 'a slow standby may still take the store',
   },
   {
     name: 'reclaim ignores its target',
-    file: PLAN,
-    replace: "if (handover.phase === 'given' && peer?.cluster === handover.to)",
-    by: "if (handover.phase === 'given' && peer !== undefined)",
+    file: COMMON_PLAN,
+    replace: 'cluster !== to',
+    by: 'false',
     why: 'the decline of one standby undoes the handover to another',
   },
   {
     name: 'no reclaim',
-    file: PLAN,
+    file: COMMON_PLAN,
     replace: 'if (declined >= number && (taken?.number ?? 0) < number)',
     by: 'if (false)',
     why: 'no cluster serves after a decline',
   },
   {
     name: 'drop before take',
-    file: PLAN,
+    file: COMMON_PLAN,
     replace: "if (taken?.number === number) return { step: 'drop', number, to, receipt: taken.receipt };",
     by: "if (taken !== null) return { step: 'drop', number, to, receipt: taken.receipt.split('-').with(2, String(number)).join('-') };",
     why: 'each cluster follows the other',

@@ -18,17 +18,24 @@ export interface SplitPacer {
 
 export function addSplitPaceRoute(
   routes: Express,
-  replication: Pick<ReplicationApi, 'status'>,
+  replication: Pick<ReplicationApi, 'status' | 'onOwnershipChange'>,
   pacer: SplitPacer,
 ): void {
+  const isSplitOpen = (): boolean => {
+    const { role, handover } = replication.status() ?? {};
+    return role === 'primary' && handover?.phase === 'open' && handover.split !== null;
+  };
+  // After `give`, a pause would delay the redirection of the writes that wait for the log.
+  replication.onOwnershipChange(() => {
+    if (!isSplitOpen()) pacer.limitShare(1, 0);
+  });
   routes
     .route(PACE_ROUTE)
     .post((request, response) => {
       const values = parseQuery(splitTarget(request.url).query, ['percent']);
       if (!values.has('percent')) throw new InvalidInput('percent', undefined, 'must be given');
       const percent = integerParameter(values, 'percent', PACE_PERCENT_MIN, UNPACED_PERCENT, UNPACED_PERCENT);
-      const { role, handover } = replication.status() ?? {};
-      const isPaced = role === 'primary' && handover?.phase === 'open' && handover.split !== null;
+      const isPaced = isSplitOpen();
       if (isPaced) pacer.limitShare(percent / 100, PACE_HOLD_MS);
       sendJson(response, 200, { isPaced });
     })

@@ -72,6 +72,12 @@ export const PACED_COST_PER_MS_MIN = 20;
 /** The longest pause between two batches. It is short compared to `STALL_MS_MAX`. */
 export const PACING_PAUSE_MS_MAX = 200;
 
+/**
+ * The same for the source of a split, which fails unless even long batches can be slowed down. No request
+ * may time out, so it leaves time for a round within `STALL_MS_MAX`.
+ */
+export const SPLIT_PAUSE_MS_MAX = 1_000;
+
 /** The time in each pass of the event loop that the servers together may spend on clients. */
 export const CLIENT_SLICE_MS = 8;
 

@@ -71,3 +71,12 @@ test('the source of a split keeps to its share of the time, until the request ex
   assert.ok(Math.abs(cluster.pass(3_000, 2) - 0.25) < 0.05);
   assert.ok(cluster.pass(3_000, 2) > 0.9);
 });
+
+test('lifting the limit of a split ends the current pause', () => {
+  const pacer = new Pacer();
+  pacer.limitShare(0.02, 3_000);
+  pacer.noteApplied(0, 50, SLOT_COST);
+  assert.equal(pacer.mayPropose(500), false);
+  pacer.limitShare(1, 0);
+  assert.equal(pacer.mayPropose(500), true);
+});

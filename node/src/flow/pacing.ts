@@ -15,6 +15,7 @@ import {
   PACED_COST_PER_MS_MIN,
   PACING_INTERVAL_MS,
   PACING_PAUSE_MS_MAX,
+  SPLIT_PAUSE_MS_MAX,
 } from './limits.ts';
 
 /** A follower is gaining when it applies at least this many slots for each new one. */
@@ -82,6 +83,7 @@ export class Pacer {
 
   /** Lets the leader spend only this share of its time on applying entries, for about `durationMs`. */
   limitShare(share: number, durationMs: number): void {
+    if (share === 1 && this.#share < 1) this.#pausedUntilMs = 0;
     this.#share = share;
     this.#shareUntilMs = this.#intervalAtMs + durationMs;
   }
@@ -93,7 +95,8 @@ export class Pacer {
     const dueMs = Math.max(cost / this.#costPerMsMax, this.#share < 1 ? (nowMs - startMs) / this.#share : 0);
     // Unused time is kept for one interval, so that writers below the limit never wait.
     const fromMs = Math.max(this.#pausedUntilMs, startMs - PACING_INTERVAL_MS);
-    this.#pausedUntilMs = Math.min(fromMs + dueMs, nowMs + PACING_PAUSE_MS_MAX);
+    const pauseMsMax = this.#share < 1 ? SPLIT_PAUSE_MS_MAX : PACING_PAUSE_MS_MAX;
+    this.#pausedUntilMs = Math.min(fromMs + dueMs, nowMs + pauseMsMax);
   }
 
   /** Adjusts the limit. Called on every tick. */

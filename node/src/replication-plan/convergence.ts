@@ -6,17 +6,16 @@ import { PACE_PERCENT_MIN, UNPACED_PERCENT } from '../../lib/admin-api/split-pac
 const INTERVAL_MS = 1_000;
 /** One run of expensive commands can take this long. After that, the target counts as stuck. */
 const RUN_MS_MAX = 20_000;
-/** The lag of a target that is current stays below this, even if its source is idle. */
-const CURRENT_LAG_MS = 400;
-/** A target is gaining when it replays at least this many slots for each new one. */
-const GAIN_MIN = 1.25;
-/** The factors by which the pace changes in one interval. */
-const DECREASE = { gentlest: 0.8, steepest: 0.25 };
-const INCREASE = 1.2;
+/** The target should replay this many slots for each new one. A smaller gain only prolongs the slowdown. */
+const GAIN_WANTED = 2;
+/** The bounds of the factor by which the pace changes in one interval. */
+const FACTOR_MIN = 0.25;
+const FACTOR_MAX = 1.25;
 /** Only a distance below this share of the best one so far is progress. Anything else may be noise. */
 const PROGRESS_SHARE = 0.98;
 
-type Position = Pick<FollowingStatus, 'slot' | 'primarySlot' | 'lagMs'>;
+/** It has no lag in milliseconds, because that would depend on the clocks of the two clusters. */
+type Position = Pick<FollowingStatus, 'slot' | 'primarySlot'>;
 
 export class Convergence {
   #percent = UNPACED_PERCENT;
@@ -27,7 +26,7 @@ export class Convergence {
 
   /** The share of its time that the source may spend on executing writes. */
   get percent(): number {
-    return this.#percent;
+    return Math.round(this.#percent);
   }
 
   stalledMs(nowMs: number): number {
@@ -39,32 +38,30 @@ export class Convergence {
     this.#progressAtMs = nowMs;
   }
 
-  note(nowMs: number, position: Position): void {
-    const { slot, primarySlot, lagMs } = position;
-    const last = this.#last;
+  /** A target that keeps up slows its source only while the handover `waitsOnlyForLag`. */
+  note(nowMs: number, { slot, primarySlot }: Position, waitsOnlyForLag: boolean): void {
+    const sample = { slot, primarySlot, atMs: nowMs };
+    const last = (this.#last ??= sample);
     this.#progressAtMs ??= nowMs;
-    if (last !== undefined && nowMs - last.atMs < INTERVAL_MS) return;
-    if (slot === last?.slot && nowMs - last.atMs < RUN_MS_MAX && lagMs >= CURRENT_LAG_MS) return;
-    this.#last = { slot, primarySlot, lagMs, atMs: nowMs };
-    if (last === undefined) return;
-    const replayed = slot - last.slot;
+    const keepsUp = slot >= last.primarySlot;
+    const isStill = slot <= last.slot && !keepsUp;
+    if (nowMs - last.atMs < (isStill ? RUN_MS_MAX : INTERVAL_MS)) return;
+    this.#last = sample;
     // A target that is down or stuck would gain nothing from a slower source.
-    if (replayed <= 0 && lagMs >= CURRENT_LAG_MS) this.#percent = UNPACED_PERCENT;
-    if (replayed <= 0 || lagMs < CURRENT_LAG_MS) {
-      this.#percent = Math.min(UNPACED_PERCENT, Math.ceil(INCREASE * this.#percent));
-      return;
-    }
-    const needed = GAIN_MIN * (primarySlot - last.primarySlot);
-    if (replayed < needed) {
-      const factor = Math.min(DECREASE.gentlest, Math.max(DECREASE.steepest, replayed / needed));
-      this.#percent = Math.max(PACE_PERCENT_MIN, Math.floor(factor * this.#percent));
-      // The backlog has grown until now, so progress is measured from here.
-      if (this.#percent < this.#percentMin) this.#slotsBehindMin = Infinity;
-      this.#percentMin = Math.min(this.#percentMin, this.#percent);
-    }
+    if (isStill) this.#percent = UNPACED_PERCENT;
+    else if (primarySlot <= last.primarySlot || (keepsUp && !waitsOnlyForLag)) this.#scale(FACTOR_MAX);
+    else this.#scale((slot - last.slot) / (GAIN_WANTED * (primarySlot - last.primarySlot)));
     if (primarySlot - slot < PROGRESS_SHARE * this.#slotsBehindMin) {
       this.#slotsBehindMin = primarySlot - slot;
       this.#progressAtMs = nowMs;
     }
+  }
+
+  #scale(factor: number): void {
+    const scaled = this.#percent * Math.min(FACTOR_MAX, Math.max(FACTOR_MIN, factor));
+    this.#percent = Math.min(UNPACED_PERCENT, Math.max(PACE_PERCENT_MIN, scaled));
+    // The backlog may have grown until now, so progress is measured from here.
+    if (this.percent < this.#percentMin) this.#slotsBehindMin = Infinity;
+    this.#percentMin = Math.min(this.#percentMin, this.percent);
   }
 }

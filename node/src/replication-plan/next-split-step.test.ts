@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Handover, ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { ALL_SLOTS } from '../../lib/sharding/ownership.ts';
-import { mayDiscard, nextSplitStep, type SplitObservation, STALL_MS_MAX } from './next-split-step.ts';
+import {
+  mayDiscard,
+  nextSplitStep,
+  type SplitObservation,
+  STALL_MS_MAX,
+  waitsOnlyForLag,
+} from './next-split-step.ts';
 
 const SPLIT = { shard: 1, slots: { first: 8_192, last: 16_383 }, endpoints: [] };
 const OWNERSHIP = { shard: 0, slots: ALL_SLOTS, shards: [], isSweeping: false, needsJoin: false };
@@ -79,6 +85,13 @@ test('a split without progress accepts a longer lag, and is finally aborted with
     /^abort: .* lags by 9000 ms/,
   );
   assert.match(next('open', target({ problem: { cause: 'memory', detail: '' } })), /^abort: .* lacks memory/);
+});
+
+test('a clock that is ahead is not mistaken for a lag that pacing could remove', () => {
+  const verdicts = [target({}, 900), target({ timeMs: 1_900 }, 900)].map((status) =>
+    waitsOnlyForLag({ source: source('open'), target: { status, hasAllVoters: true, uncertaintyMs: 5 } }),
+  );
+  assert.deepEqual(verdicts, [true, false]);
 });
 
 test('only the verdict of the named target closes a split that is given', () => {

@@ -10,6 +10,7 @@ import type {
   ShardStep,
 } from '../../lib/admin-api/replication.ts';
 import type { ShardStart } from '../../lib/sharding/ownership.ts';
+import { cancellingStep, closingStep, nextHandoverNumber } from './handover-steps.ts';
 import { obstacleToGiving, type PeerObservation } from './readiness.ts';
 
 /** A split is aborted if it makes no progress for this long, which outlasts a large replica's restart. */
@@ -17,7 +18,7 @@ export const STALL_MS_MAX = 300_000;
 /** Requests for the range wait until the target has caught up, so its lag should be below this. */
 const LAG_MS_WANTED = 100;
 /** On slow machines it never is, so the limit grows by this share of the time without progress. */
-const LAG_GROWTH = 0.1;
+const LAG_GROWTH = 0.03;
 /** Requests that wait for this long are still far from their timeout. */
 const LAG_MS_MAX = 1_500;
 
@@ -46,7 +47,7 @@ export function splittingStep(
   { shard, firstSlot }: ShardStart,
   endpoints: readonly string[],
 ): ShardStep {
-  return { step: 'split', number: (source.handover?.number ?? 0) + 1, shard, firstSlot, endpoints };
+  return { step: 'split', number: nextHandoverNumber(source), shard, firstSlot, endpoints };
 }
 
 /** Returns undefined if there is nothing to log. The target keeps following, whatever the result is. */
@@ -74,6 +75,14 @@ export function obstacleToSplit(
   return archiveObstacle ?? obstacleToGiving(source, target, terms);
 }
 
+/** Whether the source could give its range if the target had replayed everything. */
+export function waitsOnlyForLag({ source, target, archiveObstacle }: SplitObservation): boolean {
+  if (source === undefined || target === undefined || target.status.following === null) return false;
+  const following = { ...target.status.following, lagMs: 0, verifiedSlot: target.status.following.slot };
+  const current = { ...target, status: { ...target.status, following } };
+  return obstacleToSplit(source, current, { archiveObstacle }) === undefined;
+}
+
 /** Whether `target` was seeded for the newest split of `source`, and has not taken it. */
 export function isTargetOf(source: ReplicationStatus, { target, following }: ReplicationStatus): boolean {
   return (
@@ -99,13 +108,8 @@ function stepOfSource(source: ReplicationStatus, observation: SplitObservation):
   const handover = splitOf(source);
   const target = observation.target?.status;
   if (handover?.phase === 'open') return stepWhileOpen(source, handover, observation);
-  if (handover?.phase !== 'given' || target?.cluster !== handover.to) return undefined;
-  // Only the target's verdict ends this phase. No timeout does.
-  const { number, to } = handover;
-  if (target.taken?.number === number) return { step: 'drop', number, to, receipt: target.taken.receipt };
-  if (target.target !== null && target.declined >= number)
-    return { step: 'reclaim', number, to, reason: declineReason(target) };
-  return undefined;
+  if (handover?.phase !== 'given' || target === undefined) return undefined;
+  return closingStep(handover, target, declineReason(target));
 }
 
 function stepWhileOpen(
@@ -114,7 +118,7 @@ function stepWhileOpen(
   observation: SplitObservation,
 ): ReplicationStep | undefined {
   const { target, isCancelled, stalledMs = 0 } = observation;
-  if (isCancelled === true) return { step: 'abort', number, reason: 'it was cancelled' };
+  if (isCancelled === true) return cancellingStep(number);
   if (target === undefined || !isTargetOf(source, target.status)) return undefined;
   const { status } = target;
   if (status.declined >= number || isStuck(status))

@@ -10,6 +10,7 @@ import {
   type ReplicationStep,
 } from '../../lib/admin-api/replication.ts';
 import { isPermanent } from '../replication/problems.ts';
+import { cancellingStep, closingStep, nextHandoverNumber } from './handover-steps.ts';
 import { obstacleToGiving, type PeerObservation } from './readiness.ts';
 
 /** A switchover whose standby is not ready within this time is aborted. The primary serves meanwhile. */
@@ -39,7 +40,8 @@ export function nextStep(observation: Observation): ReplicationStep | undefined 
   const { handover } = own;
   if (handover?.from !== own.cluster) return undefined;
   if (handover.phase === 'open') return stepWhileOpen(observation, handover);
-  if (handover.phase === 'given' && peer?.cluster === handover.to) return stepWhileGiven(peer, handover);
+  if (handover.phase === 'given' && peer !== undefined)
+    return closingStep(handover, peer, declineReason(peer));
   return undefined;
 }
 
@@ -49,14 +51,14 @@ export function openingStep(
   to: string,
   endpoints: readonly string[],
 ): ReplicationStep {
-  return { step: 'open', number: (primary.handover?.number ?? 0) + 1, to, endpoints };
+  return { step: 'open', number: nextHandoverNumber(primary), to, endpoints };
 }
 
 function stepWhileOpen(
   { own, peer, isCancelled }: Observation,
   { number, to, openedAtMs }: Handover,
 ): ReplicationStep | undefined {
-  if (isCancelled === true) return { step: 'abort', number, reason: 'it was cancelled' };
+  if (isCancelled === true) return cancellingStep(number);
   let obstacle: string | undefined = `the standby ${to} does not respond`;
   if (peer?.status.cluster === to) {
     const { status } = peer;
@@ -72,16 +74,6 @@ function stepWhileOpen(
       reason: obstacle ?? `it was not carried out within ${OPEN_MS_MAX / 1_000} s`,
     };
   return obstacle === undefined ? { step: 'give', number, to } : undefined;
-}
-
-/** Only the standby's verdict ends this phase. No timeout does. */
-function stepWhileGiven(standby: ReplicationStatus, { number, to }: Handover): ReplicationStep | undefined {
-  const { taken, declined } = standby;
-  if (taken?.number === number) return { step: 'drop', number, to, receipt: taken.receipt };
-  // A later verdict says nothing about this handover, which the standby may have taken and passed on.
-  if (declined >= number && (taken?.number ?? 0) < number)
-    return { step: 'reclaim', number, to, reason: declineReason(standby) };
-  return undefined;
 }
 
 function stepOfStandby({ own, peer, isCancelled }: Observation): ReplicationStep | undefined {
