@@ -3,22 +3,24 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { freePortBase } from '../../node/local/free-ports.ts';
 import { archiveDirectory } from '../paxosctl/archive/testing/running-archiver.ts';
-import { succeeded } from '../testing/paxosctl.ts';
+import { paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import type { Site } from '../testing/standby.ts';
-import { askShard, assertOneOwner, join, rebuilt } from './testing/rebuilt-shards.ts';
+import { askShard, assertOneOwner, join, rebuiltAt } from './testing/rebuilt-shards.ts';
 
 /** Copies the directory now. The returned function kills the shard, and recovers it from that copy. */
-async function laggingSurvivor(t: TestContext, site: Site): Promise<() => Promise<Site>> {
+async function laggingSurvivor(t: TestContext, site: Site): Promise<(portBase?: number) => Promise<Site>> {
   const { cluster: id } = await site.replication();
   const copy = archiveDirectory();
   site.cluster.signal(0, 'SIGSTOP');
   cpSync(site.cluster.directoryOf(0), copy, { recursive: true });
   site.cluster.signal(0, 'SIGCONT');
-  return async () => {
+  return async (portBase) => {
     await site.cluster.kill(0);
-    return (await rebuilt(t, 'recover', '--dir', copy, '--force', id)).site;
+    const args = ['recover', '--dir', copy, '--force', id];
+    return (await rebuiltAt(t, portBase ?? (await freePortBase(1)), args)).site;
   };
 }
 
@@ -44,11 +46,33 @@ test('a source and a target that have forgotten their split each get their own r
   await assertOneOwner(t, [source, target], { a: 'old', b: 'old' });
 });
 
+test('a source that knows nothing of its split does not join without the target', async (t) => {
+  const cluster = await ShardedCluster.start(t, { shards: 1 });
+  const recoverSource = await laggingSurvivor(t, cluster.shard(0));
+  const split = await cluster.beginSplit();
+  await split.finish();
+  assert.equal(await askShard(t, split.target, 'SET', 'a', 'new'), 'OK');
+  const source = await recoverSource(split.source.cluster.address(0).redisPort);
+  for (const [options, reason] of [
+    [[], /If a shard 1 exists/],
+    [['--shards=2'], /--shards is 2, but the groups represent 1/],
+    [['--shards=1', '--wait=3s'], /shard 1 .* is running at .*, but is not among the groups/],
+  ] as const) {
+    const { code, error } = await paxosctl(['shards', 'join', `--group=${source.endpoints}`, ...options]);
+    assert.match(error, reason);
+    assert.equal(code, EXIT.refused);
+  }
+  succeeded(await join([source, split.target]));
+  await assertOneOwner(t, [source, split.target], { a: 'new' });
+});
+
 test('a source takes its range back from a target that is declared lost', async (t) => {
   const cluster = await ShardedCluster.start(t, { shards: 1 });
   assert.equal(await askShard(t, cluster.shard(0), 'SET', 'a', 'kept'), 'OK');
   const split = await cluster.beginSplit();
   await split.runThrough('give');
+  const early = await join([split.source], '--without-target', '--wait=1ms');
+  assert.match(early.error, /shard 1 .* is running/);
   await split.target.cluster.kill(0);
   assert.equal((await join([split.source])).code, EXIT.refused);
   succeeded(await join([split.source], '--without-target'));

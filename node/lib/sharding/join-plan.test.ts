@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Handover, ReplicationStatus } from '../admin-api/replication.ts';
+import { absentTarget } from './absent-target.ts';
 import { planJoin } from './join-plan.ts';
 import { ALL_SLOTS, type Ownership, rangeText } from './ownership.ts';
 
@@ -134,4 +135,17 @@ test('no step is planned while a group is silent, missing, foreign or duplicated
   assert.match(plan(DROPPED, restored({ ...TAKEN, lineage: 'X' })), /another cluster/);
   assert.match(plan(DROPPED, TAKEN, restored(TAKEN)), /both claim to be shard 1/);
   assert.match(plan(WHOLE, restored(TAKEN)), /^shard 0 serves hash slot 8192/);
+});
+
+test('neither an earlier target nor a second one stands in for the target that may own a range', () => {
+  const secondAttempt = recovered(group({ handover: { ...OPEN, number: 2 } }));
+  for (const groups of [
+    [GIVING],
+    [secondAttempt, DECLINED],
+    [recovered(GIVING), { ...DECLINED, cluster: 'U' }],
+  ])
+    assert.equal(absentTarget(groups)?.split, SPLIT);
+  for (const target of [FOLLOWING, TAKEN, recovered(DECLINED)])
+    assert.equal(absentTarget([recovered(GIVING), target]), undefined);
+  assert.equal(absentTarget([group({ handover: OPEN })]), undefined);
 });

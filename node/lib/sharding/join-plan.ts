@@ -182,8 +182,8 @@ function isCopy(owners: readonly Group[]): boolean {
 }
 
 /** A restore removes the addresses of the original's shards, whereas a forced recovery keeps them. */
-function isRestored({ ownership }: Group): boolean {
-  return ownership.needsJoin && ownership.shards.every(({ endpoints }) => endpoints.length === 0);
+export function isRestored({ ownership }: ReplicationStatus): boolean {
+  return ownership?.needsJoin === true && ownership.shards.every(({ endpoints }) => endpoints.length === 0);
 }
 
 /** A source that has joined is current, so the targets of its earlier attempts do not count. */

@@ -27,6 +27,7 @@ import { addLogEntriesRoute, type LogEntriesParts } from './log-entries-route.ts
 import { addLogRoute } from './log-route.ts';
 import { addReplicationRoutes } from './replication-routes.ts';
 import { addSettingsRoutes } from './settings-routes.ts';
+import { addShardCallersRoute } from './shard-callers-route.ts';
 import type { ShardRoutes } from './shard-routes.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberRoutes } from './member-routes.ts';
@@ -107,6 +108,7 @@ export class AdminServer {
         addRoutes(routes, options);
         addLogEntriesRoute(routes, options, options.console.replica);
         addReplicationRoutes(routes, options.console.replica, options.replication, observer);
+        addShardCallersRoute(routes);
         options.shardRoutes?.add(routes);
         if (options.pacer !== undefined) addSplitPaceRoute(routes, options.replication, options.pacer);
         addUsersRoute(routes, options.console.replica, observer);

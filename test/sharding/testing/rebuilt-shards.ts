@@ -19,7 +19,15 @@ export async function rebuilt(
   t: TestContext,
   ...args: readonly string[]
 ): Promise<{ site: Site; said: Said }> {
-  const [directory, portBase] = [mkdtempSync(path.join(PARENT, 'shard-')), await freePortBase(1)];
+  return await rebuiltAt(t, await freePortBase(1), args);
+}
+
+export async function rebuiltAt(
+  t: TestContext,
+  portBase: number,
+  args: readonly string[],
+): Promise<{ site: Site; said: Said }> {
+  const directory = mkdtempSync(path.join(PARENT, 'shard-'));
   const place = [args[0] === 'recover' ? '--into' : '--dir', path.join(directory, 'replica-0')];
   const said = succeeded(await paxosctl([...args, ...place, ...addressesFor(portBase, 1)]));
   return { site: new Site(t, await RealCluster.start(t, 1, { directory, portBase })), said };
@@ -29,6 +37,7 @@ export async function join(sites: readonly Site[], ...options: readonly string[]
   return await paxosctl([
     'shards',
     'join',
+    `--shards=${sites.length}`,
     ...sites.map(({ endpoints }) => `--group=${endpoints}`),
     ...options,
   ]);

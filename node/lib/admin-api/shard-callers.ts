@@ -1,0 +1,49 @@
+/**
+ * Shards and the targets of splits identify themselves when they poll each other. A shard that has forgotten
+ * a split in a forced recovery thus still hears from its target, which `paxosctl shards join` checks.
+ */
+import type { ReplicationStatus } from './replication.ts';
+import { ResponseFields } from './response-fields.ts';
+import { shardOf } from './shards.ts';
+
+export const CALLERS_ROUTE = '/v1/shard/callers';
+export const CALLER_HEADER = 'paxoskv-caller';
+/** A running group polls again within this time, even if it first tries two replicas that do not respond. */
+export const CALL_INTERVAL_MS_MAX = 6_000;
+
+export interface ShardCaller {
+  readonly lineage: string;
+  readonly cluster: string;
+  readonly shard: number;
+  /** The address from which it has called. */
+  readonly host: string;
+}
+
+export interface ShardCallers {
+  /** The groups that have polled this replica within the last interval. */
+  readonly callers: readonly ShardCaller[];
+  /** False until the replica has been listening for a whole interval. */
+  readonly isComplete: boolean;
+}
+
+export function callerHeaders(status: ReplicationStatus): Record<string, string> {
+  return { [CALLER_HEADER]: `${status.lineage} ${status.cluster} ${shardOf(status) ?? 0}` };
+}
+
+/** Returns undefined if the header is malformed. */
+export function parseCaller(header: string, host: string): ShardCaller | undefined {
+  const [, lineage = '', cluster, shard] = /^([0-9a-f]{32}) ([0-9a-f]{32}) (\d\d?)$/.exec(header) ?? [];
+  return cluster === undefined ? undefined : { lineage, cluster, shard: Number(shard), host };
+}
+
+/** Throws `MalformedResponse`. */
+export function parseShardCallers(json: unknown): ShardCallers {
+  const fields = new ResponseFields(json);
+  const callers = fields.objects('callers').map((each) => ({
+    lineage: each.text('lineage'),
+    cluster: each.text('cluster'),
+    shard: each.number('shard'),
+    host: each.text('host'),
+  }));
+  return { callers, isComplete: fields.boolean('isComplete') };
+}
