@@ -56,8 +56,10 @@ export function refuseShardStep(
       return 'a sharded cluster has no standby, so it takes no part in a switchover or a promotion';
     case 'abort':
     case 'decline':
-    case 'report':
       return refuseStep(state, step, inputs);
+    case 'report':
+      // `take` does not change the term, and nothing would clear a problem that is reported after it.
+      return refuseRole(state, 'standby') ?? refuseStep(state, step, inputs);
     case 'enable':
       return refuseRole(state, 'primary') ?? refuseEnable(state);
     case 'disable':
