@@ -66,7 +66,7 @@ export class Store implements StoreScope {
     this.expiry = new ActiveExpiry(this, this.databases);
     this.evictor = new Evictor(this);
     this.usage = new UsageTracker(this, hashSeed);
-    this.reclaimer = new MemoryReclaimer(this.databases, this.changes);
+    this.reclaimer = new MemoryReclaimer(this.state, this.databases, this.changes);
     this.commands = new AgreedCommands(this.state);
     this.admission = new Admission(this.state, this.work, this.units);
     this.executor = new Executor(this);

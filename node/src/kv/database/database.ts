@@ -33,6 +33,9 @@ import { NO_STRING, pinStrings } from './strings/pinned-strings.ts';
 /** The work of a flush does not depend on the number of keys. */
 const FLUSH_WORK = 20;
 
+/** Adding up the counts of a shard's hash slots takes as long as this many simple commands. */
+const SLOT_SUM_WORK = 8;
+
 export class Database implements Keyspace {
   readonly strings: StoredStrings;
   readonly collections: CollectionStorage;
@@ -152,6 +155,14 @@ export class Database implements Keyspace {
     return this.#storage.records.size;
   }
 
+  countOwnKeys(): number {
+    const ownership = this.#state.shard?.ownership;
+    const { index, records } = this.#storage;
+    if (ownership?.isSweeping !== true || index !== 0) return records.size;
+    this.#work.charge(SLOT_SUM_WORK);
+    return records.countBySlot().between(ownership.slots.first, ownership.slots.last);
+  }
+
   get expiryCutoffMs(): number {
     return this.#state.expiryCutoffMs;
   }
@@ -167,8 +178,18 @@ export class Database implements Keyspace {
   }
 
   *recordsFrom(key: string): Generator<KeyRecord> {
-    const { records } = this.#storage;
-    for (const id of records.byKey.from(key)) yield records.read(id);
+    const { records, index } = this.#storage;
+    const { shard } = this.#state;
+    for (let next: string | undefined = key; next !== undefined;) {
+      const ids: Iterable<number> = records.byKey.from(next);
+      next = undefined;
+      for (const id of ids) {
+        const record = records.read(id);
+        yield record;
+        next = shard?.endOfForeignRun(index, record.key);
+        if (next !== undefined) break;
+      }
+    }
   }
 
   openKeys(key: string): KeysReader {

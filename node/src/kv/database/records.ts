@@ -24,6 +24,7 @@ import { RecordHeap } from '../heap/record-heap.ts';
 import { CreationPlaces, KeyPlaces } from '../heap/record-places.ts';
 import type { UsageMarks } from '../heap/usage-marks.ts';
 import type { StoredType, ValueType } from '../heap/value-type.ts';
+import { SlotCounts } from './slot-counts.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { type PiecesPlace, StringPieces } from './strings/string-pieces.ts';
 import { StringVersions } from './strings/string-versions.ts';
@@ -66,6 +67,7 @@ export class Records {
    * The hashes in which only fields have an expiry time. The volatile eviction policies must not find them.
    */
   readonly #fieldExpiry = new ExpiryHeap(this.heap);
+  #slotCounts: SlotCounts | undefined;
   #contentBytes = 0;
   #totals = new RecordTotals();
   /** The highest creation sequence number so far, and its value when the newest reader was opened. */
@@ -95,6 +97,15 @@ export class Records {
   get sizeByType(): Record<ValueType, number> {
     const collections = Object.values(this.#collections).reduce((sum, count) => sum + count);
     return { string: this.size - collections, ...this.#collections };
+  }
+
+  /** The counts are maintained from the first call on, which only database 0 of a shard needs. */
+  countBySlot(): SlotCounts {
+    return (this.#slotCounts ??= new SlotCounts(this.heap, this.byCreation));
+  }
+
+  stopCountingBySlot(): void {
+    this.#slotCounts = undefined;
   }
 
   /** The number of keys that have an expiry time. */
@@ -271,6 +282,7 @@ export class Records {
     if (createSequence > this.#newestSequence) this.#newestSequence = createSequence;
     this.byKey.add(key, id);
     this.byCreation.add(createSequence, id);
+    this.#slotCounts?.note(key, createSequence, 1);
     this.#totals.keys += 1;
     this.#grow(key.length + valueBytes);
     if (expiresAtMs !== 0) this.#expiry.place(id, expiresAtMs);
@@ -322,6 +334,7 @@ export class Records {
     this.#expiryOf(this.heap.expiresAtMsOf(id)).remove(id);
     const sequence = this.heap.createSequenceOf(id);
     this.byCreation.remove(sequence, id);
+    this.#slotCounts?.note(key, sequence, -1);
     // This comes last, because it frees the id.
     this.byKey.remove(key, id, sequence > this.#newestSequenceRead);
     this.byKey.reclaim(RECLAIMED_PER_CHANGE);

@@ -57,13 +57,15 @@ export interface Keyspace {
   // Iteration. These members include expired and foreign keys until they are deleted: callers skip them.
 
   readonly size: number;
+  /** Like `size`, but without the keys of other shards. */
+  countOwnKeys(): number;
   /** An expiry time at or before this time has passed. It is 0 unless the rules hide expired keys. */
   readonly expiryCutoffMs: number;
   /** Whether the expiry time of the key has passed, or those of all fields of a hash. */
   isExpired(record: KeyRecord, cutoffMs?: number): boolean;
   /** Returns a test for the keys that belong to other shards now. A later split does not affect it. */
   foreignKeyTest(): (key: string) => boolean;
-  /** Iterates in key order, starting at `key`. The keyspace must not change during the iteration. */
+  /** Iterates in key order from `key`, and may omit foreign keys. The keyspace must not change. */
   recordsFrom(key: string): Iterable<KeyRecord>;
   /** Like `recordsFrom`, but the set of keys is fixed when it is opened, so the keyspace may change. */
   openKeys(key: string): KeysReader;

@@ -63,7 +63,7 @@ export class RequestReach {
   conflict: ErrorReply | undefined;
   /** Whether a script has called the commands that are added next. */
   isInScript = false;
-  /** Whether it lists or deletes all keys of database 0. */
+  /** Whether it counts, lists or deletes all keys of database 0. */
   #coversAllSlots = false;
   #usesOtherDatabases = false;
 
@@ -133,9 +133,7 @@ export class RequestReach {
       const pattern = keyPatternOf(name, args) ?? '';
       if (GLOB_WITH_HASH_TAG.test(pattern)) this.#addKey(pattern, database);
       else this.conflict ??= ALL_SLOTS_IN_SCRIPT;
-    }
-    // `DBSIZE` need not wait for a split, because it counts the moved keys until they are deleted anyway.
-    else if (name !== 'DBSIZE') this.#coversAllSlots = true;
+    } else this.#coversAllSlots = true;
   }
 
   #addKey(key: string, database: number): void {

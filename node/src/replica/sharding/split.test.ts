@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ALL_SLOTS } from '../../../lib/sharding/ownership.ts';
+import { COUNTED_KEYS_MAX } from '../../kv/database/slot-counts.ts';
 import { AWAITS_JOIN, CROSS_SLOT, SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
 import { HIGH_IS_ELSEWHERE, LOW_IS_ELSEWHERE } from '../../kv/testing/shard-keys.ts';
 import { inDatabase } from '../../kv/wrappers/in-database.ts';
@@ -67,8 +68,8 @@ test('sharding can be disabled until a split has moved hash slots', () => {
 
 test('give stops the range in the middle of its batch, and the target gets every earlier write', () => {
   const [source, target] = openSplit();
-  const outcomes = source.write('INCR foo', GIVE, 'INCR foo', 'INCR bar', 'FLUSHALL');
-  assert.deepEqual(outcomes, [3, OK, HIGH_IS_ELSEWHERE, 2, SPLIT_PENDING]);
+  const outcomes = source.write('INCR foo', GIVE, 'INCR foo', 'INCR bar', 'FLUSHALL', 'DBSIZE');
+  assert.deepEqual(outcomes, [3, OK, HIGH_IS_ELSEWHERE, 2, SPLIT_PENDING, SPLIT_PENDING]);
   target.refuses(TAKE, /is open, not given/);
   target.accepts(target.following(source, { digest: undefined }));
   target.refuses(TAKE, /has not been verified/);
@@ -186,6 +187,41 @@ test('the sweep deletes foreign keys in bounded steps, and no client sees them m
   assert.deepEqual([reported, revisions.at(-1)], [[], state.revision]);
   target.write(SWEEP, SWEEP);
   assert.deepEqual([source.read('DBSIZE'), target.read('DBSIZE')], [1, SWEEP_KEYS_MAX + 3]);
+});
+
+test('DBSIZE excludes foreign keys throughout a sweep, however far a replica has counted', () => {
+  const [source, target] = openSplit();
+  const moved = COUNTED_KEYS_MAX + 10;
+  source.write(
+    'SET {bar}old x',
+    `MSET ${Array.from({ length: moved }, (_, at) => `{foo}${at} x`).join(' ')}`,
+  );
+  source.applier.store.reclaimer.reclaim();
+  const rolledBack = "EVAL redis.call('DEL','bar');redis.call('SET','{bar}new',1);redis.call('GET','foo') 0";
+  assert.deepEqual(source.write('DEL {bar}old', rolledBack, 'SET {bar}lock x PX 9'), [1, CROSS_SLOT, OK]);
+  handOver(source, target);
+  assert.deepEqual(source.write('DBSIZE', rolledBack, SWEEP, 'DBSIZE'), [2, CROSS_SLOT, OK, 2]);
+  source.nowMs += 10;
+  assert.deepEqual(source.write('DBSIZE', 'FLUSHDB', 'DBSIZE', 'INCR bar', 'DBSIZE'), [1, OK, 0, 1, 1]);
+  assert.deepEqual(target.write('DBSIZE', SWEEP, 'DEL foo', 'DBSIZE'), [moved + 1, OK, 1, moved]);
+});
+
+test('a listing visits only one of the foreign keys that share a prefix with a hash tag', () => {
+  const [source, target] = openSplit();
+  source.write('MSET q{foo} x q{foo}1 x q{foo}2 x', 'MSET q{bar}1 x q{bar}2 x', 'SET q{foo~ x');
+  handOver(source, target);
+  const visited = Array.from(source.applier.store.keyspace.recordsFrom('q'), ({ key }) => key);
+  assert.deepEqual(visited, ['q{bar}1', 'q{bar}2', 'q{foo}', 'q{foo~']);
+});
+
+test("a mover's late report leaves no problem on a shard that has taken its range", () => {
+  const [source, target] = openSplit();
+  const problem = { cause: 'unreachable', detail: 'timeout' } as const;
+  const report = { step: 'report', term: target.state.term, problem } as const;
+  target.accepts(report);
+  handOver(source, target);
+  target.refuses(report, /is primary/);
+  assert.equal(target.state.problem, null);
 });
 
 test('a standby stops just before enable, and can be promoted without shards', () => {

@@ -337,10 +337,17 @@ export class SnapshotReader {
     const chunk = this.#verifier.next();
     if (chunk === undefined) return false;
     const header = this.#verifier.header as SnapshotHeader;
-    if (chunk.kind === KIND_HEADER) this.#restorer.begin(header.store, agreedVersionOf(header));
+    if (chunk.kind === KIND_HEADER) this.#begin(header);
     else if (chunk.kind === KIND_END) this.#restorer.finish(header.store.keys);
     else readSection(chunk, header, this.#restorer);
     return true;
+  }
+
+  #begin(header: SnapshotHeader): void {
+    this.#restorer.begin(header.store, agreedVersionOf(header));
+    // A shard counts its keys while they are loaded, because a sweep may need the counts at once.
+    const isShard = (header.applier.replication?.ownership ?? null) !== null;
+    if (isShard) this.#restorer.store.storage.records.countBySlot().step();
   }
 
   /** Like `SnapshotVerifier.finish`. Afterwards the store holds the state of the snapshot. */

@@ -16,7 +16,7 @@ export const DATABASE_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     categories: ['keyspace'],
-    run: (keyspace) => keyspace.size,
+    run: (keyspace) => keyspace.countOwnKeys(),
   }),
   command({
     syntax: 'FLUSHALL [ASYNC|SYNC]',

@@ -1,8 +1,10 @@
 /**
  * Frees memory in small steps between commands: the copies of closed views and readers, the pages of deleted
  * collections, and slack in the heap. It never changes the state, so each replica runs it at its own pace.
+ * In a shard, the same steps count the keys by hash slot.
  */
 import { RECLAIMED_PER_TURN } from '../../limits.ts';
+import type { ClusterState } from '../../state/cluster-state.ts';
 import { MemoryReturn } from './memory-return.ts';
 import type { ChangeFeed } from '../changes/change-feed.ts';
 import type { Databases } from '../databases.ts';
@@ -23,11 +25,13 @@ const SLACK_BYTES_MAX = 4 * 1024 * 1024;
 const SLACK_SHARE = 1 / 32;
 
 export class MemoryReclaimer {
+  readonly #state: ClusterState;
   readonly #databases: Databases;
   readonly #changes: ChangeFeed;
   readonly #memoryReturn = new MemoryReturn();
 
-  constructor(databases: Databases, changes: ChangeFeed) {
+  constructor(state: ClusterState, databases: Databases, changes: ChangeFeed) {
+    this.#state = state;
     this.#databases = databases;
     this.#changes = changes;
   }
@@ -64,6 +68,8 @@ export class MemoryReclaimer {
         continue;
       storage.records.heap.slackBytes = Math.floor(slackBytes / all.length);
       hasMore = this.#reclaimIn(storage, pagesBytesMax) || hasMore;
+      if (this.#state.shard === undefined || storage.index !== 0) storage.records.stopCountingBySlot();
+      else hasMore = storage.records.countBySlot().step() || hasMore;
       hasViews ||= storage.openViews.length > 0;
       capacityBytes += storage.records.heap.capacityBytes;
     }
