@@ -15,18 +15,19 @@ const SPECS: readonly OptionSpec[] = [
   { name: 'seeds', value: 'N', help: 'maximum number of seeds per mutant', fallback: '1000' },
   { name: 'first-seed', value: 'N', help: 'first seed', fallback: '1' },
   { name: 'only', value: 'TEXT', help: 'only mutants whose name contains this text' },
+  { name: 'threads', value: 'N', help: 'number of mutants that run in parallel', fallback: '2' },
   ...HELP_OPTIONS,
 ];
 
 const SEEDS_MAX = 1_000_000;
-/** Each mutant uses one thread, and our smallest development machine has two processors. */
-const MUTANTS_AT_A_TIME = 2;
+const THREADS_MAX = 256;
 /** The unchanged copy must pass, or else every mutant would be "caught" by an unrelated failure. */
 const CANARY_SEEDS = 40;
 
 interface Options {
   readonly seeds: number;
   readonly firstSeed: number;
+  readonly threads: number;
   readonly mutants: readonly Mutant[];
 }
 
@@ -44,6 +45,7 @@ function parse(argv: readonly string[]): Options | string {
   return {
     seeds: line.integer('seeds', 1, SEEDS_MAX),
     firstSeed: line.integer('first-seed', 1, SEEDS_MAX),
+    threads: line.integer('threads', 1, THREADS_MAX),
     mutants,
   };
 }
@@ -60,7 +62,7 @@ async function main(options: Options): Promise<number> {
 async function tryAll(original: Checkout, options: Options): Promise<number> {
   // Apply all mutants up front, so that an outdated one fails now rather than after an hour.
   for (const mutant of options.mutants) mutated(original, mutant).remove();
-  const canary = { first: options.firstSeed, count: CANARY_SEEDS, threads: MUTANTS_AT_A_TIME };
+  const canary = { first: options.firstSeed, count: CANARY_SEEDS, threads: options.threads };
   for (const subject of new Set(options.mutants.map((mutant) => mutant.subject ?? 'replicas'))) {
     const failure = await runSeeds({ ...canary, subject, worker: original.worker }, () => undefined);
     if (failure === undefined) continue;
@@ -80,7 +82,7 @@ async function tryAll(original: Checkout, options: Options): Promise<number> {
       if (!(await isCaught(original, mutant, options))) survivors.push(mutant.name);
     }
   };
-  await Promise.all(Array.from({ length: MUTANTS_AT_A_TIME }, work));
+  await Promise.all(Array.from({ length: options.threads }, work));
   console.log(
     survivors.length === 0
       ? `all ${options.mutants.length} mutants are caught`

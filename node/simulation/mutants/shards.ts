@@ -171,15 +171,15 @@ const REQUESTS: readonly Mutant[] = [
   {
     name: 'flush while given',
     file: REACH,
-    replace: "name !== 'DBSIZE'",
-    by: "name !== 'DBSIZE' && !name.startsWith('FLUSH')",
+    replace: 'this.#coversAllSlots = true',
+    by: "this.#coversAllSlots ||= !name.startsWith('FLUSH')",
     why: 'the source deletes keys that it has given away',
   },
   {
     name: 'scan while given',
     file: REACH,
-    replace: "name !== 'DBSIZE'",
-    by: "name !== 'DBSIZE' && name !== 'SCAN'",
+    replace: 'this.#coversAllSlots = true',
+    by: "this.#coversAllSlots ||= name !== 'SCAN'",
     why: 'a shard lists keys that another one may have deleted',
   },
   {
@@ -188,6 +188,13 @@ const REQUESTS: readonly Mutant[] = [
     replace: 'if (isForeign(key)) continue;',
     by: '',
     why: 'two shards list the same key',
+  },
+  {
+    name: 'counts by hash slot miss deletions',
+    file: 'src/kv/database/records.ts',
+    replace: 'this.#slotCounts?.note(key, sequence, -1);',
+    by: '',
+    why: 'DBSIZE is too high during a sweep',
   },
   {
     name: 'script changes its hash slot',
@@ -261,11 +268,6 @@ const RECOVERY: readonly Mutant[] = [
     replace: 'raiseRevision(store, revisionAfterReclaim(store.state.revision));',
     by: '',
     why: 'the source repeats the fencing tokens of a target that has forgotten its take',
-    // The target must serve, and then be recovered by force, in the short time before `drop`.
-    seenBy: {
-      file: 'src/replica/sharding/split.test.ts',
-      name: 'a declined range returns with its keys, and with revisions that the target cannot have used',
-    },
   },
   {
     name: 'take is earlier than give',

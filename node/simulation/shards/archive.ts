@@ -30,8 +30,7 @@ export class Archive {
 
   /** The timestamp of the batch in a slot, or 0 if there is none. */
   stampMs(slot: Slot): number {
-    const value = this.#entries.get(slot)?.value;
-    return value?.kind === 'commands' ? new BatchReader(value.bytes).header.stampMs : 0;
+    return stampOf(this.#entries.get(slot));
   }
 
   /** Returns the state before the first slot that is not wanted. */
@@ -72,6 +71,10 @@ export function startFromState(
   for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) chunks.push(Buffer.from(chunk));
   view.close();
   startFromSnapshot(group, header, Buffer.concat(chunks), time);
+}
+
+export function stampOf(entry: Entry | undefined): number {
+  return entry?.value.kind === 'commands' ? new BatchReader(entry.value.bytes).header.stampMs : 0;
 }
 
 function copyOf({ slot, ballot, value }: Entry): Entry {

@@ -48,6 +48,7 @@ export class ListingClients {
     if (this.#isStopped) return;
     const random = this.#random;
     const flushes = this.#world.options.theme === 'flushes';
+    this.#checkSize(group);
     for (const tag of HASH_TAGS) if (random.chance(flushes ? 0.5 : 0.05)) this.#write(tag);
     if (flushes && random.chance(FLUSH_SHARE)) this.#flush(group);
     if (random.chance(flushes ? 0.7 : 0.2)) this.#scan(group, '0', [], this.#census.moment());
@@ -73,6 +74,17 @@ export class ListingClients {
   #connect(group: Group): ShardConnection | undefined {
     const machine = this.#random.pick(group.machines);
     return machine.replica && new ShardConnection(group, machine, machine.replica, this);
+  }
+
+  /** `DBSIZE` includes expired keys, so it is compared with the records instead of a listing. */
+  #checkSize(group: Group): void {
+    const connection = this.#connect(group);
+    const size = connection?.readStale(call('DBSIZE'));
+    if (connection === undefined || typeof size !== 'number') return;
+    const { byKey, heap } = connection.replica.applier.store.databases.open(0).storage.records;
+    const own = [...byKey.from('')].filter((id) => containsSlot(connection.slots, keySlot(heap.keyOf(id))));
+    if (size !== own.length)
+      throw new Violation(`ForeignKeysAreHidden: ${group.name} counts ${size} keys, but owns ${own.length}`);
   }
 
   #write(tag: string): void {

@@ -1,12 +1,15 @@
 /** The shards and split targets of a run, and the checks of what they own. */
 import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { ALL_SLOTS, containsSlot, slotCount, type SlotRange } from '../../lib/sharding/ownership.ts';
+import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Group } from '../groups/group.ts';
 import { Groups } from '../groups/groups.ts';
+import { SuccessionChecker } from './succession-checker.ts';
 
 export class Shards extends Groups {
   readonly #discarded = new Set<string>();
+  readonly #succession = new SuccessionChecker();
 
   get owners(): Group[] {
     return this.running.filter(({ status }) => servedSlots(status) !== undefined);
@@ -44,6 +47,11 @@ export class Shards extends Groups {
     this.#discarded.add(target.id);
     target.destroy();
     this.#checkGiven();
+  }
+
+  override reached(group: Group, replica: AssembledReplica, status: ReplicationStatus): void {
+    super.reached(group, replica, status);
+    if (replica.applier.applied > group.applied) this.#succession.check(group, replica, servedSlots(status));
   }
 
   protected check(): void {
