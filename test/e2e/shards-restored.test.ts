@@ -1,3 +1,6 @@
+import assert from 'node:assert/strict';
+import { succeeded } from '../testing/paxosctl.ts';
+import { scratchFolder, startIn } from '../testing/plugin.ts';
 import { Cluster, inPod } from './testing/cluster.ts';
 import { assertFilled, fill, shardsReady, SPLIT_MS } from './testing/shards.ts';
 import { SMALL_SPEC, story } from './testing/story.ts';
@@ -34,7 +37,6 @@ story('all shards are backed up, and restored to one moment beside the original'
   await assertFilled(restored, 'in time');
   await fill(restored, 'only in the copy');
   await assertFilled(demo, 'too late');
-  await demo.remove();
 
   await world.context.test("a shard's volumes are deleted only with the whole cluster", async () => {
     await new Cluster(namespace, 'restored-s1').remove();
@@ -45,5 +47,19 @@ story('all shards are backed up, and restored to one moment beside the original'
     await untilTrue('the volumes of all shards are gone', SPLIT_MS, async () => {
       return !(await namespace.list('pvc')).some(({ metadata }) => metadata.name.includes('restored'));
     });
+  });
+
+  await world.context.test('the plugin shows, saves and restores all shards', async (t) => {
+    const folder = scratchFolder(t);
+    const plugin = async (line: string): Promise<string> => {
+      const words = ['kubectl', 'paxoskv', ...line.split(' '), '-n', namespace.name] as const;
+      const { out } = succeeded(await startIn(t, folder, words).ended);
+      world.log(`${line}\n${out}`);
+      return out;
+    };
+    assert.match(await plugin('status demo'), /demo-s1.*8192-16383/);
+    await plugin('backup demo --file all.backup');
+    await plugin('restore copy --from demo --file all.backup');
+    await assertFilled(new Cluster(namespace, 'copy'), 'too late');
   });
 });
