@@ -137,7 +137,7 @@ export class WriteAdmission {
     const isCaughtUp = core.role === 'leader' && applier.applied === core.chosen;
     const isSizeCurrent = isCaughtUp && !pendingWrites.mayShrink;
     const refusal = growthRefusal(applier.store, isSizeCurrent, code, args);
-    return refusal ?? (memoryPressure.isCritical ? pressureRefusal(code, args) : undefined);
+    return refusal ?? (memoryPressure.isCritical ? pressureRefusal(applier.store, code, args) : undefined);
   }
 
   /**
