@@ -62,6 +62,17 @@ test('a target is polled while its split is open, and is in the map while the ra
   assert.deepEqual(ranges(FIRST, report(1, 16_383, { phase: 'reclaimed' })), TWO);
 });
 
+test('a target that has declined leaves its own map when the source has reclaimed the range', () => {
+  const given = report(1, 12_287, { phase: 'given' });
+  const { number } = GIVEN;
+  const target = {
+    ...given,
+    replication: { ...given.replication, target: { ...SPLIT, number }, declined: number },
+  };
+  assert.deepEqual(ranges(target, given), THREE);
+  assert.deepEqual(ranges(target, report(1, 16_383, { phase: 'reclaimed' })), TWO);
+});
+
 test('the map of a lagging replica agrees with its own range', () => {
   assert.deepEqual(ranges(report(1, 16_383), report(0, 8_191, { knows: 3 })), TWO);
 });

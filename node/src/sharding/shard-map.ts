@@ -59,8 +59,11 @@ function knownShards(
     ),
     ...reported.flatMap((status) => splitTargets(status, phases)),
   ].filter(({ firstSlot }) => target !== null || !containsSlot(ownership.slots, firstSlot));
+  // A target that has declined may never replay `reclaim`, so only its source can tell where the range is.
+  const hasDeclined = target !== null && own.declined >= target.number;
+  const knowsBetter = hasDeclined && reported.some((status) => shardOf(status) === ownership.shard);
   const shards: KnownShard[] = [];
-  for (const each of [...ownership.shards, ...splitTargets(own, phases), ...hearsay]) {
+  for (const each of [...ownership.shards, ...(knowsBetter ? [] : splitTargets(own, phases)), ...hearsay]) {
     if (shards.every(({ shard, firstSlot }) => shard !== each.shard && firstSlot !== each.firstSlot))
       shards.push(each);
   }
