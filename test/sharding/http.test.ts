@@ -63,6 +63,7 @@ test('HTTP clients of a sharded cluster', async (t) => {
   await t.test('a watch continues from the position of a listing or a change', (s) => positions(s, cluster));
   await t.test('a WebSocket is told where to watch', (s) => webSocket(s, cluster));
   await t.test('paxosctl reaches the keys of all shards', () => keyCommands(cluster));
+  await t.test('paxosctl load follows redirections in both protocols', () => load(cluster));
   await t.test('a write whose response was lost before a split is not repeated after it', (s) =>
     lostResponse(s, cluster),
   );
@@ -165,6 +166,14 @@ async function keyCommands(cluster: ShardedCluster): Promise<void> {
   assert.equal(await run('list', 'w/'), 'w/{b}\nw/{a}\nw/{d}\n');
   assert.match(await run('del', 'w/', '--prefix', '--yes'), /deleted 3 keys/);
   assert.equal(await run('list', 'w/'), '');
+}
+
+async function load(cluster: ShardedCluster): Promise<void> {
+  for (const door of ['resp', 'http']) {
+    const args = ['load', `--door=${door}`, '--for=500ms', '--clients=32', '--keys=2', '--reads=0'];
+    const { out } = succeeded(await cluster.shard(1).paxosctl(args));
+    assert.match(out, /errors: none\n\d\d keys read back: no acknowledged write is lost\n/, door);
+  }
 }
 
 async function lostResponse(t: TestContext, cluster: ShardedCluster): Promise<void> {

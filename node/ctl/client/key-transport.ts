@@ -9,7 +9,7 @@ import { CommandFailure } from '../../lib/cli/failure.ts';
 import { problemOf, Refusal } from './problem.ts';
 
 /** An outdated shard may name the former owner of a key, which then names the present one. */
-const REDIRECTIONS_MAX = 5;
+export const REDIRECTIONS_MAX = 5;
 
 /**
  * Sends a request to one HTTP port, and follows its redirection to another shard. Throws `Refusal`, or

@@ -6,13 +6,10 @@ import { randomBytes, randomInt } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { InvalidInput } from '../../lib/errors.ts';
 import { clientEndpoints } from '../client/client-endpoint.ts';
-import { replicationOf, shardNumberOf } from '../cluster/cluster-shards.ts';
-import { survey } from '../cluster/cluster-status.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
-import { refused } from '../../lib/cli/failure.ts';
 import { Latencies } from '../load/latencies.ts';
-import { type LoadClient, loadClient, type LoadOutcome } from '../load/load-client.ts';
+import { LoadClient, type LoadOutcome } from '../load/load-client.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 
 /** The pause after a rejected request. Without a leader, requests are rejected immediately. */
@@ -69,14 +66,15 @@ export const LOAD: Command = {
     const protocol = line.text('door');
     if (protocol !== 'resp' && protocol !== 'http')
       throw new InvalidInput('--door', protocol, 'must be resp or http');
-    if (shardNumberOf(replicationOf(await survey(connections, signal))) !== undefined)
-      throw refused(
-        'the cluster is sharded, and paxosctl load does not route by hash slot',
-        'use redis-benchmark through a gateway',
-      );
     const endpoints = await clientEndpoints(connections);
-    const clients = Array.from({ length: line.integer('clients', 1, 1_000) }, (_, index) =>
-      loadClient(protocol, connections, endpoints[index % endpoints.length] as (typeof endpoints)[number]),
+    const clients = Array.from(
+      { length: line.integer('clients', 1, 1_000) },
+      (_, index) =>
+        new LoadClient(
+          protocol,
+          connections,
+          endpoints[index % endpoints.length] as (typeof endpoints)[number],
+        ),
     );
     const run = new Run();
     const forMs = line.durationMs('for') ?? 0;

@@ -1,8 +1,11 @@
 /** The RESP and HTTP clients of `paxosctl load`. Each sends one request at a time. */
 import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
+import { keySlot } from '../../src/redis/key-slot.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
 import { type Connections, isConnectionRefused } from '../client/connections.ts';
+import { REDIRECTIONS_MAX } from '../client/key-transport.ts';
+import { problemOf, Refusal } from '../client/problem.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { RedisConnection } from '../redis/redis-connection.ts';
 
@@ -14,73 +17,27 @@ export type LoadOutcome =
   | { readonly kind: 'ok'; readonly value: string | undefined }
   | { readonly kind: 'notDone' | 'unknown'; readonly reason: string };
 
-export interface LoadClient {
-  get(key: string): Promise<LoadOutcome>;
-  set(key: string, value: string): Promise<LoadOutcome>;
-  del(key: string): Promise<LoadOutcome>;
+type Operation = 'GET' | 'SET' | 'DEL';
+type Attempt = LoadOutcome | { readonly kind: 'moved'; readonly address: string };
+
+/** Sends requests in one protocol. The form of an address depends on the protocol. */
+interface Sender {
+  /** Where a request goes unless its hash slot is known to be elsewhere. */
+  readonly home: string;
+  send(address: string, operation: Operation, key: string, value?: string): Promise<Attempt>;
   close(): void;
 }
 
-/** Keys and values are ASCII. */
-export function loadClient(
-  protocol: 'resp' | 'http',
-  connections: Connections,
-  endpoint: ClientEndpoint,
-): LoadClient {
-  return protocol === 'resp' ? new RespClient(connections, endpoint) : new HttpClient(connections, endpoint);
-}
+const METHODS = { GET: 'GET', SET: 'PUT', DEL: 'DELETE' } as const;
 
-class HttpClient implements LoadClient {
-  readonly #connections: Connections;
-  readonly #endpoint: ClientEndpoint;
+/** Keys and values are ASCII. In a sharded cluster, the client follows redirections and remembers them. */
+export class LoadClient {
+  readonly #sender: Sender;
+  readonly #addressOfSlot = new Map<number, string>();
 
-  constructor(connections: Connections, endpoint: ClientEndpoint) {
-    this.#connections = connections;
-    this.#endpoint = endpoint;
-  }
-
-  get(key: string): Promise<LoadOutcome> {
-    return this.#ask('GET', key, undefined);
-  }
-
-  set(key: string, value: string): Promise<LoadOutcome> {
-    return this.#ask('PUT', key, value);
-  }
-
-  del(key: string): Promise<LoadOutcome> {
-    return this.#ask('DELETE', key, undefined);
-  }
-
-  close(): void {
-    // All HTTP clients share one connection pool, which its owner closes.
-  }
-
-  async #ask(method: string, key: string, body: string | undefined): Promise<LoadOutcome> {
-    try {
-      const answer = await this.#connections.send('client', this.#endpoint.http, {
-        method,
-        path: `/v1/kv/${percentEncode(key)}`,
-        ...(body === undefined ? {} : { body }),
-      });
-      if (answer.status === 200) return { kind: 'ok', value: answer.body.latin1Slice() };
-      if (answer.status < 300 || answer.status === 404) return { kind: 'ok', value: undefined };
-      return { kind: answer.status === 504 ? 'unknown' : 'notDone', reason: `status ${answer.status}` };
-    } catch (error) {
-      if (!(error instanceof CommandFailure)) throw error;
-      const isRefused = isConnectionRefused(error);
-      return {
-        kind: isRefused ? 'notDone' : 'unknown',
-        reason: isRefused ? 'no connection' : 'connection lost',
-      };
-    }
-  }
-}
-
-class RespClient implements LoadClient {
-  readonly #connection: RedisConnection;
-
-  constructor(connections: Connections, endpoint: ClientEndpoint) {
-    this.#connection = new RedisConnection(connections, endpoint);
+  constructor(protocol: 'resp' | 'http', connections: Connections, endpoint: ClientEndpoint) {
+    this.#sender =
+      protocol === 'resp' ? new RespSender(connections, endpoint) : new HttpSender(connections, endpoint);
   }
 
   get(key: string): Promise<LoadOutcome> {
@@ -96,17 +53,103 @@ class RespClient implements LoadClient {
   }
 
   close(): void {
-    this.#connection.close();
+    this.#sender.close();
   }
 
-  async #ask(...words: readonly string[]): Promise<LoadOutcome> {
-    const failure = await this.#connection.open();
+  async #ask(operation: Operation, key: string, value?: string): Promise<LoadOutcome> {
+    const slot = keySlot(key);
+    let address = this.#addressOfSlot.get(slot) ?? this.#sender.home;
+    for (let redirections = 0; redirections <= REDIRECTIONS_MAX; redirections += 1) {
+      const attempt = await this.#sender.send(address, operation, key, value);
+      if (attempt.kind !== 'moved') {
+        if (attempt.kind !== 'ok') this.#addressOfSlot.delete(slot);
+        return attempt;
+      }
+      ({ address } = attempt);
+      this.#addressOfSlot.set(slot, address);
+    }
+    return { kind: 'notDone', reason: 'too many redirections' };
+  }
+}
+
+class HttpSender implements Sender {
+  readonly home: string;
+  readonly #connections: Connections;
+
+  constructor(connections: Connections, { http }: ClientEndpoint) {
+    this.home = http;
+    this.#connections = connections;
+  }
+
+  close(): void {
+    // All HTTP clients share one connection pool, which its owner closes.
+  }
+
+  async send(address: string, operation: Operation, key: string, body?: string): Promise<Attempt> {
+    try {
+      const answer = await this.#connections.send('client', address, {
+        method: METHODS[operation],
+        path: `/v1/kv/${percentEncode(key)}`,
+        ...(body === undefined ? {} : { body }),
+      });
+      if (answer.status === 200) return { kind: 'ok', value: answer.body.latin1Slice() };
+      if (answer.status < 300 || answer.status === 404) return { kind: 'ok', value: undefined };
+      const [next] = new Refusal(address, problemOf(answer.status, answer.body)).movedTo;
+      if (next !== undefined) return { kind: 'moved', address: next };
+      return { kind: answer.status === 504 ? 'unknown' : 'notDone', reason: `status ${answer.status}` };
+    } catch (error) {
+      if (!(error instanceof CommandFailure)) throw error;
+      const isRefused = isConnectionRefused(error);
+      return {
+        kind: isRefused ? 'notDone' : 'unknown',
+        reason: isRefused ? 'no connection' : 'connection lost',
+      };
+    }
+  }
+}
+
+/** An address is `HOST:PORT` as in `MOVED`, which has no brackets around an IPv6 address. */
+class RespSender implements Sender {
+  home: string;
+  readonly #connections: Connections;
+  readonly #endpoint: ClientEndpoint;
+  readonly #opened = new Map<string, RedisConnection>();
+
+  constructor(connections: Connections, endpoint: ClientEndpoint) {
+    this.home = `${endpoint.addresses.host}:${endpoint.addresses.redisPort}`;
+    this.#connections = connections;
+    this.#endpoint = endpoint;
+  }
+
+  close(): void {
+    for (const connection of this.#opened.values()) connection.close();
+  }
+
+  async send(address: string, operation: Operation, key: string, value?: string): Promise<Attempt> {
+    const connection = this.#opened.get(address) ?? this.#add(address);
+    const failure = await connection.open();
     if (failure !== undefined) return { kind: 'notDone', reason: failure };
-    const [reply] = (await this.#connection.send([words])) ?? [];
+    const words = value === undefined ? [operation, key] : [operation, key, value];
+    const [reply] = (await connection.send([words])) ?? [];
     if (reply === undefined) return { kind: 'unknown', reason: 'connection lost' };
     if (!(reply instanceof ErrorReply))
       return { kind: 'ok', value: typeof reply === 'string' ? reply : undefined };
-    const [word = ''] = reply.message.split(' ');
+    // Sharding may be enabled at any time during a run.
+    if (reply.message.startsWith('ERR this cluster is sharded')) {
+      this.home = `${this.#endpoint.addresses.host}:${this.#endpoint.addresses.clusterPort}`;
+      return { kind: 'moved', address: this.home };
+    }
+    const [word = '', , next = ''] = reply.message.split(' ');
+    if (word === 'MOVED') return { kind: 'moved', address: next };
     return { kind: word === 'UNKNOWNOUTCOME' ? 'unknown' : 'notDone', reason: word };
+  }
+
+  #add(address: string): RedisConnection {
+    const colon = address.lastIndexOf(':');
+    const addresses = { ...this.#endpoint.addresses, host: address.slice(0, colon) };
+    const port = Number(address.slice(colon + 1));
+    const connection = new RedisConnection(this.#connections, { ...this.#endpoint, addresses }, port);
+    this.#opened.set(address, connection);
+    return connection;
   }
 }
