@@ -90,16 +90,26 @@ async function reclaim(cluster: ShardedCluster): Promise<void> {
   const first = await epochAt(source);
   await split.runThrough('give');
   const second = await epochAt(source);
+  const repeated = ask(target, 'INCR foo');
   const held = [
-    ask(target, 'INCR foo'),
+    ask(target, 'CLIENT SETINFO LIB-NAME redis-py|INCR foo'),
     ask(target, 'DBSIZE'),
     ask(source, 'FLUSHDB'),
     ask(source, 'MULTI|FLUSHDB|EXEC'),
   ];
   for (const reply of await Promise.all(held)) assert.match(reply, /^Error: CLUSTERDOWN .* not executed/);
+  assert.equal(await repeated, `Error: MOVED 12182 127.0.0.1:${target}`);
   assert.equal(await ask(target, 'GET bar'), `Error: MOVED 5061 127.0.0.1:${source}`);
   assert.match(await ask(target, 'ROLE'), /^master/);
   assert.match(await ask(source, 'REPLCONF rdb-only 1|SYNC'), /keys of another shard/);
+  const { number } = split;
+  assert.equal((await split.target.step({ step: 'decline', number })).refusal, null);
+  const to = (await split.target.replication()).cluster;
+  assert.equal((await split.source.step({ step: 'reclaim', number, to, reason: 'a test' })).refusal, null);
+  await poll(
+    'the target sends its clients back',
+    async () => (await ask(target, 'GET foo')) === `Error: MOVED 12182 127.0.0.1:${source}`,
+  );
   await split.cancel();
   assert.equal(await ask(source, 'GET foo'), '1');
   assert.ok(first < second && second < (await epochAt(source)), 'each change of the range raises the epoch');

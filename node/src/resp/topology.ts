@@ -131,6 +131,12 @@ export class Topology {
     return new ErrorReply(`MOVED ${keySlot(key)} ${leader.addresses.host}:${leader.addresses.clusterPort}`);
   }
 
+  /** Whether `redirectionOf` has to refuse requests until an election has ended. */
+  awaitsLeader(nowMs: number): boolean {
+    const { role, leader } = this.recentStatus(nowMs);
+    return role !== 'leader' && leader === undefined && this.#loadBalancer === undefined;
+  }
+
   /** A status that is at most `STATUS_AGE_MS_MAX` old. */
   recentStatus(nowMs: number): ReplicaStatus {
     if (this.#status === undefined || nowMs - this.#statusAtMs > STATUS_AGE_MS_MAX) {

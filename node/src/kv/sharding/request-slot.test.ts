@@ -210,3 +210,9 @@ test('a full shard still redirects the writes for other shards', () => {
   store.state.growth = { quotaBytes: 1, diskFull: false };
   assert.deepEqual(['SET bar 2', 'SET foo 2'].map(run), [OUT_OF_MEMORY, HIGH_IS_ELSEWHERE]);
 });
+
+test('a command is checked in the database in which a failed SELECT has left its transaction', () => {
+  const { store, run } = shardAfter();
+  assert.equal(run(transaction(['SELECT 999', 'SET foo 1'])), CROSS_DATABASE);
+  assert.equal(store.state.revision, 0, 'RedirectionChangesNothing');
+});

@@ -28,7 +28,7 @@ const SORT_PATTERN_WITH_HASH_TAG = /^[^*{]*\{[^*}]+\}/;
 /** Matches a pattern of `KEYS` or `SCAN` whose hash tag is complete before any special character. */
 const GLOB_WITH_HASH_TAG = /^[^*?[\\{]*\{[^*?[\\}]+\}/;
 
-const WHOLE_DATABASE_COMMANDS: ReadonlySet<string> = new Set([
+export const WHOLE_DATABASE_COMMANDS: ReadonlySet<string> = new Set([
   'DBSIZE',
   'FLUSHALL',
   'FLUSHDB',
@@ -66,9 +66,17 @@ export class RequestReach {
   /** Whether it counts, lists or deletes all keys of database 0. */
   #coversAllSlots = false;
   #usesOtherDatabases = false;
+  /** Whether all commands of a transaction have been added, so that only its scripts can reach further. */
+  #isComplete = false;
+
+  /** Where the request belongs, or why it belongs nowhere. It is undefined if any shard may execute it. */
+  get place(): number | 'otherDatabase' | ErrorReply | undefined {
+    return this.conflict ?? this.slot ?? (this.#usesOtherDatabases ? 'otherDatabase' : undefined);
+  }
 
   /** Adds a command that runs in `database`, together with the commands inside it. */
   add(code: number, args: readonly string[], database: number): this {
+    if (this.#isComplete && !this.isInScript) return this;
     if (isWrapper(code)) this.#addWrapper(code, args, database);
     else this.#addCommand(knownCommand(code), args, database);
     if (this.#usesOtherDatabases && this.slot !== undefined) this.conflict ??= CROSS_DATABASE;
@@ -94,27 +102,32 @@ export class RequestReach {
       this.add(inner.code, inner.args, inner.database);
       return;
     }
-    if (code === INTERNAL.txn) for (const { key } of decodeTxn(args).comparisons) this.#addKey(key, database);
+    if (code === INTERNAL.txn) for (const { key } of decodeTxn(args).comparisons) this.addKey(key, database);
     for (const inner of wrappedCommands(code, args)) this.add(inner.code, inner.args, database);
   }
 
   #addTransaction(encoded: readonly string[], firstDatabase: number): void {
     const { watches, commands } = decodeTransaction(encoded);
-    for (const { key, database = 0 } of watches) this.#addKey(key, database);
+    for (const { key, database = 0 } of watches) this.addKey(key, database);
     let selected = firstDatabase;
+    let selects = false;
     for (const { code, args } of commands) {
-      if (code === INTERNAL.select) selected = databaseIndex(args[0]) ?? selected;
-      else this.add(code, args, selected);
+      if (code === INTERNAL.select) {
+        selects = true;
+        selected = databaseIndex(args[0]) ?? selected;
+      } else this.add(code, args, selected);
     }
+    // A `SELECT` may fail, and the commands after it then run in another database than was assumed here.
+    this.#isComplete = !selects;
   }
 
   #addCommand(command: Command, args: readonly string[], database: number): void {
     const { first, last, step } = command.keys;
     if (command.countKeys !== undefined || command.subcommands.length > 0) {
-      for (const { key } of keysOfRequest(command, args)) this.#addKey(key, database);
+      for (const { key } of keysOfRequest(command, args)) this.addKey(key, database);
     } else if (first > 0) {
       const end = last < 0 ? args.length + 1 + last : Math.min(last, args.length);
-      for (let index = first - 1; index < end; index += step) this.#addKey(args[index] as string, database);
+      for (let index = first - 1; index < end; index += step) this.addKey(args[index] as string, database);
     } else this.#addKeyless(command, args, database);
     if (database !== 0 && runsScript(command.code)) this.#usesOtherDatabases = true;
     if (command.targetDatabase !== undefined) this.#addDatabases(database, command.targetDatabase(args));
@@ -123,7 +136,7 @@ export class RequestReach {
 
   #addKeyless({ name }: Command, args: readonly string[], database: number): void {
     if (name === 'SWAPDB') this.#addDatabases(databaseIndex(args[0]), databaseIndex(args[1]));
-    else if (name === 'SPUBLISH' && database === 0) this.#addKey(args[0] ?? '', database);
+    else if (name === 'SPUBLISH' && database === 0) this.addKey(args[0] ?? '', database);
     else if (WHOLE_DATABASE_COMMANDS.has(name)) this.#addWholeDatabase(name, args, database);
   }
 
@@ -131,12 +144,12 @@ export class RequestReach {
     if (database !== 0 && name !== 'FLUSHALL') this.#usesOtherDatabases = true;
     else if (this.isInScript) {
       const pattern = keyPatternOf(name, args) ?? '';
-      if (GLOB_WITH_HASH_TAG.test(pattern)) this.#addKey(pattern, database);
+      if (GLOB_WITH_HASH_TAG.test(pattern)) this.addKey(pattern, database);
       else this.conflict ??= ALL_SLOTS_IN_SCRIPT;
     } else this.#coversAllSlots = true;
   }
 
-  #addKey(key: string, database: number): void {
+  addKey(key: string, database: number): void {
     if (this.conflict !== undefined) return;
     if (database !== 0) this.#usesOtherDatabases = true;
     else if (this.slot === undefined) this.slot = keySlot(key);

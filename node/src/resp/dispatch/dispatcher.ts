@@ -16,7 +16,6 @@ import type { StreamSetup } from '../resumable/session-holder.ts';
 import { ResumableConnection } from '../resumable/resumable-connection.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { PortShards } from '../sharding/port-shards.ts';
-import { RedirectingResponder } from '../sharding/redirecting-responder.ts';
 import { RefusalSurvey } from '../sharding/refusal-survey.ts';
 import { ShardGate } from '../sharding/shard-gate.ts';
 import { admissionKind, mayUseLog } from './admission-kind.ts';
@@ -68,10 +67,7 @@ export class Dispatcher implements Caller {
     this.access = new ClientAccess(parts);
     this.resumable = setup && new ResumableConnection(setup, this, parts);
     if (this.resumable !== undefined) this.access.writeThrough(this.resumable.submit.bind(this.resumable));
-    this.responder =
-      setup === undefined && server.sharding !== undefined
-        ? new RedirectingResponder(parts, server.sharding)
-        : new Responder(parts, this.resumable);
+    this.responder = new Responder(parts, this.resumable);
     this.#survey = new RefusalSurvey(parts);
     this.#router = new RequestRouter(this, parts);
   }
@@ -137,34 +133,42 @@ export class Dispatcher implements Caller {
       if (verdict !== undefined) return verdict !== 'later' && this.#refuse(entry, verdict);
     }
     const { sharding } = this.server;
-    return sharding?.isSharded === true ? this.#runInShard(entry, args, sharding) : this.#run(entry, args);
+    if (sharding?.isSharded === true) return this.#runInShard(entry, args, sharding);
+    this.#survey.note(entry, args);
+    return this.#run(entry, args, false);
   }
 
   #runInShard(entry: CommandEntry, args: readonly string[], shards: PortShards): boolean {
-    const { responder } = this;
-    this.#shardGate ??= new ShardGate(this, this.#parts, shards);
-    const verdict =
-      this.#shardGate.check(entry, args, responder.arrivedMs) ?? this.resumable?.prepare(entry, args);
-    if (verdict === 'later') return false;
-    if (verdict instanceof ErrorReply) {
+    // A gateway finds the owner itself, from the refusals of the state machine.
+    if (this.resumable !== undefined) {
+      const prepared = this.resumable.prepare(entry, args);
+      if (prepared === 'later') return false;
       this.#survey.note(entry, args);
-      return this.#refuse(entry, verdict);
+      return prepared instanceof ErrorReply
+        ? this.#refuse(entry, prepared)
+        : this.#run(entry, prepared, false);
     }
-    if (verdict === 'alone' && responder instanceof RedirectingResponder) this.#router.repeater = responder;
-    this.#run(entry, typeof verdict === 'object' ? verdict : args);
-    this.#router.repeater = undefined;
+    this.#shardGate ??= new ShardGate(this, this.#parts, shards, this.#survey);
+    const verdict = this.#shardGate.check(entry, args, this.responder.arrivedMs);
+    if (verdict instanceof ErrorReply) return this.#turnAway(entry, args, verdict);
+    return verdict !== 'later' && this.#run(entry, args, verdict === 'repeatable');
+  }
+
+  #run(entry: CommandEntry, args: readonly string[], isRepeatable: boolean): true {
+    this.server.statistics.commandsProcessed += 1;
+    if (this.server.mode === 'cluster') {
+      const error = refuseInClusterMode(entry, args) ?? this.#redirectionOf(entry, args);
+      if (error !== undefined) return this.#turnAway(entry, args, error);
+    }
+    this.#router.route(entry, args, isRepeatable);
     return true;
   }
 
-  #run(entry: CommandEntry, args: readonly string[]): true {
-    this.server.statistics.commandsProcessed += 1;
-    this.#survey.note(entry, args);
-    if (this.server.mode === 'cluster') {
-      const error = refuseInClusterMode(entry, args) ?? this.#redirectionOf(entry, args);
-      if (error !== undefined) return this.#refuse(entry, error);
-    }
-    this.#router.route(entry, args);
-    return true;
+  /** Refuses a request that this replica does not serve, although it may serve the next one for the key. */
+  #turnAway(entry: CommandEntry, args: readonly string[], error: ErrorReply): true {
+    if (entry.transaction === 'watch' && this.server.sharding?.isSharded === true)
+      this.#parts.transaction.missWatch(args);
+    return this.#refuse(entry, error);
   }
 
   #lookUp(name: string): CommandEntry | undefined {

@@ -14,7 +14,6 @@ import type { Caller, Run } from '../commands/connection-command.ts';
 import { asSetUser, requirepassReply } from '../commands/requirepass.ts';
 import { isInPrimary } from '../replication-roles.ts';
 import type { ResumableConnection } from '../resumable/resumable-connection.ts';
-import type { RedirectingResponder } from '../sharding/redirecting-responder.ts';
 import { type ClientReply, Confirmations, NO_REPLY } from '../wire/client-reply.ts';
 import type { CommandEntry, QueuedEntry, Submit, TransactionEntry } from './command-entry.ts';
 import { commandEntry } from './command-table.ts';
@@ -29,8 +28,6 @@ interface RouterOwner extends Caller {
 }
 
 export class RequestRouter {
-  /** Set while a request is routed that a pending split may refuse. */
-  repeater: RedirectingResponder | undefined;
   readonly #caller: Caller;
   readonly #parts: ConnectionParts;
   readonly #access: ClientAccess;
@@ -45,22 +42,23 @@ export class RequestRouter {
     this.#resumable = owner.resumable;
   }
 
-  route(entry: CommandEntry, args: readonly string[]): void {
+  /** A repeatable request is sent to the replica again if a pending split refuses it. */
+  route(entry: CommandEntry, args: readonly string[], isRepeatable: boolean): void {
     const isQueued = this.#parts.transaction.open && !entry.unqueued;
     switch (entry.kind) {
       case 'data':
         if (isQueued) return this.#queue(entry, args);
         if (entry.isPubSub) return this.#publish(entry.name, entry.data, args);
-        return this.#execute(entry.name, entry.data, args, this.#caller.client.database);
+        return this.#execute(entry.name, entry.data, args, this.#caller.client.database, isRepeatable);
       case 'local': {
         const data = entry.delegate?.(this.#caller, args);
         if (data !== undefined) return this.#delegate(entry, data, args);
         return isQueued ? this.#queue(entry, args) : this.#run(entry.name, entry.run, args);
       }
       case 'transaction':
-        return this.#transact(entry, args);
+        return this.#transact(entry, args, isRepeatable);
       case 'session':
-        return this.#submit(entry.name, entry.submit, args);
+        return this.#submit(entry.name, entry.submit, args, isRepeatable);
     }
   }
 
@@ -75,7 +73,13 @@ export class RequestRouter {
   }
 
   /** Passes a data command to the replica. */
-  #execute(name: string, command: Command, args: readonly string[], database: number): void {
+  #execute(
+    name: string,
+    command: Command,
+    args: readonly string[],
+    database: number,
+    isRepeatable = false,
+  ): void {
     const { access, waiting, watching } = command;
     const plan = watching?.(args);
     const resolved = plan && this.#resumable?.withResolvedIds(args, plan.keys.length);
@@ -86,13 +90,20 @@ export class RequestRouter {
     const asRead = access === 'read' && !this.#readsInLog();
     if (asRead && this.#caller.client.readOnly && !mayBlock && this.#mayBeStale(command)) {
       this.#readStale(name, args, sent.code, sent.args);
+    } else if (asRead && isRepeatable) {
+      this.#sendRepeatable('read', sent.code, sent.args, this.#responder.open(name, 'read').token);
     } else if (asRead && this.#parts.server.replica.handovers.involves(args[0] ?? '')) {
       this.#readAfterHandover(name, args[0] ?? '', sent.code, sent.args);
     } else if (asRead) {
-      this.#read(sent.code, sent.args, this.#responder.open(name, 'read').token);
+      this.#access.replica.read(
+        sent.code,
+        sent.args,
+        this.#responder,
+        this.#responder.open(name, 'read').token,
+      );
     } else {
       const route = access === 'read' ? 'readInLog' : 'write';
-      this.#write(sent.code, sent.args, this.#responder.open(name, route).token);
+      this.#write(sent.code, sent.args, this.#responder.open(name, route).token, isRepeatable);
     }
   }
 
@@ -113,22 +124,18 @@ export class RequestRouter {
   }
 
   /** A large write is sent in pieces. Later writes would overtake it, so they wait for its outcome. */
-  #write(code: number, args: readonly string[], token: number): void {
+  #write(code: number, args: readonly string[], token: number, isRepeatable = false): void {
     if (mayBeUploaded(encodedBytes(args))) {
       this.#awaitOutcome();
       this.#responder.beginLargeWrite(token);
     }
-    if (this.repeater === undefined) this.#access.replica.write(code, args, this.#responder, token);
-    else this.#sendRepeatable('write', code, args, token);
-  }
-
-  #read(code: number, args: readonly string[], token: number): void {
-    if (this.repeater === undefined) this.#access.replica.read(code, args, this.#responder, token);
-    else this.#sendRepeatable('read', code, args, token);
+    if (isRepeatable) this.#sendRepeatable('write', code, args, token);
+    else this.#access.replica.write(code, args, this.#responder, token);
   }
 
   #sendRepeatable(way: 'read' | 'write', code: number, args: readonly string[], token: number): void {
-    this.repeater?.sendRepeatable(token, () => this.#access.replica[way](code, args, this.#responder, token));
+    const send = (): void => this.#access.replica[way](code, args, this.#responder, token);
+    this.#responder.overtaken().sendRepeatable(token, send);
   }
 
   #readAfterHandover(name: string, key: string, code: number, args: readonly string[]): void {
@@ -199,7 +206,7 @@ export class RequestRouter {
   }
 
   /** Converts a session command into a log command and passes that to the replica. */
-  #submit(name: string, submit: Submit, args: readonly string[]): void {
+  #submit(name: string, submit: Submit, args: readonly string[], isRepeatable: boolean): void {
     const submission = submit(args, {
       caller: this.#caller,
       sessionId: this.#resumable?.drawnSessionId,
@@ -212,7 +219,7 @@ export class RequestRouter {
       if (submission.local) this.#awaitOutcome();
       const reply = this.#responder.open(name, 'write');
       reply.finish = submission.finish;
-      this.#write(submission.code, submission.args, reply.token);
+      this.#write(submission.code, submission.args, reply.token, isRepeatable);
     }
   }
 
@@ -225,7 +232,7 @@ export class RequestRouter {
     this.#responder.replyQueued(entry.name);
   }
 
-  #transact(entry: TransactionEntry, args: readonly string[]): void {
+  #transact(entry: TransactionEntry, args: readonly string[], isRepeatable: boolean): void {
     switch (entry.transaction) {
       case 'multi':
         return this.#responder.reply(entry.name, this.#parts.transaction.begin());
@@ -234,7 +241,7 @@ export class RequestRouter {
       case 'watch':
         return this.#watch(args);
       case 'exec':
-        return this.#exec();
+        return this.#exec(isRepeatable);
       case 'select':
         return this.#select(entry, args);
       case 'unwatch':
@@ -279,7 +286,7 @@ export class RequestRouter {
     else this.#write(code, args, reply.token);
   }
 
-  #exec(): void {
+  #exec(isRepeatable: boolean): void {
     const execution = this.#parts.transaction.take(this.#caller);
     if (execution instanceof ErrorReply) return this.#responder.reply('exec', execution);
     if (execution.hasLostWatches && this.#resumable?.isKept !== true)
@@ -293,6 +300,6 @@ export class RequestRouter {
     const reply = this.#responder.open('exec', 'write');
     reply.finish = execution.finish;
     const { code, args } = inDatabase(this.#caller.client.database, 'write', INTERNAL.exec, execution.args);
-    this.#write(code, args, reply.token);
+    this.#write(code, args, reply.token, isRepeatable);
   }
 }

@@ -3,11 +3,14 @@
  * known. It receives the replica's outcomes, and so it also knows whether the client is blocked.
  */
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
+import { NotOwned } from '../../kv/sharding/refusals.ts';
 import { type ErrorReply, NULL_ARRAY, Status } from '../../redis/reply.ts';
 import { Failure, type Outcome, type ReplySink } from '../../replica/replica-api.ts';
 import type { Client } from '../client/client.ts';
 import type { PendingReply, Route } from '../connection/reply-queue.ts';
 import type { Handling, ResumableConnection } from '../resumable/resumable-connection.ts';
+import { OvertakenRequests } from '../sharding/overtaken-requests.ts';
+import type { PortShards } from '../sharding/port-shards.ts';
 import { type ClientReply, type CommandResult, LaterReply, NO_REPLY } from '../wire/client-reply.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
 import type { ConnectionParts } from './connection-parts.ts';
@@ -27,6 +30,8 @@ export class Responder implements ReplySink {
   #hasLeft = false;
   /** Set while the replica holds the arguments of a large write. A connection has at most one. */
   #largeWrite: { readonly token: number; released?: () => void } | undefined;
+  /** Undefined until a request needs it, which takes a sharded cluster. */
+  #overtaken: OvertakenRequests | undefined;
 
   constructor(parts: ConnectionParts, resumable: ResumableConnection | undefined) {
     this.#client = parts.connection.client;
@@ -82,6 +87,7 @@ export class Responder implements ReplySink {
 
   settleExecuted(reply: PendingReply, value: CommandResult, endMs?: number): void {
     if (value instanceof LaterReply) return this.#settleWhenKnown(reply, value);
+    if (value instanceof NotOwned && this.#resumable === undefined) return this.#redirect(reply, value.slot);
     const { loop, diagnostics } = this.#parts.server;
     const durationMs = (endMs ?? loop.nowMs()) - Math.max(reply.arrivedMs, this.#unblockedMs);
     diagnostics.executed(this.#client, reply, value, durationMs);
@@ -94,6 +100,18 @@ export class Responder implements ReplySink {
       this.settleExecuted(reply, value);
       this.#parts.connection.replied();
     });
+  }
+
+  /** Only a port of a sharded cluster may call this. */
+  overtaken(): OvertakenRequests {
+    return (this.#overtaken ??= new OvertakenRequests(
+      this.#parts,
+      this.#parts.server.sharding as PortShards,
+    ));
+  }
+
+  #redirect(reply: PendingReply, slot: number): void {
+    this.overtaken().redirect(slot, (error) => this.settleExecuted(reply, error));
   }
 
   #fill(reply: PendingReply, value: ClientReply): void {
@@ -109,6 +127,7 @@ export class Responder implements ReplySink {
   // --- Called by the replica --------------------------------------------------------------------
 
   settle(token: number, outcome: Outcome, endMs?: number): void {
+    if (this.#overtaken?.holds(token, outcome, this) === true) return;
     const { replies, backpressure, server, connection } = this.#parts;
     if (this.#blocked?.token === token) this.#endBlock();
     const reply = replies.at(token);

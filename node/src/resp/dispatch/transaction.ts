@@ -5,10 +5,12 @@
 import type { Request } from '../../kv/acl/selector.ts';
 import { isPublish, messageOf } from '../../kv/commands/pubsub/publish.ts';
 import { VERSION_3_COMMAND_KEYS_MAX } from '../../kv/limits.ts';
+import { keysOfRequest } from '../../kv/declaration/command-keys.ts';
 import { qualifiedKey } from '../../kv/keyspace/qualified-key.ts';
 import { isRerouted, isShardRefusal } from '../../kv/sharding/refusals.ts';
-import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { INTERNAL, runsScript } from '../../kv/wrappers/internal-codes.ts';
 import { encodeTransaction, type Watch } from '../../kv/wrappers/multi-exec.ts';
+import { keySlot } from '../../redis/key-slot.ts';
 import { ErrorReply, NULL_ARRAY, NullArray, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { Failure } from '../../replica/replica-api.ts';
@@ -60,6 +62,8 @@ export class Transaction {
   #storeRevision = Number.MAX_SAFE_INTEGER;
   /** A WATCH has failed: the next EXEC must fail, too. */
   #watchFailed = false;
+  /** The key of a WATCH that was redirected, and has not been repeated here. See `missWatch`. */
+  #missedKey: string | undefined;
 
   constructor(replica: ReplicaApi) {
     this.#replica = replica;
@@ -71,7 +75,8 @@ export class Transaction {
 
   /** The approximate memory that the queue and the watched keys use. */
   get bytes(): number {
-    return this.#queue.memoryBytes + this.#watchBytes + this.#watches.size * WATCH_BYTES;
+    const watchBytes = this.#watchBytes + this.#watches.size * WATCH_BYTES + (this.#missedKey?.length ?? 0);
+    return this.#queue.memoryBytes + watchBytes;
   }
 
   /** Yields `first`, and then the queued commands that need a permission. They begin in `firstDatabase`. */
@@ -128,6 +133,7 @@ export class Transaction {
     if (refusal !== undefined) return refusal;
     this.#queue.add(entry, args, bytes);
     this.#queueKeys += keys;
+    if (this.#missedKey !== undefined && mayUseSlot(entry, args, keySlot(this.#missedKey))) this.spoil();
     return undefined;
   }
 
@@ -171,10 +177,19 @@ export class Transaction {
         this.#watchBytes += bytes;
         return OK;
       }
-      // The transaction follows its WATCH to another shard, so the next one here must not fail.
-      if (!isRerouted(outcome)) this.#watchFailed = true;
+      if (isRerouted(outcome)) this.missWatch(keys);
+      else this.#watchFailed = true;
       return outcome;
     };
+  }
+
+  /**
+   * Records a WATCH that was redirected. Its hash slot may be served here by the time of a pipelined EXEC,
+   * which must not run unwatched. Usually, the client takes its transaction elsewhere and reuses the
+   * connection, so a transaction in another hash slot is not affected.
+   */
+  missWatch([key = '']: readonly string[]): void {
+    if (this.#missedKey === undefined || keySlot(this.#missedKey) !== keySlot(key)) this.#missedKey = key;
   }
 
   /** Like `watch`, for a WATCH that had run before the connection moved. */
@@ -185,6 +200,7 @@ export class Transaction {
 
   #noteRevisions(database: number, keys: readonly string[], revisions: readonly number[]): void {
     keys.forEach((key, index) => {
+      if (key === this.#missedKey) this.#missedKey = undefined;
       // Keep the first revision: the client relies on everything it has read since the first WATCH.
       const name = qualifiedKey(database, key);
       if (this.#watches.has(name)) return;
@@ -199,6 +215,7 @@ export class Transaction {
     this.#watchBytes = 0;
     this.#storeRevision = Number.MAX_SAFE_INTEGER;
     this.#watchFailed = false;
+    this.#missedKey = undefined;
     this.hasLostWatches = false;
   }
 
@@ -242,6 +259,13 @@ export class Transaction {
       finish: (outcome) => combine(queue, outcome, caller, database),
     };
   }
+}
+
+/** A script that declares no keys may use any hash slot. */
+function mayUseSlot({ data }: QueuedCommand, args: readonly string[], slot: number): boolean {
+  if (data === undefined) return false;
+  const keys = keysOfRequest(data, args);
+  return keys.length === 0 ? runsScript(data.code) : keys.some(({ key }) => keySlot(key) === slot);
 }
 
 function aborted(error: ErrorReply): ErrorReply {

@@ -1,5 +1,6 @@
 /** Classifies the commands by the data that they may use, so that most requests need no search for keys. */
 import type { Command } from '../../kv/declaration/command.ts';
+import { WHOLE_DATABASE_COMMANDS } from '../../kv/sharding/request-slot.ts';
 
 /**
  * - `key`: only the first argument, which is a key.
@@ -9,14 +10,8 @@ import type { Command } from '../../kv/declaration/command.ts';
  */
 export type Reach = 'nothing' | 'key' | 'keys' | 'database' | 'channels';
 
-/** The commands whose reach does not follow from a declaration of their keys. */
+/** Further commands whose reach does not follow from a declaration of their keys. */
 const REACH_BY_NAME: Readonly<Record<string, Reach>> = {
-  DBSIZE: 'database',
-  FLUSHALL: 'database',
-  FLUSHDB: 'database',
-  KEYS: 'database',
-  RANDOMKEY: 'database',
-  SCAN: 'database',
   SWAPDB: 'database',
   MEMORY: 'keys',
   WATCH: 'keys',
@@ -26,6 +21,7 @@ const REACH_BY_NAME: Readonly<Record<string, Reach>> = {
 
 /** `name` is in upper case. */
 export function reachOf(name: string, data: Command | undefined): Reach {
+  if (WHOLE_DATABASE_COMMANDS.has(name)) return 'database';
   const listed = REACH_BY_NAME[name];
   if (listed !== undefined || data === undefined) return listed ?? 'nothing';
   if ([data, ...data.subcommands].every(({ keySpecs }) => keySpecs.length === 0)) return 'nothing';

@@ -5,9 +5,15 @@ import { AWAITS_JOIN } from '../../kv/sharding/refusals.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { ReplicationApi } from '../../replica/replica-api.ts';
 import type { ShardDirectory } from '../../sharding/shard-directory.ts';
-import type { Topology } from '../topology.ts';
+import type { LoadBalancer, Topology } from '../topology.ts';
 import { masterOfReport, ownShard } from './cluster-map.ts';
 import { useClusterPort } from './port-refusals.ts';
+
+/**
+ * How long a request is held at a time. Jedis sends a request again after 2 s without a reply, so one that is
+ * released at the last moment must still have time to run.
+ */
+export const HOLD_MS_MAX = 1_500;
 
 export interface PortSharding {
   readonly replication: Pick<
@@ -20,6 +26,8 @@ export interface PortSharding {
 export class PortShards implements PortSharding {
   readonly replication: PortSharding['replication'];
   readonly directory: ShardDirectory;
+  /** Whether this replica belongs to a shard, or to the target of a split. Every request reads it. */
+  isSharded: boolean;
   readonly #topology: Topology;
   readonly #loop: EventLoop;
   /** Each belongs to a request of a connection, and ends by its deadline. */
@@ -32,13 +40,13 @@ export class PortShards implements PortSharding {
     this.#loop = loop;
     // The replica must not be called from within its own turn.
     const changed = (): void => loop.defer(() => Array.from(this.#waiters).forEach((wake) => wake()));
-    replication.onOwnershipChange(changed);
+    const isSharded = (): boolean => replication.ownership !== null || replication.target !== null;
+    this.isSharded = isSharded();
+    replication.onOwnershipChange(() => {
+      this.isSharded = isSharded();
+      changed();
+    });
     directory.onChange(changed);
-  }
-
-  /** Whether this replica belongs to a shard, or to the target of a split. */
-  get isSharded(): boolean {
-    return this.replication.ownership !== null || this.replication.target !== null;
   }
 
   /** Whether the store may contain keys that this shard does not serve. */
@@ -67,12 +75,15 @@ export class PortShards implements PortSharding {
   redirectionTo(slot: number): ErrorReply | undefined {
     const { ownership, target } = this.replication;
     if (ownership?.needsJoin === true) return AWAITS_JOIN;
+    if (servesSlot(ownership, slot)) return this.redirectionHere(slot);
     const owner = this.directory.ownerOf(slot);
     const report = owner?.shard === (target ?? ownership)?.shard ? undefined : owner?.report;
-    const master = servesSlot(ownership, slot)
-      ? ownShard(this.#announced()).master
-      : report && masterOfReport(report);
-    return master ? new ErrorReply(`MOVED ${slot} ${master.host}:${master.clusterPort}`) : undefined;
+    return report ? moved(slot, masterOfReport(report)) : undefined;
+  }
+
+  /** Returns the reply that makes a cluster client send its request to this shard again. */
+  redirectionHere(slot: number): ErrorReply | undefined {
+    return moved(slot, ownShard(this.#announced()).master);
   }
 
   /** Returns the error that sends a client of the Redis port to the cluster port. */
@@ -84,6 +95,10 @@ export class PortShards implements PortSharding {
   #announced(): ReturnType<Topology['announced']> {
     return this.#topology.announced(this.#topology.recentStatus(this.#loop.nowMs()));
   }
+}
+
+function moved(slot: number, master: LoadBalancer | undefined): ErrorReply | undefined {
+  return master && new ErrorReply(`MOVED ${slot} ${master.host}:${master.clusterPort}`);
 }
 
 export function servesSlot(ownership: Ownership | null, slot: number): boolean {

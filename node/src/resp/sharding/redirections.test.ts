@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { NotOwned, SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
 import { OK } from '../../redis/reply.ts';
+import { member, OTHER, SELF, StoreReplica } from '../../replica/testing/store-replica.ts';
 import { eventually } from '../../testing/eventually.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
@@ -10,6 +11,7 @@ import { ScriptedReplica } from '../testing/scripted-replica.ts';
 import { ScriptedShards, SECOND_SHARD, UPPER_HALF } from './testing/scripted-shards.ts';
 
 const MOVED = '-MOVED 12182 b.invalid:5379\r\n';
+const ABORTED = '+OK\r\n+QUEUED\r\n-EXECABORT Transaction discarded because of previous errors.\r\n';
 
 async function start(t: TestContext) {
   const [replica, shards] = [new ScriptedReplica(), new ScriptedShards()];
@@ -34,6 +36,45 @@ test('a redirected WATCH does not fail the next transaction', async (t) => {
   shards.log('drop');
   replica.settle(0, new NotOwned(12_182));
   await client.expect(`${MOVED}+OK\r\n*0\r\n`);
+});
+
+test('a transaction does not run unwatched if its range returns after its WATCH was overtaken', async (t) => {
+  const { replica, client } = await start(t);
+  client.send('watch foo\r\nmulti\r\nincr {foo}2\r\nexec\r\n');
+  await replica.called(1);
+  replica.settle(0, new NotOwned(12_182));
+  await client.expect(`-MOVED 12182 127.0.0.1:5379\r\n${ABORTED}`);
+});
+
+test('a redirected WATCH fails only a transaction in its hash slot, and only until it is repeated', async (t) => {
+  const shards = new ScriptedShards();
+  const { port } = await runServer(t, new StoreReplica(), { mode: 'cluster', sharding: shards.sharding });
+  const client = await RawClient.open(port);
+  const executed = '+OK\r\n+QUEUED\r\n*1\r\n:1\r\n';
+  for (const [requests, replies] of [
+    ['multi|incr foo', ABORTED],
+    ['multi|eval return 0', ABORTED],
+    ['watch {foo}2|multi|incr foo', `+OK\r\n${ABORTED}`],
+    ['multi|incr bar', executed],
+    ['watch foo|multi|incr foo', `+OK\r\n${executed}`],
+    ['unwatch|multi|incr {foo}2', `+OK\r\n${executed}`],
+  ] as const) {
+    shards.log('drop');
+    await client.ask('watch foo\r\n', MOVED);
+    shards.log('reclaim');
+    await client.ask(`${requests}|exec|`.replaceAll('|', '\r\n'), replies);
+  }
+});
+
+test('requests wait for the election in a shard, unless they are stale reads', async (t) => {
+  const replica = new StoreReplica();
+  const members = [member(SELF, 5379), member(OTHER, 5380)];
+  replica.statusChanges = { role: 'follower', leader: undefined, members };
+  const { port } = await runServer(t, replica, { mode: 'cluster', sharding: new ScriptedShards().sharding });
+  const client = await RawClient.open(port);
+  await client.ask('readonly\r\nget foo\r\nset foo 1\r\n', '+OK\r\n$-1\r\n');
+  replica.statusChanges = { role: 'follower', leader: OTHER, members };
+  await client.expect('-MOVED 12182 127.0.0.1:5380\r\n');
 });
 
 test('a replica catches up before it redirects, but only while the range may return', async (t) => {

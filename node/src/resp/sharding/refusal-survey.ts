@@ -9,7 +9,7 @@ import type { Client } from '../client/client.ts';
 import type { CommandEntry } from '../dispatch/command-entry.ts';
 import type { ConnectionParts } from '../dispatch/connection-parts.ts';
 import { innerRequestOf } from './inner-request.ts';
-import type { RefusalCounts } from './refusal-counts.ts';
+import type { RefusalCount, RefusalCounts } from './refusal-counts.ts';
 import { currentDatabase, type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
 
 export class RefusalSurvey {
@@ -18,6 +18,8 @@ export class RefusalSurvey {
   readonly #transaction: ConnectionParts['transaction'];
   readonly #counts: RefusalCounts;
   readonly #isRedisPort: boolean;
+  /** Counts each use of database 0. It is undefined if the connection may use it in a sharded cluster. */
+  readonly #shardedData: RefusalCount | undefined;
   /** Where the watched and queued keys belong. */
   #transactionPlace: number | 'otherDatabase' | 'several' | undefined;
 
@@ -28,30 +30,35 @@ export class RefusalSurvey {
     this.#transaction = transaction;
     this.#counts = server.shardingRefusals;
     this.#isRedisPort = server.mode === 'plain';
+    this.#shardedData =
+      this.#isRedisPort && !this.#client.isBehindGateway ? this.#counts.redisPort : undefined;
   }
 
   /** Must be called once for each request, before it takes effect. */
   note(entry: CommandEntry, args: readonly string[]): void {
-    const hasOneKey = entry.reach === 'key' || (args.length === 1 && entry.data?.keys.first === 1);
-    if (!hasOneKey || this.#transaction.open) this.#examine(entry, args);
-    else if (this.#client.database === 0) this.#noteShardedData();
-  }
-
-  #noteShardedData(): void {
-    if (this.#isRedisPort && !this.#client.isBehindGateway) this.#counts.redisPort.add();
+    if (entry.reach !== 'key' || this.#transaction.open) this.#examine(entry, args);
+    else if (this.#client.database === 0) this.#shardedData?.add();
   }
 
   #examine(entry: CommandEntry, args: readonly string[]): void {
     const inner = innerRequestOf(entry, args);
     if (inner !== undefined) return this.note(...inner);
+    const database = currentDatabase(this.#parts);
+    const hasOneKey = entry.reach === 'key' || (args.length === 1 && entry.data?.keys.first === 1);
+    const isCompared = this.#transaction.open && this.#transactionPlace !== 'several';
+    if (!hasOneKey || isCompared) this.notePlaced(entry, args, placeOf(entry, args, database));
+    else if (database === 0) this.#shardedData?.add();
+  }
+
+  /** Like `note`, for a request whose place is known. */
+  notePlaced(entry: CommandEntry, args: readonly string[], own: Place): void {
     const { open, isWatching } = this.#transaction;
     if (!open && !isWatching) this.#transactionPlace = undefined;
-    const own = placeOf(entry, args, currentDatabase(this.#parts));
     const place = open || entry.transaction === 'watch' ? this.#addToTransaction(own) : own;
     if (place === CROSS_DATABASE) this.#counts.crossDatabase.add();
     else if (place instanceof ErrorReply) this.#counts.crossSlot.add();
-    else if (place !== undefined && place !== 'otherDatabase') this.#noteShardedData();
-    else if (subscribesToShardedEvents(entry, args)) this.#noteShardedData();
+    else if (place !== undefined && place !== 'otherDatabase') this.#shardedData?.add();
+    else if (subscribesToShardedEvents(entry, args)) this.#shardedData?.add();
     else if (this.#isRedisPort && entry.name === 'sync') this.#counts.redisPort.add();
   }
 
