@@ -4,9 +4,12 @@ import { execFile, spawnSync } from 'node:child_process';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { freePort } from '../../node/src/net/free-port.ts';
 import { keySlot } from '../../node/src/redis/key-slot.ts';
+import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { poll } from '../testing/poll.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { ApplicationProcess } from './testing/application-process.ts';
@@ -34,7 +37,7 @@ const inJava = (name: string, libraries = JAVA_LIBRARIES): ClusterClient => ({
   application: ['java', '-XX:TieredStopAtLevel=1', '-cp', libraries, 'ClusterClient.java', name],
 });
 
-/** All but Lettuce 6 have their default settings. */
+/** All but Lettuce 6 have their default settings. The last test shows that Redis needs its setting too. */
 const CLIENTS: readonly ClusterClient[] = [
   { name: 'ioredis', language: 'node', application: [process.execPath, 'cluster-client.mjs'] },
   { name: 'go-redis', language: 'go', application: [GO_APPLICATIONS, 'cluster'] },
@@ -46,6 +49,8 @@ const CLIENTS: readonly ClusterClient[] = [
 
 const [SHARDS, REPLICAS] = THOROUGH ? [4, 3] : [2, 1];
 const REQUEST_INTERVAL_MS = 20;
+/** The first hold of each client begins a little later than the test's, and must end during the stall. */
+const STALLED_HOLDS = 2;
 /** This many keys reach every shard. */
 const PROGRESS_REQUESTS = 40;
 /** Only a failing test reaches this timeout. */
@@ -106,7 +111,32 @@ class Writer {
   }
 }
 
-const withoutRedisCli = spawnSync('redis-cli', ['--version']).status !== 0 && 'redis-cli is not installed';
+/** Splits the cluster in two, and delays `take` for longer than the target holds a request. */
+async function splitWithStall(cluster: ShardedCluster): Promise<void> {
+  const split = await cluster.beginSplit();
+  const target = split.target.cluster;
+  const probe = await RespConnection.open(target.address(await target.leader()).clusterPort);
+  await split.runThrough('give');
+  const key = split.keyInside();
+  for (let hold = 0; hold < STALLED_HOLDS; hold += 1)
+    assert.match(String(await probe.ask('GET', key)), /^-MOVED/);
+  probe.close();
+  await split.finish();
+}
+
+async function startRedisNode(t: TestContext) {
+  const busPort = String(await freePort());
+  const port = await startRedis(t, '--cluster-enabled', 'yes', '--cluster-port', busPort);
+  const connection = await RespConnection.open(port);
+  t.after(() => connection.close());
+  const cluster = async (...args: string[]): Promise<string> =>
+    String(await connection.ask('CLUSTER', ...args));
+  const isUp = async (): Promise<boolean> => (await cluster('INFO')).includes('cluster_state:ok');
+  return { port, busPort, cluster, isUp, id: (await cluster('MYID')).split('\r\n')[1] as string };
+}
+
+const without = (program: string): string | false =>
+  spawnSync(program, ['--version']).status !== 0 && `${program} is not installed`;
 const skipped = await installAll(CLIENTS.map(({ language }) => language));
 
 test('cluster clients see no error during a split, and each write takes effect once', async (t) => {
@@ -119,6 +149,7 @@ test('cluster clients see no error during a split, and each write takes effect o
     // They start one after the other, because together they would starve the replicas.
     await writer.progress();
   }
+  await splitWithStall(cluster);
   await cluster.growTo(SHARDS);
   await Promise.all(Array.from(writers.values(), (writer) => writer.progress()));
 
@@ -126,7 +157,7 @@ test('cluster clients see no error during a split, and each write takes effect o
     await t.test(name, { skip: skipped.get(language) ?? false }, () =>
       (writers.get(name) as Writer).assertExact(cluster),
     );
-  await t.test('redis-cli --cluster check', { skip: withoutRedisCli }, async () => {
+  await t.test('redis-cli --cluster check', { skip: without('redis-cli') }, async () => {
     const { stdout } = await promisify(execFile)('redis-cli', [
       '--cluster',
       'check',
@@ -138,3 +169,26 @@ test('cluster clients see no error during a split, and each write takes effect o
     );
   });
 });
+
+test(
+  'by default, Lettuce 6 also refuses a node that joins a real Redis Cluster',
+  { skip: skipped.get('java') ?? without(REDIS) },
+  async (t) => {
+    const [first, second] = [await startRedisNode(t), await startRedisNode(t)];
+    await first.cluster('ADDSLOTSRANGE', '0', '16383');
+    await poll('the first node serves', first.isUp);
+    const { name, application } = inJava('Lettuce 6 by default');
+    const output: string[] = [];
+    const client = new ApplicationProcess(application, folderOf('java'), first.port, (line) =>
+      output.push(line),
+    );
+    t.after(() => client.stop());
+    assert.equal(await client.ask(0), '@ok', output.join('\n'));
+
+    await first.cluster('MEET', '127.0.0.1', String(second.port), second.busPort);
+    await poll('the second node serves', second.isUp);
+    for (const { cluster } of [second, first])
+      assert.equal(await cluster('SETSLOT', String(keySlot(`${name}:1`)), 'NODE', second.id), '+OK\r\n');
+    assert.match(await client.ask(1), /^@failed .* not known in the cluster view/);
+  },
+);

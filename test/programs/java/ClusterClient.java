@@ -1,6 +1,5 @@
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.cluster.ClusterClientOptions;
-import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.util.Scanner;
 import java.util.function.Consumer;
@@ -21,7 +20,7 @@ public class ClusterClient {
         switch (client) {
           case "Jedis" -> jedis();
           case "Lettuce 6" -> lettuce(true);
-          case "Lettuce 7" -> lettuce(false);
+          case "Lettuce 7", "Lettuce 6 by default" -> lettuce(false);
           default -> throw new IllegalArgumentException("there is no client " + client);
         };
     for (Scanner lines = new Scanner(System.in); lines.hasNextLine(); ) {
@@ -44,13 +43,11 @@ public class ClusterClient {
     };
   }
 
-  private static Consumer<String> lettuce(boolean isVersion6) {
+  private static Consumer<String> lettuce(boolean acceptsNewNodes) {
     var client = RedisClusterClient.create("redis://127.0.0.1:" + PORT);
     // By default, Lettuce 6 never refreshes its map, and refuses a redirection to a node that is not in it.
-    if (isVersion6) {
-      var refresh = ClusterTopologyRefreshOptions.builder().enableAllAdaptiveRefreshTriggers().build();
-      var options = ClusterClientOptions.builder().validateClusterNodeMembership(false);
-      client.setOptions(options.topologyRefreshOptions(refresh).build());
+    if (acceptsNewNodes) {
+      client.setOptions(ClusterClientOptions.builder().validateClusterNodeMembership(false).build());
     }
     var commands = client.connect().sync();
     return key -> {
