@@ -114,13 +114,50 @@ const CASES: Readonly<Record<string, (client: RawClient, scene: Scene) => Promis
     { other, links },
   ) => {
     await useResp3(client);
-    await match(client, 'CLIENT TRACKING ON REDIRECT 1', /^-ERR REDIRECT is not available .*\r\n$/);
     await ask(client, 'CLIENT TRACKING ON,GET b', '+OK,_');
     await ask(client, 'GET a', `${INVALIDATE_ALL},_`);
     await ask(other, 'INCR b', ':1');
     await ask(client, '', invalidate('b'));
     links.cut();
     await ask(client, '', `${INVALIDATE_ALL},${INVALIDATE_ALL}`);
+  },
+  'the target of a REDIRECT gets the invalidations of all shards': async (client, { other }) => {
+    const id = (await match(other, 'CLIENT ID', /^:\d+\r\n$/)).slice(1, -2);
+    const message = '*3,$7,message,$20,__redis__:invalidate';
+    await match(other, 'SUBSCRIBE __redis__:invalidate', /:1\r\n$/);
+    await match(client, 'CLIENT TRACKING ON REDIRECT 1', /^-ERR The client ID .* does not exist\r\n$/);
+    await ask(client, `CLIENT TRACKING ON REDIRECT ${id},GET b,GET a,GET d`, '+OK,$-1,$-1,$-1');
+    await ask(other, '', `${message},$-1`);
+    for (const key of ['a', 'b', 'd']) {
+      await ask(client, `INCR ${key}`, ':1');
+      await ask(other, '', `${message},*1,$1,${key}`);
+    }
+  },
+  'a RESP3 subscriber to notifications uses all shards, and closes if it may have missed one': async (
+    client,
+    { links },
+  ) => {
+    await useResp3(client);
+    await match(client, 'SUBSCRIBE __keyevent@0__:del', /:1\r\n$/);
+    await ask(client, 'CONFIG SET notify-keyspace-events Eg,INCR a,INCR b,INCR d', '+OK,:1,:1,:1');
+    await ask(client, 'CLIENT REPLY SKIP,DEL a', '>3,$7,message,$18,__keyevent@0__:del,$1,a');
+    await ask(client, 'CONFIG SET notify-keyspace-events "",INCR d', '+OK,:2');
+    links.cut();
+    await client.expectClosed();
+  },
+  'the idle timeout spares a client until its subscription at another shard ends': async (
+    client,
+    { gateway, other },
+  ) => {
+    await useResp3(client);
+    await ask(client, 'SUBSCRIBE n,INCR a', '>3,$9,subscribe,$1,n,:1,:1');
+    await ask(other, 'CONFIG SET timeout 1,INCR a', '+OK,:2');
+    await other.expectClosed();
+    await ask(client, 'UNSUBSCRIBE,INCR a', '>3,$11,unsubscribe,$1,n,:0,:3');
+    await client.expectClosed();
+    const last = await RawClient.open(gateway.port);
+    await ask(last, 'CONFIG SET timeout 0,QUIT', '+OK,+OK');
+    last.close();
   },
   'BCAST covers a shard that the client has never used': async (client, { other }) => {
     await useResp3(client);

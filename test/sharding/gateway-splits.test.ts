@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Redis } from 'ioredis';
-import { RawClient } from '../../node/src/resp/testing/raw-client.ts';
+import { RawClient, request } from '../../node/src/resp/testing/raw-client.ts';
 import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { LossyLinks } from '../gateway/testing/lossy-links.ts';
 import { installAll } from '../programs/testing/languages.ts';
+import { PushClient } from '../testing/push-client.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import type { Site } from '../testing/standby.ts';
@@ -87,4 +89,46 @@ test('plain ioredis and BullMQ clients notice neither splits nor crashes', async
   assert.equal(await gateway.metric('shard_available'), 4);
   for (const reason of ['replica', 'not_resumable', 'quorum_timeout', 'memory'])
     assert.equal(await gateway.metric('closed_connections_total', reason), 0, reason);
+});
+
+test('a command for all shards runs once, although a split falls between it and its reply', async (t) => {
+  const cluster = await ShardedCluster.start(t, { shards: 1 });
+  const split = await cluster.beginSplit();
+  const links = await LossyLinks.start(
+    t,
+    [split.source, split.target].map((site) => site.cluster.address(0).redisPort),
+  );
+  const gateway = await RealGateway.start(links.ports, { t });
+  const [flusher, loader] = [await RawClient.open(gateway.port), await RawClient.open(gateway.port)];
+  for (const client of [flusher, loader]) {
+    t.after(() => client.close());
+    await client.ask('DEL b\r\n', ':0\r\n');
+  }
+  links.loseOutput();
+  flusher.send('FLUSHDB\r\n');
+  loader.send(request('FUNCTION', 'LOAD', "#!lua name=once\nredis.register_function('f', function() end)"));
+  await Promise.all([links.hasLost('+OK'), links.hasLost('once')]);
+  await split.finish();
+  const direct = await PushClient.open(t, cluster.address(1).clusterPort);
+  assert.equal(await direct.ask('INCR a'), 1);
+  links.cut();
+  await Promise.all([flusher.expect('+OK\r\n'), loader.expect('$4\r\nonce\r\n')]);
+  assert.equal(await direct.ask('INCR a'), 2);
+});
+
+test('a client-side cache is invalidated when its key moves, and when it changes afterwards', async (t) => {
+  const cluster = await ShardedCluster.start(t, { shards: 0 });
+  const { port } = await RealGateway.start(cluster.shard(0).cluster, { t });
+  const open = (): Promise<PushClient> => PushClient.open(t, port);
+  const [plain, broadcast, redirecting, target] = await Promise.all([open(), open(), open(), open()]);
+  await plain.ask('CLIENT TRACKING ON', 'GET a');
+  await broadcast.ask('CLIENT TRACKING ON BCAST');
+  await redirecting.ask(`CLIENT TRACKING ON REDIRECT ${Number(await target.ask('CLIENT ID'))}`, 'GET a');
+  await cluster.growTo(2);
+  for (const cache of [plain, broadcast, target]) await cache.through('invalidate all');
+  // The second one shows that the client has reached the new shard.
+  await broadcast.through('invalidate all');
+  for (const reader of [plain, redirecting]) await reader.ask('GET a');
+  await plain.ask('INCR a');
+  for (const cache of [plain, broadcast, target]) await cache.through('invalidate a');
 });

@@ -23,7 +23,7 @@ export class CarriedState {
   }
 
   get isSubscribed(): boolean {
-    return (this.fields.subscriptions ?? null) !== null;
+    return (this.fields.subscriptions ?? null) !== null || this.fields.isAnchored === true;
   }
 
   /** Whether the shard sends pushes that the client relies on. */
@@ -42,8 +42,8 @@ export class CarriedState {
   updatedFrom(latest: CarriedState, answered: number): CarriedState {
     const hasChoices = latest.fields.choices?.some(([position]) => position > answered) === true;
     if (latest.text === '' || (!hasChoices && this.#commonText() === latest.#commonText())) return this;
-    const { sessionId = null, subscriptions = null } = this.fields;
-    return new CarriedState(JSON.stringify({ ...latest.fields, sessionId, subscriptions }));
+    const { sessionId = null, subscriptions = null, isAnchored } = this.fields;
+    return new CarriedState(JSON.stringify({ ...latest.fields, sessionId, subscriptions, isAnchored }));
   }
 
   /** Asks for a new session. That is safe only if no unanswered request can have run at the shard. */
@@ -53,7 +53,13 @@ export class CarriedState {
   }
 
   #commonText(): string {
-    return (this.#common ??= JSON.stringify({ ...this.fields, sessionId: 0, subscriptions: 0, choices: 0 }));
+    return (this.#common ??= JSON.stringify({
+      ...this.fields,
+      sessionId: 0,
+      subscriptions: 0,
+      choices: 0,
+      isAnchored: undefined,
+    }));
   }
 }
 

@@ -247,6 +247,10 @@ export class Connection implements RoutedConnection, BufferUser {
     this.place();
   }
 
+  forwardInvalidation(keys: readonly string[] | null): void {
+    this.#router?.legs.forwardInvalidation(keys);
+  }
+
   endedByReplica(detail: string): void {
     if (this.#hasInputEnded) this.end('application', detail);
     else this.end(this.#isDraining() ? 'shutdown' : 'replica', detail);
@@ -305,7 +309,9 @@ export class Connection implements RoutedConnection, BufferUser {
 
     if (this.isWaiting) this.#waitedMs += elapsedMs;
     else if (this.#sinceChangeMs >= SETTLE_MS) this.#waitedMs = 0;
-    if (this.isOpen && this.#waitedMs >= options.quorumTimeoutMs)
+    // Replies from one shard must not hide that the pushes of another are missing.
+    const waitedMs = Math.max(this.#waitedMs, this.#router?.legs.waitedMs ?? 0);
+    if (this.isOpen && waitedMs >= options.quorumTimeoutMs)
       return this.end(
         'quorum_timeout',
         `no replica with a quorum served it for ${options.quorumTimeoutMs} ms`,

@@ -124,6 +124,10 @@ export class Link implements ReplicaFrames {
     if (stream !== undefined) stream.coveredSlot = lastSlot;
   }
 
+  invalidate(stream: number, keys: readonly string[] | null): void {
+    this.#streams.get(stream)?.owner.forwardInvalidation(keys);
+  }
+
   status(status: LinkStatus): void {
     if (this.#isClosed) return;
     this.#noteFrame();

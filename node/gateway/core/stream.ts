@@ -10,6 +10,7 @@ export interface StreamOwner {
   sendInput(): void;
   move(reason: MoveReason, detail: string): void;
   redirected(slot: number): void;
+  forwardInvalidation(keys: readonly string[] | null): void;
   endedByReplica(detail: string): void;
 }
 
@@ -31,6 +32,7 @@ export class Stream {
   #hasFinished = false;
   #isDraining = false;
   #visitAfter = -1;
+  #listensElsewhere = false;
 
   /** The stream adds itself to `congested` when it has to wait for the socket. */
   constructor(number: number, owner: StreamOwner, socket: LinkSocket, congested: Set<Stream>) {
@@ -135,7 +137,20 @@ export class Stream {
   enter(owner: StreamOwner, reentry: Reentry): void {
     this.owner = owner;
     this.startedAt = reentry.answered;
+    this.#listensElsewhere = false;
     this.#socket.frames.enter(this.number, reentry);
+  }
+
+  listen(): void {
+    if (!this.#listensElsewhere) this.#socket.frames.listen(this.number);
+    this.#listensElsewhere = true;
+  }
+
+  /** Returns false if the link has no room for the frame. */
+  invalidate(keys: readonly string[] | null): boolean {
+    if (this.#socket.isCongested) return false;
+    this.#socket.frames.invalidate(this.number, keys);
+    return true;
   }
 
   visit(after: number): void {

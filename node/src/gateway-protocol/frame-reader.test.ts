@@ -43,6 +43,9 @@ const FROM_GATEWAY: RecordedFrame[] = [
   ['abandon', 6],
   ['close', 7],
   ['park', 8],
+  ['listen', 8],
+  ['invalidate', 8, ['a', '']],
+  ['invalidate', 8, null],
   ['enter', 8, { replayFrom: 3, answered: 4, blockedMs: 5, keepsWatches: true, state: '{}' }],
   ['visit', 8, 4],
   [

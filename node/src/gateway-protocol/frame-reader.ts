@@ -6,7 +6,7 @@ import { FrameBody, MalformedFrame, NO_BYTES } from './frame-body.ts';
 import {
   type Checkpoint,
   type ConnectionRange,
-  type CreditFrames,
+  type CommonFrames,
   FRAME_TYPE,
   type GatewayFrames,
   HEADER_BYTES,
@@ -118,6 +118,8 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         return handler.enter(body.number(), body.last(readReentry(body)));
       case FRAME_TYPE.visit:
         return handler.visit(body.number(), body.last(body.number()));
+      case FRAME_TYPE.listen:
+        return handler.listen(body.last(body.number()));
       case FRAME_TYPE.renew: {
         const highestConnection = body.number();
         return handler.renew(highestConnection, body.last(readRanges(body, highestConnection)));
@@ -129,7 +131,7 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         body.expectEnd();
         return handler.goodbye();
       default:
-        return decodeCredit(type, body, handler);
+        return decodeCommon(type, body, handler);
     }
   }
 }
@@ -157,12 +159,12 @@ export class ReplicaFrameReader extends FrameReader<ReplicaFrames> {
       case FRAME_TYPE.status:
         return handler.status(body.last(readStatus(body)));
       default:
-        return decodeCredit(type, body, handler);
+        return decodeCommon(type, body, handler);
     }
   }
 }
 
-function decodeCredit(type: number, body: FrameBody, handler: CreditFrames): void {
+function decodeCommon(type: number, body: FrameBody, handler: CommonFrames): void {
   switch (type) {
     case FRAME_TYPE.credit:
       return handler.credit(body.number(), body.last(body.number()));
@@ -170,6 +172,8 @@ function decodeCredit(type: number, body: FrameBody, handler: CreditFrames): voi
       return handler.reclaim(body.last(body.number()));
     case FRAME_TYPE.release:
       return handler.release(body.number(), body.last(body.number()));
+    case FRAME_TYPE.invalidate:
+      return handler.invalidate(body.number(), body.last(readKeys(body)));
     default:
       throw new MalformedFrame(`a frame has the type ${type}, which is not defined for its direction`);
   }
@@ -180,6 +184,11 @@ function frameBytes(chunk: Buffer, offset: number): number {
   if (bytes > BODY_BYTES_MAX)
     throw new MalformedFrame(`the body of a frame has ${bytes} bytes, but the limit is ${BODY_BYTES_MAX}`);
   return HEADER_BYTES + bytes;
+}
+
+function readKeys(body: FrameBody): string[] | null {
+  const keys = body.list(() => body.text('key', BODY_BYTES_MAX));
+  return keys.length === 0 ? null : keys;
 }
 
 function readOpening(body: FrameBody): Opening {

@@ -5,6 +5,7 @@ import {
   FRAME_TYPE,
   type GatewayFrames,
   type LinkStatus,
+  NUMBER_BYTES,
   type Opening,
   OUTPUT_FLAG,
   type Reentry,
@@ -43,6 +44,12 @@ class FrameWriter {
 
   release(stream: number, bytes: number): void {
     this.frame(FRAME_TYPE.release, number(stream) + number(bytes));
+  }
+
+  invalidate(stream: number, keys: readonly string[] | null): void {
+    const fits =
+      keys !== null && keys.reduce((sum, key) => sum + NUMBER_BYTES + key.length, 0) <= PAYLOAD_BYTES_MAX;
+    this.frame(FRAME_TYPE.invalidate, number(stream) + list(fits ? keys : [], text));
   }
 
   protected frame(type: number, body: string): void {
@@ -102,6 +109,10 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
 
   visit(stream: number, after: number): void {
     this.frame(FRAME_TYPE.visit, number(stream) + number(after));
+  }
+
+  listen(stream: number): void {
+    this.frame(FRAME_TYPE.listen, number(stream));
   }
 
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void {

@@ -91,17 +91,22 @@ export interface LinkStatus {
 }
 
 /** The frames that both sides send. Credit is the payload that a side may still send on a stream. */
-export interface CreditFrames {
+export interface CommonFrames {
   /** Adds to the credit of the other side. */
   credit(stream: number, bytes: number): void;
   /** Asks the other side to release its credit beyond `INITIAL_CREDIT_BYTES`. */
   reclaim(stream: number): void;
   /** Gives up credit. It answers each `reclaim`, possibly with 0 bytes. */
   release(stream: number, bytes: number): void;
+  /**
+   * An invalidation for the client's `REDIRECT` target, which the gateway passes from another shard to shard 0.
+   * Null means all keys, and replaces a list that is too long.
+   */
+  invalidate(stream: number, keys: readonly string[] | null): void;
 }
 
 /** The frames that a gateway sends. `confirmed` counts the checkpoints of the stream that it has adopted. */
-export interface GatewayFrames<Bytes = string> extends CreditFrames {
+export interface GatewayFrames<Bytes = string> extends CommonFrames {
   /** The numbers of the streams of a link must increase. */
   open(stream: number, opening: Opening): void;
   data(stream: number, confirmed: number, bytes: Bytes): void;
@@ -119,6 +124,8 @@ export interface GatewayFrames<Bytes = string> extends CreditFrames {
   enter(stream: number, reentry: Reentry): void;
   /** The gateway takes the request after this position to all shards. It sends nothing behind it. */
   visit(stream: number, after: number): void;
+  /** The client subscribes at another shard, so it does not count as idle until the next `enter`. */
+  listen(stream: number): void;
   /** Keeps the listed sessions alive and ends the others up to `highestConnection`. The ranges ascend. */
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
   ping(): void;
@@ -127,7 +134,7 @@ export interface GatewayFrames<Bytes = string> extends CreditFrames {
 }
 
 /** The frames that a replica sends. */
-export interface ReplicaFrames extends CreditFrames {
+export interface ReplicaFrames extends CommonFrames {
   /** The checkpoint follows the bytes, which may be empty. Only the bytes use credit. */
   output(stream: number, bytes: string, checkpoint: Checkpoint | undefined): void;
   /** The replica has accepted the stream, and has attached its session if it is resumed. */
@@ -175,6 +182,8 @@ export const FRAME_TYPE = {
   visit: 21,
   redirect: 22,
   covered: 23,
+  listen: 24,
+  invalidate: 25,
 } as const;
 
 export const OUTPUT_FLAG = {

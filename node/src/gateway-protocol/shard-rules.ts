@@ -51,4 +51,6 @@ export interface StateFields {
   readonly sessionId: number | null;
   readonly choices: readonly (readonly [position: number, words: readonly string[]])[];
   readonly subscriptions: object | null;
+  /** Set if the client gets pushes that only the present replica has, such as keyspace notifications. */
+  readonly isAnchored?: true | undefined;
 }

@@ -85,9 +85,12 @@ export class GatewayConnection extends Connection {
     this.#port = port;
   }
 
+  /** The shard that the connection uses decides whether it is idle. */
+  override get expectsOutput(): boolean {
+    return this.#stream.isParked || this.#stream.listensElsewhere || super.expectsOutput;
+  }
+
   override cut(reason: CutReason, why?: string): void {
-    // The shard that the connection uses decides whether it is idle.
-    if (reason === 'idle' && this.#stream.isParked) return;
     if (reason === 'no-quorum') this.interrupt('this replica has no quorum');
     // The credentials of a resumed connection may only be waiting to be checked.
     else if (reason === 'unauthenticated' && !this.#stream.isAttached)

@@ -10,6 +10,8 @@ export class Legs {
   readonly #parts: RoutingParts;
   readonly #parked = new Map<Shard, ParkedLeg>();
   #isBetweenShards = false;
+  /** An invalidation could not be sent to shard 0, so all keys are invalidated as soon as possible. */
+  #owesInvalidation = false;
 
   constructor(parts: RoutingParts) {
     this.#parts = parts;
@@ -36,6 +38,17 @@ export class Legs {
 
   get isWaiting(): boolean {
     return this.#parked.values().some((parked) => parked.isWaiting);
+  }
+
+  get waitedMs(): number {
+    return this.#parked.values().reduce((longest, { waitedMs }) => Math.max(longest, waitedMs), 0);
+  }
+
+  /** Only shard 0 knows the target of a `REDIRECT`. A new stream there invalidates all keys by itself. */
+  forwardInvalidation(keys: readonly string[] | null): void {
+    const { connection, shards } = this.#parts;
+    const leg = this.current === shards.first ? connection.leg : this.#parked.get(shards.first)?.leg;
+    this.#owesInvalidation = leg?.stream?.invalidate(this.#owesInvalidation ? null : keys) === false;
   }
 
   /** Parks the current leg. No request after `answered` may have run at its shard, or be able to. */
@@ -73,6 +86,8 @@ export class Legs {
         if (shard !== own && !this.#parked.has(shard)) this.#add(shard).follow(state);
     }
     for (const parked of this.#parked.values()) parked.tick(elapsedMs);
+    if (this.#owesInvalidation) this.forwardInvalidation(null);
+    if ((this.subscribed ?? own) !== own) connection.leg.stream?.listen();
   }
 
   close(): void {

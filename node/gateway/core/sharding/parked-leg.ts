@@ -13,6 +13,8 @@ import { isServed, leaveStream, type Leg, type RoutingParts } from './routed-con
 
 export class ParkedLeg implements StreamOwner {
   readonly leg: Leg;
+  /** How long the client has been without the pushes that it expects from the shard. */
+  waitedMs = 0;
   readonly #parts: RoutingParts;
   readonly #answered: number;
   /** The beginning of a push. */
@@ -74,6 +76,7 @@ export class ParkedLeg implements StreamOwner {
     const { leg } = this;
     const { usable } = leg.shard.replicas;
     this.#ageMs += elapsedMs;
+    this.waitedMs = this.isWaiting ? this.waitedMs + elapsedMs : 0;
     if (leg.stream === undefined) return this.#reopen();
     if (this.#ageMs >= SETTLE_MS) {
       this.#shortStreams = 0;
@@ -116,6 +119,10 @@ export class ParkedLeg implements StreamOwner {
 
   redirected(): void {
     this.move();
+  }
+
+  forwardInvalidation(keys: readonly string[] | null): void {
+    this.#parts.connection.forwardInvalidation(keys);
   }
 
   endedByReplica(detail: string): void {

@@ -143,3 +143,33 @@ test('a gateway starts while shard 0 is down', () => {
   const lower = new PlayedReplica(gateway, { id: 1, ...LOWER });
   assert.deepEqual([lower.closeReason, gateway.isAvailable, application.isClosed], [undefined, true, false]);
 });
+
+const TRACKING = { state: JSON.stringify({ user: 'default', protocol: 3, tracking: [] }) };
+
+test('replies from one shard do not keep a cache alive that another shard can no longer invalidate', () => {
+  const { bench, lower, upper } = twoShards();
+  const { connection } = bench.connect('GET a\nGET b\n');
+  upper.send(1, 'A', 6, TRACKING);
+  upper.link.closed();
+  for (let second = 0; second < 30; second += 1) {
+    assert.deepEqual(bench.closings, []);
+    lower.send(2, 'B', 12 + 6 * second);
+    connection.receive('GET b\n');
+    bench.pass(1_000);
+  }
+  bench.pass(200);
+  assert.deepEqual(bench.closings, ['quorum_timeout']);
+});
+
+test('invalidations for a congested link to shard 0 become one invalidation of all keys', () => {
+  const { bench, lower, upper } = twoShards();
+  bench.connect('GET b\nGET a\n');
+  lower.send(1, 'B', 6, TRACKING);
+  for (const key of ['a', 'd', 'e']) {
+    upper.link.invalidate(1, [key]);
+    lower.isCongested = true;
+  }
+  lower.isCongested = false;
+  bench.pass(200);
+  assert.deepEqual(lower.stream(1).signals, ['park', 'invalidate a', 'invalidate all']);
+});

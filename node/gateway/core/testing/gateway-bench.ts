@@ -132,6 +132,8 @@ export class PlayedReplica implements LinkSocket {
     park: (number) => this.stream(number).signals.push('park'),
     enter: (number, reentry) => (this.stream(number).reentry = reentry),
     visit: (number, after) => this.stream(number).signals.push(`visit ${after}`),
+    listen: (number) => this.stream(number).signals.push('listen'),
+    invalidate: (number, keys) => this.stream(number).signals.push(`invalidate ${keys?.join(' ') ?? 'all'}`),
     renew: (highest, ranges) => this.renewals.push([highest, ranges]),
     ping: () => undefined,
     goodbye: () => undefined,

@@ -9,7 +9,7 @@ import type { Effects } from '../database/changes/effects.ts';
 import { type Command, fitsArity } from '../declaration/command.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
-import { isRerouted } from '../sharding/refusals.ts';
+import { isRerouted, SPLIT_PENDING } from '../sharding/refusals.ts';
 import { KEPT_READ_BYTES_MAX, keptReplyBytesMax } from '../state/gateway-limits.ts';
 import type { ResumableSession } from '../state/gateways.ts';
 import { replyText, replyTextLength } from '../state/reply-text.ts';
@@ -33,6 +33,12 @@ export class NoRoom extends ErrorReply {
 /** The room that every write needs in advance. It covers a status, a usual error, or a list of numbers. */
 const SHORT_REPLY_BYTES = 256;
 const REPLY_BYTES_PER_ARGUMENT = 8;
+
+/**
+ * A gateway takes these writes to all shards. They wait while a range is given, because the target may or may
+ * not replay what is logged then.
+ */
+const FOR_ALL_SHARDS = /^kv\.(?:script|function|acl|config|session)\./;
 
 /** Determines what happens if the reply does not fit. */
 type RequestKind =
@@ -72,6 +78,7 @@ export class SessionRequest {
   readonly #position: number;
   readonly #code: number;
   readonly #changesOnlyKeys: boolean;
+  readonly #awaitsSplit: boolean;
   readonly #revision: number;
   readonly #effectsMark: number;
   readonly #replyBytesMax: number;
@@ -95,6 +102,7 @@ export class SessionRequest {
     this.#position = position;
     this.#code = code;
     this.#changesOnlyKeys = command.scope === 'keyspace';
+    this.#awaitsSplit = store.state.shard?.isSplitPending === true && FOR_ALL_SHARDS.test(command.name);
     this.#revision = store.state.revision;
     this.#effectsMark = store.effects.mark();
     this.#replyBytesMax = keptReplyBytesMax(budgetBytes);
@@ -106,6 +114,7 @@ export class SessionRequest {
     this.#store.units.holdCommit();
     if (this.kind === 'localRead') return UNKEPT_READ;
     if (this.kind === 'read') return undefined;
+    if (this.#awaitsSplit) return SPLIT_PENDING;
     const shortBytes = SHORT_REPLY_BYTES + REPLY_BYTES_PER_ARGUMENT * this.args.length;
     const neededBytes = Math.min(this.#replyBytesMax, shortBytes);
     return neededBytes > this.#roomBytes ? new NoRoom(neededBytes) : undefined;
@@ -156,6 +165,7 @@ export class SessionRequest {
     this.#store.work.charge(text.length / COPIED_BYTES);
     this.#store.state.gateways.keep(this.#session, this.#position, text);
     this.#session.wait = undefined;
+    this.#session.lastHashSlot = this.#store.state.shard?.ownership.slots.last;
     return true;
   }
 

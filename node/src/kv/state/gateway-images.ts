@@ -4,6 +4,7 @@
  *     table    last number
  *     gateway  id, timeout, renewal
  *     session  connection, id, user, client id, attempt, handle, executed
+ *     range    last hash slot
  *     wait     position, process, number, ticket
  *     piece    a part of the next reply, if that is long
  *     reply    position, the rest of its text
@@ -31,6 +32,7 @@ export function gatewaysImage(table: Gateways): Iterable<GatewayItem> {
     for (const session of gateway.sessions.values()) {
       const { connection, id, user, clientId, attempt, handle, executed, wait } = session;
       parts.push(['session', connection, id, user, clientId, attempt, handle, executed]);
+      if (session.lastHashSlot !== undefined) parts.push(['range', session.lastHashSlot]);
       if (wait !== undefined) parts.push(['wait', wait.position, wait.process, wait.number, wait.ticket]);
       for (const kept of keptReplies(session)) parts.push(kept);
     }
@@ -64,6 +66,7 @@ export class GatewaysRestorer {
     if (kind === 'table') this.#table.lastNumber = Number(first);
     else if (kind === 'gateway') this.#gateway = this.#table.addGateway(first, Number(second), Number(third));
     else if (kind === 'session') this.#session = this.#restoreSession(fields);
+    else if (kind === 'range') this.#owner().lastHashSlot = Number(first);
     else if (kind === 'piece') this.#pieces += first;
     else if (kind === 'wait')
       this.#owner().wait = {

@@ -53,6 +53,8 @@ export interface ResumableSession extends SessionIdentity {
   handle: number;
   /** The position of the last executed request, or 0. */
   executed: number;
+  /** The last hash slot that the shard had when that request ran. Undefined if there were no shards. */
+  lastHashSlot: number | undefined;
   wait: SessionWait | undefined;
   keptBytes: number;
   oldest: KeptReply | undefined;
@@ -139,6 +141,7 @@ export class Gateways {
       attempt: 0,
       handle: NO_HANDLE,
       executed: 0,
+      lastHashSlot: undefined,
       wait: undefined,
       keptBytes: 0,
       oldest: undefined,

@@ -4,6 +4,7 @@
  * flight behind it. The session waits for their outcomes, and then sends them again.
  */
 import assert from 'node:assert/strict';
+import { ALL_SLOTS } from '../../../lib/sharding/ownership.ts';
 import { SESSION_GONE, SESSION_MOVED } from '../../kv/commands/internal/gateways.ts';
 import { FENCED, NoRoom, OUT_OF_TURN, UNKEPT_READ } from '../../kv/execution/session-request.ts';
 import { keptReplyBytesMax } from '../../kv/state/gateway-limits.ts';
@@ -100,6 +101,11 @@ export class LocalSession implements AttachedSession, RequestOwner {
 
   isKept(position: number): boolean {
     return position <= this.#lastKept && position !== this.#lastUnkept && this.#failure === undefined;
+  }
+
+  lastHashSlotAt(position: number): number | undefined {
+    const { stored } = this;
+    return stored?.executed === position ? (stored.lastHashSlot ?? ALL_SLOTS.last) : undefined;
   }
 
   confirm(position: number): void {

@@ -60,6 +60,8 @@ export interface AttachedSession {
   write(position: number, code: number, args: readonly string[], sink: ReplySink, token: number): void;
   /** Whether a resumption would get the same reply. It is valid while the request's sink is being settled. */
   isKept(position: number): boolean;
+  /** If this is the last request that has run, returns the last hash slot that the shard had at the time. */
+  lastHashSlotAt(position: number): number | undefined;
   /** Reports that the gateway has the replies up to `position`. */
   confirm(position: number): void;
   /**

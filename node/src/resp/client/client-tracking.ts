@@ -48,7 +48,8 @@ export class ClientTracking implements Cache, TrackingMode {
     this.isRedirectBroken = false;
     this.isException = false;
     this.#isRedirectRemote = options.redirect !== 0 && !this.#caller.server.clients.has(options.redirect);
-    this.#caller.server.clients.get(options.redirect)?.forbidResumption();
+    if (this.#caller.client.forwardInvalidation === undefined)
+      this.#caller.server.clients.get(options.redirect)?.forbidResumption();
     this.#broker.tracking.open(this, prefixes);
   }
 
@@ -90,7 +91,8 @@ export class ClientTracking implements Cache, TrackingMode {
     const { redirect } = this.options;
     if (redirect === 0) {
       if (client.protocol === 3) pushInvalidation(connection, keys);
-    } else if (this.#isRedirectRemote) {
+    } else if (client.forwardInvalidation !== undefined) client.forwardInvalidation(keys);
+    else if (this.#isRedirectRemote) {
       if (this.isRedirectBroken || this.#broker.redirects.send(redirect, keys ?? [])) return;
       // The target may still be connected to its replica, and would not notice the lost invalidation.
       this.isRedirectBroken = true;

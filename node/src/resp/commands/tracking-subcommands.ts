@@ -65,7 +65,7 @@ function switchTracking(caller: Caller, args: readonly string[]): ClientReply {
   return OK;
 }
 
-function parseRequest({ server }: Caller, args: readonly string[]): Request {
+function parseRequest({ client, server }: Caller, args: readonly string[]): Request {
   const prefixes: string[] = [];
   let redirect = 0;
   const { BCAST, OPTIN, OPTOUT, NOLOOP } = new ArgumentReader(args, 2).options({
@@ -78,7 +78,8 @@ function parseRequest({ server }: Caller, args: readonly string[]): Request {
       const text = reader.next();
       if (redirect !== 0) refuse(new ErrorReply('ERR A client can only redirect to a single other client'));
       redirect = Number(integerArgument(text));
-      if (!server.clients.has(redirect) && !server.replica.broker.redirects.has(redirect))
+      const isLocal = client.forwardInvalidation === undefined;
+      if (isLocal && !server.clients.has(redirect) && !server.replica.broker.redirects.has(redirect))
         refuse(new ErrorReply('ERR The client ID you want redirect to does not exist'));
     },
   });

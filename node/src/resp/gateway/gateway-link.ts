@@ -238,6 +238,15 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     if (stream !== undefined) stream.visitAfter = after;
   }
 
+  listen(id: number): void {
+    const stream = this.#streams.get(id);
+    if (stream !== undefined) stream.listensElsewhere = true;
+  }
+
+  invalidate(id: number, keys: readonly string[] | null): void {
+    this.#streams.get(id)?.receiveInvalidation(keys);
+  }
+
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void {
     this.#renewal = [highestConnection, liveRanges];
   }

@@ -31,9 +31,12 @@ export interface GatewayStream extends ClientTransport {
   readonly visitAfter: number;
   /** The listener is called when the connection returns from other shards, before its further input. */
   onEntered(listener: (reentry: Reentry) => void): void;
-  /** See `ReplicaFrames` for these two. After `redirect`, the stream counts as detached. */
+  /** The listener gets the invalidations of other shards, for the client's `REDIRECT` target. */
+  onInvalidated(listener: (keys: readonly string[] | null) => void): void;
+  /** See `ReplicaFrames` for these three. After `redirect`, the stream counts as detached. */
   redirect(slot: number): void;
   covered(lastSlot: number): void;
+  invalidate(keys: readonly string[] | null): void;
   /** Adds a checkpoint after all output so far. Returns its number, which starts at 1. */
   checkpoint(checkpoint: Checkpoint): number;
   /** The listener is called when `confirmed` grows, before any input that came with the confirmation. */

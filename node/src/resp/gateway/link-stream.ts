@@ -45,6 +45,8 @@ export class LinkStream implements GatewayStream {
   isAttached = false;
   /** True while the connection uses another shard. */
   isParked = false;
+  /** True if the client subscribes at another shard. */
+  listensElsewhere = false;
   visitAfter = -1;
   readonly #link: StreamCarrier;
   readonly #window: InputWindow;
@@ -53,6 +55,9 @@ export class LinkStream implements GatewayStream {
   #listener: TransportListener | undefined;
   #onConfirmed: ((confirmed: number) => void) | undefined;
   #onEntered: ((reentry: Reentry) => void) | undefined;
+  #onInvalidated: ((keys: readonly string[] | null) => void) | undefined;
+  /** The link had no room for an invalidation, so all keys are invalidated when it has. */
+  #owesInvalidation = false;
   #checkpoints = 0;
   #held: HeldInput | undefined;
   /** `finishing` lasts from the frame `finish` until the connection has received all input. */
@@ -101,6 +106,18 @@ export class LinkStream implements GatewayStream {
 
   onEntered(listener: (reentry: Reentry) => void): void {
     this.#onEntered = listener;
+  }
+
+  onInvalidated(listener: (keys: readonly string[] | null) => void): void {
+    this.#onInvalidated = listener;
+  }
+
+  invalidate(keys: readonly string[] | null): void {
+    if (this.ending !== undefined) return;
+    const hasRoom = this.#link.roomBytes > 0;
+    if (hasRoom) this.#link.frames.invalidate(this.id, this.#owesInvalidation ? null : keys);
+    else this.#link.awaitRoom(this);
+    this.#owesInvalidation = !hasRoom;
   }
 
   covered(lastSlot: number): void {
@@ -197,8 +214,12 @@ export class LinkStream implements GatewayStream {
   enter(reentry: Reentry): void {
     if (!this.isParked || !this.isAttached || this.#held !== undefined)
       throw new MalformedFrame(`stream ${this.id} is entered, but must first be attached, idle and parked`);
-    this.isParked = false;
+    this.isParked = this.listensElsewhere = false;
     if (!this.isOutputEnded) this.#onEntered?.(reentry);
+  }
+
+  receiveInvalidation(keys: readonly string[] | null): void {
+    if (this.ending === undefined) this.#onInvalidated?.(keys);
   }
 
   finish(): void {
@@ -275,6 +296,7 @@ export class LinkStream implements GatewayStream {
 
   sendOutput(): void {
     const output = this.#output;
+    if (this.#owesInvalidation) this.invalidate(null);
     output.send(this.#link.frames, this.id, this.#link.roomBytes);
     if (output.canSend) this.#link.awaitRoom(this);
     // The session ends with the stream, so the gateway must have the last replies by then.

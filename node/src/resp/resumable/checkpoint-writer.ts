@@ -21,6 +21,7 @@ export interface StateChange {
 
 /** The facts that a checkpoint reports as they are now, whatever its position. */
 export interface CheckpointSource {
+  readonly isSharded: boolean;
   /** Returns null unless the connection has a session for this user. */
   sessionIdOf(user: string | null): number | null;
   /** Whether the request after `answered` is blocked. */
@@ -52,6 +53,7 @@ export class CheckpointWriter {
   #stateText = '';
   #isStateStale = true;
   #isDue = false;
+  #isRedirectTarget = false;
   /** The number of the checkpoint with the last announcement, or infinity until that has been written. */
   #announcement = 0;
 
@@ -76,6 +78,12 @@ export class CheckpointWriter {
   announce(): void {
     this.#isDue = this.#isStateStale = true;
     this.#announcement = Number.POSITIVE_INFINITY;
+  }
+
+  /** Notes that the client receives the invalidations of another, which a move would lose. */
+  anchor(): void {
+    this.#isRedirectTarget = true;
+    this.announce();
   }
 
   addChange(change: StateChange): void {
@@ -163,10 +171,13 @@ export class CheckpointWriter {
     const changedText = this.#updateState();
     const { state, transactionStart: replayFrom = answered } = this.#current;
     const fits = this.#stateText.length <= STATE_BYTES_MAX;
+    const isAnchored = this.#isAnchored();
+    // An anchored stream can still be parked. If it is lost, the next replica refuses its state.
+    const mayPark = isAnchored && state.protocol === 3 && this.#source.isSharded;
     const isResumable =
       fits &&
       state.isResumable &&
-      this.#bookmark?.isResumable !== false &&
+      (!isAnchored || mayPark) &&
       this.#source.isResumableAt(answered, replayFrom);
     const announces = this.#announcement === Number.POSITIVE_INFINITY;
     const number = this.#stream.checkpoint({
@@ -176,7 +187,7 @@ export class CheckpointWriter {
       // A long reply may take much of the memory for kept replies.
       wantsConfirmation: announces || offset - this.#checkpointedBytes > PAYLOAD_BYTES_MAX,
       isBlocked: this.#source.isBlockedAfter(answered),
-      isPinned: !isResumable || isPinned(state) || this.#bookmark?.saved !== undefined,
+      isPinned: !isResumable || isAnchored || isPinned(state) || this.#bookmark?.saved !== undefined,
       isResumable,
     });
     if (announces) this.#announcement = number;
@@ -184,6 +195,10 @@ export class CheckpointWriter {
     this.#unconfirmed.push({ number, answered });
     this.#checkpointedBytes = offset;
     this.#isDue = false;
+  }
+
+  #isAnchored(): boolean {
+    return this.#isRedirectTarget || this.#bookmark?.isResumable === false;
   }
 
   /** Advances the state to `#answered`, and returns its text if that has changed. */
@@ -200,7 +215,8 @@ export class CheckpointWriter {
     const { state } = this.#current;
     const sessionId = this.#source.sessionIdOf(state.user);
     const subscriptions = this.#bookmark?.saved ?? null;
-    const text = encodeState({ ...state, sessionId, choices: this.#choices, subscriptions });
+    const isAnchored = this.#isAnchored() || undefined;
+    const text = encodeState({ ...state, sessionId, choices: this.#choices, subscriptions, isAnchored });
     if (text === this.#stateText) return undefined;
     this.#stateText = text;
     return text;

@@ -178,6 +178,7 @@ const FIELD_CHECKS: Readonly<Record<keyof SavedState, (value: unknown) => boolea
   isWatching: isBoolean,
   isTransactionFailed: isBoolean,
   isResumable: (value) => value === true,
+  isAnchored: (value) => value === undefined || value === true,
   sessionId: (value) => value === null || (Number.isSafeInteger(value) && (value as number) >= 0),
   choices: (value) => Array.isArray(value) && value.every(isChoice),
   subscriptions: (value) => value === null || isSavedSubscriptions(value),

@@ -39,6 +39,7 @@ export type Handling = 'executed' | 'queued' | 'refused' | 'skipped';
 const FIRST_POSITION_MAX = 2 ** 47;
 
 const MISMATCH = 'the repeated requests do not match those that were executed before the connection moved';
+const LOST_PUSHES = 'it has lost a replica whose pushes no other replica can repeat';
 const LATE_SUBSCRIPTION =
   'a subscription began just before the connection moved, and may have missed messages';
 
@@ -90,6 +91,8 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     };
     this.#writer = new CheckpointWriter(stream, this, this.#latest);
     caller.client.isBehindGateway = true;
+    if ((this.#ownership()?.shard ?? 0) !== 0)
+      caller.client.forwardInvalidation = (keys) => stream.invalidate(keys);
     parts.replies.encodingListener = this;
     parts.wait.begin('resumption');
   }
@@ -100,12 +103,14 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     const { attempt, answered, state } = this.#stream.opening;
     this.#stream.onConfirmed((number) => this.#confirmed(number));
     this.#stream.onEntered((reentry) => this.#enter(reentry));
+    this.#stream.onInvalidated((keys) => this.#caller.client.tracking?.invalidate(keys));
     if (answered > FIRST_POSITION_MAX)
       return this.holder.end(`its position is ${answered}, but the limit is ${FIRST_POSITION_MAX}`);
     if (attempt === 1) return this.#accept();
-    const initial = { ...this.#latest.state, sessionId: null, choices: [], subscriptions: null };
+    const initial: SavedState = { ...this.#latest.state, sessionId: null, choices: [], subscriptions: null };
     const decoded = state === '' ? initial : decodeState(state);
     if (typeof decoded === 'string') return this.holder.end(decoded);
+    if (decoded.isAnchored === true) return this.holder.end(LOST_PUSHES);
     // A client that has not authenticated has no state of its own.
     const saved = decoded.user === null ? initial : decoded;
     this.holder.resume(saved, () => this.#restore(saved));
@@ -138,8 +143,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
 
   /** Makes every later failure close the connection. */
   forbidResumption(): void {
-    this.#unrepeatable = Number.POSITIVE_INFINITY;
-    this.#writer.announce();
+    this.#writer.anchor();
   }
 
   // --- Called by the dispatcher -----------------------------------------------------------------
@@ -221,7 +225,8 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   /** Called before a reply is queued. A transaction changes subscriptions only now. */
   settling(reply: PendingReply): void {
     const visited = reply.previousPosition === this.#stream.visitAfter ? this.#ownership() : null;
-    if (visited !== null) this.#guard().endVisit(visited);
+    if (visited !== null)
+      this.#guard().endVisit(visited, this.holder.session?.lastHashSlotAt(reply.position));
     const { resumableSubscriber } = this.#caller.client;
     if (resumableSubscriber === undefined || (reply.name !== 'exec' && reply.name !== 'pxkv.once')) return;
     const { bookmark } = resumableSubscriber;
@@ -281,6 +286,10 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   }
 
   // --- Called by the checkpoint writer ----------------------------------------------------------
+
+  get isSharded(): boolean {
+    return this.#ownership() !== null;
+  }
 
   sessionIdOf(user: string | null): number | null {
     return user === this.holder.user ? (this.holder.session?.id ?? null) : null;

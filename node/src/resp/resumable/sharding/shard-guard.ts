@@ -23,9 +23,6 @@ const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
 const OTHER_SUBSCRIPTIONS = new ErrorReply(
   'CROSSSLOT this connection has subscriptions at another shard: use a separate connection for this channel',
 );
-const NO_REDIRECT = new ErrorReply(
-  'ERR REDIRECT is not available through the gateway of a sharded cluster: use RESP3 without it',
-);
 
 export class ShardGuard {
   readonly #stream: GatewayStream;
@@ -69,14 +66,18 @@ export class ShardGuard {
     else if (!isLogged(route) && this.#lacksVisit(command, database, previousPosition))
       this.#redirect(previousPosition, 0);
     else if (command === 'scan' && database === 0 && Array.isArray(outcome))
-      return withClusterCursor(outcome as readonly Reply[], ownership);
+      return this.#awaitsSplit() ? undefined : withClusterCursor(outcome as readonly Reply[], ownership);
     else return outcome;
     return undefined;
   }
 
-  /** Tells the gateway where a command for all shards continues, once that can no longer change back. */
-  endVisit({ slots }: Ownership): void {
-    if (!this.#postponesVisit()) this.#stream.covered(slots.last);
+  /**
+   * Tells the gateway where a command for all shards continues. `executedThrough` is the end of the range when
+   * a logged request ran: a shard that was split off since then has inherited its effect. Any other reply
+   * covers at least the present range.
+   */
+  endVisit({ slots }: Ownership, executedThrough: number | undefined): void {
+    if (!this.#awaitsSplit()) this.#stream.covered(executedThrough ?? slots.last);
   }
 
   /** A redirection waits until the gateway has all earlier replies, because only this shard keeps them. */
@@ -93,7 +94,7 @@ export class ShardGuard {
   }
 
   /** Has the gateway repeat the request if it is not yet known which shard gets a range. */
-  #postponesVisit(): boolean {
+  #awaitsSplit(): boolean {
     const isPending = this.#parts.server.sharding?.replication.isSplitPending === true;
     if (isPending) this.#parts.connection.interrupt(SPLITTING);
     return isPending;
@@ -119,7 +120,7 @@ export class ShardGuard {
         `CROSSSLOT '${command}' may need other shards: send it outside of ${isOnce ? 'PXKV.ONCE' : 'MULTI'}`,
       );
     if (this.#lacksVisit(command, database, previous)) return new NotOwned(0);
-    if (previous === this.#stream.visitAfter && this.#postponesVisit()) return 'later';
+    if (previous === this.#stream.visitAfter && this.#awaitsSplit()) return 'later';
     if (this.#scripts.holds(command, own)) return 'later';
     if (isScan) return prepareScan(args, ownership);
     return this.#refusalOf(command, own, ownership) ?? args;
@@ -139,9 +140,7 @@ export class ShardGuard {
       case 'watch':
         return this.#refuseWatch(keySlot(args[0] ?? ''));
       case 'client|tracking':
-        return args.some((word, at) => /^redirect$/i.test(word) && !/^prefix$/i.test(args[at - 1] ?? ''))
-          ? NO_REDIRECT
-          : undefined;
+        return ownership.shard !== 0 && hasRedirect(args) ? new NotOwned(0) : undefined;
       default:
         return undefined;
     }
@@ -165,6 +164,11 @@ export class ShardGuard {
     this.#watchedSlot ??= slot;
     return slot === this.#watchedSlot ? undefined : CROSS_SLOT;
   }
+}
+
+/** The target of a `REDIRECT` is a client of shard 0. */
+function hasRedirect(args: readonly string[]): boolean {
+  return args.some((word, at) => /^redirect$/i.test(word) && !/^prefix$/i.test(args[at - 1] ?? ''));
 }
 
 function prepareScan(args: readonly string[], ownership: Ownership): Prepared {
