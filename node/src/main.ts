@@ -485,7 +485,7 @@ function makeDirectory({ clients, replication }: AssembledReplica): PollingDirec
     tls: access.tls,
     observe,
   });
-  relayMessages(clients.broker, directory, observe);
+  relayMessages(clients, directory, observe);
   return directory;
 }
 
@@ -499,7 +499,7 @@ function makeAdminServer(
     replica: { status: () => (identityGuard ?? started.replica.clients).status() },
     admin: started.replica.admin,
     replication: started.replica.replication,
-    shardRoutes: new ShardRoutes({ directory, replica: started.replica.clients, observer: observe }),
+    shardRoutes: new ShardRoutes({ directory, replica: started.replica.clients }),
     pacer: started.replica.pacer,
     host: options.addresses.host,
     listenHost: options.listenHost,

@@ -445,6 +445,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/errors.ts',
     'node/lib/logging/',
     'node/src/pubsub/',
+    'node/src/kv/state/relay-cursors.ts',
+    'node/src/kv/wrappers/internal-codes.ts',
     'node/src/paxos/ballot.ts',
     'node/src/replica/replica-api.ts',
     'node/src/resp/topology.ts',

@@ -55,7 +55,6 @@ test(
       [false, 409],
     ] as const) {
       const response = await connections.send('admin', connections.endpoints[0] ?? '', {
-        method: 'POST',
         path,
         withoutSecret,
       });
@@ -83,6 +82,10 @@ test('messages between shards of three replicas', async (t) => {
   );
   await t.test('a shard fetches a script that only another one has', (s) => foreignScript(s, cluster));
   await t.test('the relay continues with a new leader', (s) => afterFailover(s, cluster));
+  await t.test('a subscriber behind a gateway misses nothing while the leaders crash', (s) =>
+    duringFailovers(s, cluster),
+  );
+  await t.test('a subscriber is disconnected if a shard has lost messages', (s) => afterLoss(s, cluster));
 });
 
 async function acrossSplit(t: TestContext, cluster: ShardedCluster): Promise<void> {
@@ -139,4 +142,41 @@ async function afterFailover(t: TestContext, cluster: ShardedCluster): Promise<v
   assert.deepEqual(await first.through('message news 1'), messages('1'));
   await first.ask('PUBLISH news 2');
   assert.deepEqual(await second.through('message news 2'), messages('1', '2'));
+}
+
+async function duringFailovers(t: TestContext, cluster: ShardedCluster): Promise<void> {
+  const { port } = await RealGateway.start(cluster.shard(0).cluster, { t });
+  const [subscriber, publisher] = [await PushClient.open(t, port), await PushClient.open(t, port)];
+  await subscriber.ask('SUBSCRIBE news');
+  const sent: string[] = [];
+  const stopped = new AbortController();
+  const publish = async (): Promise<void> => {
+    while (!stopped.signal.aborted) {
+      await publisher.ask(`EVAL redis.call('publish','news',ARGV[1]) 1 ${cluster.keyIn(1)} ${sent.length}`);
+      sent.push(`message news ${sent.length}`);
+    }
+  };
+  const crash = async (): Promise<void> => {
+    for (const { cluster: group } of cluster.shards.toReversed()) {
+      const before = subscriber.pushes.length;
+      await poll('messages arrive', () => Promise.resolve(subscriber.pushes.length > before + 20));
+      const leader = await group.leader();
+      await group.kill(leader);
+      await group.leader();
+      group.restart(leader);
+      await group.allReady();
+    }
+  };
+  await Promise.all([publish(), crash().finally(() => stopped.abort())]);
+  assert.deepEqual(await subscriber.through(sent.at(-1) ?? ''), sent);
+}
+
+async function afterLoss(t: TestContext, cluster: ShardedCluster): Promise<void> {
+  const { port } = await RealGateway.start(cluster.shard(0).cluster, { t });
+  const subscribers = [await PushClient.open(t, port), await atLeader(t, cluster.shard(0))];
+  for (const subscriber of subscribers) await subscriber.ask('SUBSCRIBE news');
+  // One command publishes more than the shard keeps.
+  const script = "for i = 1, 12 do redis.call('publish', 'news', string.rep('x', 2^20)) end";
+  await (await atLeader(t, cluster.shard(1))).connection.ask('EVAL', script, '0');
+  for (const subscriber of subscribers) await subscriber.closed();
 }

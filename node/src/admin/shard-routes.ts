@@ -3,36 +3,34 @@ import type { Express, Request, RequestHandler, Response } from 'express';
 import { parseClusterId } from '../../lib/admin-api/request-fields.ts';
 import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
 import { catchUp } from '../auth/replica-as-user.ts';
-import type { Observer } from '../events/replica-events.ts';
-import { type BodyRead, BodyReader } from '../http/transport/body.ts';
-import { busy, failed, notFound, sendProblem } from '../http/transport/problem.ts';
-import { integerParameter, parseQuery, splitTarget } from '../http/transport/query.ts';
+import { busy, notFound, sendProblem } from '../http/transport/problem.ts';
+import { booleanParameter, integerParameter, parseQuery, splitTarget } from '../http/transport/query.ts';
 import { sendJson } from '../http/transport/responses.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
-import { BATCH_MESSAGES_MAX } from '../sharding/message-outbox.ts';
 import type { PollingDirectory } from '../sharding/polling-directory.ts';
-import { decodeMessages } from '../sharding/relayed-messages.ts';
-import { publishForeign } from '../sharding/shard-relay.ts';
+import { encodeBatch, parseCursor } from '../sharding/relayed-messages.ts';
 import { identityMismatch, routingTag } from '../sharding/shard-report.ts';
 
 /** Twice the longest wait that a replica asks for. */
 const WAIT_MS_MAX = 10_000;
-/** The largest message has 16 MiB. */
-const MESSAGES_BYTES_MAX = 17 * 1024 * 1024;
+
+const IDENTITY_PARAMETERS = ['lineage', 'shard'];
+const MESSAGE_PARAMETERS = [...IDENTITY_PARAMETERS, 'cursor', 'events', 'waitMs'];
 
 const UNJOINED = busy('this replica has not joined a cluster');
 
 export interface ShardRouteParts {
   readonly directory: PollingDirectory;
   readonly replica: ReplicaApi;
-  readonly observer: Observer;
 }
 
 export class ShardRoutes {
   readonly #parts: ShardRouteParts;
   /** The requests that wait for the report to change, with the tags that their senders know. */
   readonly #waiting = new Map<Response, string>();
+  /** Each answers a request that waits for messages. */
+  readonly #readers = new Set<() => void>();
 
   constructor(parts: ShardRouteParts) {
     this.#parts = parts;
@@ -56,13 +54,14 @@ export class ShardRoutes {
       .all(onlyReads);
     routes
       .route('/v1/shard/scripts/:sha1')
-      .get(this.#requireIdentity)
+      .get(this.#requireIdentity(IDENTITY_PARAMETERS))
       .get(({ params }, response) => this.#sendScript(params.sha1, response))
       .all(onlyReads);
     routes
       .route('/v1/shard/messages')
-      .post(this.#requireIdentity, receivingMessages(this.#parts))
-      .all(onlyMethods('POST'));
+      .get(this.#requireIdentity(MESSAGE_PARAMETERS))
+      .get((request, response) => this.#pollMessages(request, response))
+      .all(onlyReads);
   }
 
   close(): void {
@@ -92,6 +91,8 @@ export class ShardRoutes {
 
   #releaseUnless(tag: string | undefined): void {
     for (const [response, known] of this.#waiting) if (known !== tag) this.#release(response);
+    // The readers may have to continue at another replica, and need a recent cursor for that.
+    for (const respond of this.#readers) respond();
   }
 
   #release(response: Response): void {
@@ -105,6 +106,31 @@ export class ShardRoutes {
     sendJson(response, 200, own);
   }
 
+  #pollMessages(request: Request, response: Response): void {
+    const values = parseQuery(splitTarget(request.url).query, MESSAGE_PARAMETERS);
+    const waitMs = integerParameter(values, 'waitMs', 0, WAIT_MS_MAX, 0);
+    const wantsEvents = booleanParameter(values, 'events');
+    const cursor = parseCursor(values.get('cursor') ?? '');
+    const { outgoing } = this.#parts.replica.broker;
+    const cluster = this.#parts.directory.own?.replication.cluster ?? '';
+    const from = cursor.cluster === '' || cursor.cluster === cluster ? cursor : undefined;
+    const send = (batch = outgoing.read(from, wantsEvents)): void =>
+      void response.type('application/octet-stream').end(encodeBatch(cluster, batch));
+    const ready = outgoing.read(from, wantsEvents);
+    if (ready.hasGap || ready.messages.length > 0 || cursor.cluster === '') return send(ready);
+    const respond = (): void => {
+      if (this.#readers.delete(respond)) send();
+    };
+    this.#readers.add(respond);
+    const timer = setTimeout(respond, waitMs);
+    const stopWaiting = outgoing.wait(wantsEvents, () => void setImmediate(respond));
+    response.once('close', () => {
+      clearTimeout(timer);
+      stopWaiting();
+      this.#readers.delete(respond);
+    });
+  }
+
   #sendScript(sha1: string, response: Response, isCurrent = false): void {
     const { replica } = this.#parts;
     const source = replica.definitions.get('script', sha1) ?? replica.definitions.get('evaluated', sha1);
@@ -114,33 +140,16 @@ export class ShardRoutes {
     else catchUp(replica, 'read', () => this.#sendScript(sha1, response, true));
   }
 
-  readonly #requireIdentity: RequestHandler = (request, response, next) => {
-    const values = parseQuery(splitTarget(request.url).query, ['lineage', 'shard']);
-    const lineage = parseClusterId(values.get('lineage'), 'lineage');
-    const shard = integerParameter(values, 'shard', 0, SHARDS_MAX - 1, 0);
-    const { own } = this.#parts.directory;
-    const detail = own === undefined ? UNJOINED.detail : identityMismatch(own, { lineage, shard });
-    if (detail === undefined) return next();
-    request.resume();
-    sendProblem(response, { status: 409, name: 'other-shard', title: 'Not the expected shard', detail });
-  };
-}
-
-/** The sender waits for the response, so each shard has at most one batch here. */
-function receivingMessages({ replica, observer }: ShardRouteParts): RequestHandler {
-  const bodies = new BodyReader(observer, { bytesMax: () => MESSAGES_BYTES_MAX });
-  return (request, response, next) => {
-    const publish: BodyRead = (problem, body) => {
-      if (problem !== undefined) return sendProblem(response, problem);
-      try {
-        publishForeign(replica, decodeMessages(body, BATCH_MESSAGES_MAX), (failure) => {
-          if (failure === undefined) response.writeHead(204).end();
-          else sendProblem(response, failed(failure));
-        });
-      } catch (error) {
-        next(error);
-      }
+  #requireIdentity(parameters: readonly string[]): RequestHandler {
+    return (request, response, next) => {
+      const values = parseQuery(splitTarget(request.url).query, parameters);
+      const lineage = parseClusterId(values.get('lineage'), 'lineage');
+      const shard = integerParameter(values, 'shard', 0, SHARDS_MAX - 1, 0);
+      const { own } = this.#parts.directory;
+      const detail = own === undefined ? UNJOINED.detail : identityMismatch(own, { lineage, shard });
+      if (detail === undefined) return next();
+      request.resume();
+      sendProblem(response, { status: 409, name: 'other-shard', title: 'Not the expected shard', detail });
     };
-    bodies.read(request, publish, 'value');
-  };
+  }
 }

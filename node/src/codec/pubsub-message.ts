@@ -3,7 +3,7 @@
  * list runs to the end of its frame. `docs/internals/protocol.md` lists the fields.
  */
 import { Corruption } from '../../lib/errors.ts';
-import { type ChannelMessage, kindOfMessage, messageOfKind } from '../kv/keyspace/channel-message.ts';
+import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Ballot, Slot } from '../paxos/ballot.ts';
 import type { FrameReader, FrameWriter } from './frame.ts';
 
@@ -134,10 +134,10 @@ function writeBatch(batch: MessageBatch, writer: FrameWriter): void {
   writer.ballot(batch.ballot);
   writer.uint48(batch.process);
   writer.uint48(batch.number);
-  for (const message of batch.messages) {
-    writer.byte(kindOfMessage(message));
-    writer.text(message.channel);
-    writer.text(message.payload);
+  for (const { isSharded, channel, payload } of batch.messages) {
+    writer.byte(isSharded ? 1 : 0);
+    writer.text(channel);
+    writer.text(payload);
   }
 }
 
@@ -146,7 +146,11 @@ function readBatch(reader: FrameReader): MessageBatch {
     ballot: reader.ballot(),
     process: reader.uint48(),
     number: reader.uint48(),
-    messages: readList(reader, () => messageOfKind(reader.byte(), reader.text(), reader.text())),
+    messages: readList(reader, () => ({
+      isSharded: reader.byte() === 1,
+      channel: reader.text(),
+      payload: reader.text(),
+    })),
   };
 }
 

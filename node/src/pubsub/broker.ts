@@ -6,11 +6,13 @@ import { SUBSCRIPTION_KINDS, type SubscriptionKind } from '../codec/pubsub-messa
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Effect } from '../kv/database/changes/effects.ts';
 import { eventClassesOf } from '../kv/state/event-classes.ts';
+import { relayGapsOf } from '../kv/state/relay-cursors.ts';
 import { settingOf } from '../kv/state/settings.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { messagesOf } from './keyspace-events.ts';
 import { type HistoryPosition, LoggedMessages } from './logged-messages.ts';
+import { OutgoingMessages } from './outgoing-messages.ts';
 import type { Peers } from './peers.ts';
 import { Redirects } from './redirects.ts';
 import { SubscriptionExchange } from './subscription-exchange.ts';
@@ -28,14 +30,6 @@ export interface MessageLog {
   isReplaying(): boolean;
   /** Called when a subscriber has received a message from the current slot. */
   delivered(): void;
-  /** True if this process, as the leader, has proposed the current slot. */
-  isOwnSlot?(): boolean;
-}
-
-/** Takes messages to the other shards. */
-export interface MessageOutlet {
-  readonly wantsKeyEvents: boolean;
-  send(message: ChannelMessage): void;
 }
 
 export class Broker {
@@ -43,13 +37,14 @@ export class Broker {
   readonly exchange: SubscriptionExchange;
   readonly redirects: Redirects;
   readonly logged: LoggedMessages;
+  readonly outgoing: OutgoingMessages;
   readonly tracking = new TrackingTable(() => this.#review());
   /** Totals since startup. `observe/message-metrics.ts` describes them. */
   readonly counts = { messages: 0, deliveries: 0, unconfirmed: 0 };
   readonly #log: MessageLog;
   #store: Store;
   #isMonitored = false;
-  #outlet: MessageOutlet | undefined;
+  #relayGaps: number;
 
   constructor(store: Store, peers: Peers, log: MessageLog) {
     this.#store = store;
@@ -57,12 +52,16 @@ export class Broker {
     this.exchange = new SubscriptionExchange(this.subscriptions, peers);
     this.redirects = new Redirects(this.subscriptions, this.exchange, peers);
     this.logged = new LoggedMessages(log.position, store.state.definitions);
+    this.outgoing = new OutgoingMessages(log.position);
+    this.#relayGaps = relayGapsOf(store.state.definitions);
     store.state.definitions.onChange('setting', () => {
       this.logged.review(this.#store.state.definitions);
+      this.#reviewRelayGaps();
       this.#review();
     });
     store.effects.listener = this.#takeEffects;
     store.scripts.liveSubscribers = this.subscriptions;
+    this.#review();
   }
 
   /** Called when a snapshot has replaced the store. The slots that it covers are never applied here. */
@@ -71,6 +70,8 @@ export class Broker {
     store.effects.listener = this.#takeEffects;
     store.scripts.liveSubscribers = this.subscriptions;
     this.logged.restart(store.state.definitions);
+    this.outgoing.restart();
+    this.#relayGaps = relayGapsOf(store.state.definitions);
     this.#review();
     this.tracking.invalidateAll();
     this.missedMessages();
@@ -79,6 +80,10 @@ export class Broker {
   /** The effects of the command that is being answered. */
   get effects(): readonly Effect[] {
     return this.#store.effects.gathered;
+  }
+
+  get isInShard(): boolean {
+    return this.#store.state.shard !== undefined;
   }
 
   /** Whether a client of this replica subscribes to anything, or tracks keys. */
@@ -91,18 +96,6 @@ export class Broker {
   setMonitored(isMonitored: boolean): void {
     this.#isMonitored = isMonitored;
     this.#review();
-  }
-
-  setOutlet(outlet: MessageOutlet | undefined): void {
-    this.#outlet = outlet;
-    this.#review();
-  }
-
-  /** Only the process that has ordered the messages may call this, so that none is relayed twice. */
-  relay(messages: readonly ChannelMessage[]): void {
-    if (this.#outlet === undefined) return;
-    for (const message of messages)
-      if (!message.isSharded && message.isForeign !== true) this.#outlet.send(message);
   }
 
   subscribe(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
@@ -137,8 +130,7 @@ export class Broker {
   /** The enabled classes of keyspace notifications. Empty while nobody could receive one from here. */
   #eventClasses(): string {
     const { channel, pattern } = this.subscriptions.localCounts;
-    const isWanted = channel + pattern > 0 || this.#outlet?.wantsKeyEvents === true;
-    return isWanted ? eventClassesOf(this.#store.state.definitions) : '';
+    return channel + pattern === 0 && !this.isInShard ? '' : eventClassesOf(this.#store.state.definitions);
   }
 
   #review(): void {
@@ -146,6 +138,21 @@ export class Broker {
       Number(settingOf(this.#store.state.definitions, 'tracking-table-max-keys')) || Number.POSITIVE_INFINITY;
     this.#store.effects.recordsKeys =
       this.#isMonitored || this.tracking.clients > 0 || this.#eventClasses() !== '';
+  }
+
+  /** Messages of another shard were lost. All replicas notice that at the same point in the log. */
+  #reviewRelayGaps(): void {
+    const gaps = relayGapsOf(this.#store.state.definitions);
+    if (gaps === this.#relayGaps) return;
+    this.#relayGaps = gaps;
+    this.logged.history.recordGap(this.#log.position.historySlot);
+    for (const subscriber of this.subscriptions.allLocal(['channel', 'pattern'])) subscriber.missedMessages();
+  }
+
+  /** Shard 0 has the subscribers of the gateways, so no other shard needs its keyspace notifications. */
+  #keepForOtherShards(effects: readonly Effect[]): void {
+    const classes = this.#store.state.shard?.ownership.shard === 0 ? '' : this.#eventClasses();
+    this.outgoing.record(messagesOf(effects, classes), classes !== '' && hasOverflowed(effects));
   }
 
   /** A standby keeps the primary's messages for the subscribers that a switchover will bring. */
@@ -159,15 +166,18 @@ export class Broker {
   readonly #takeEffects = (effects: readonly Effect[]): void => {
     this.tracking.takeEffects(effects);
     if (!this.#log.position.isPrimary) return this.#recordOnly(effects);
+    if (this.isInShard) this.#keepForOtherShards(effects);
     // A subscriber behind a gateway has a position, and must receive everything after it.
     const isSilent = this.#log.isReplaying() && this.logged.readers.size === 0;
     if (isSilent && !this.logged.isOn) return;
-    const messages = messagesOf(effects, this.#eventClasses());
-    if (this.#outlet !== undefined && this.#log.isOwnSlot?.() === true) this.relay(messages);
-    for (const message of messages) {
+    for (const message of messagesOf(effects, this.#eventClasses())) {
       this.logged.record(message);
       if (!isSilent && this.deliver(message)) this.#log.delivered();
     }
-    if (this.#eventClasses() !== '' && effects.some(({ kind }) => kind === 'overflow')) this.missedMessages();
+    if (this.#eventClasses() !== '' && hasOverflowed(effects)) this.missedMessages();
   };
+}
+
+function hasOverflowed(effects: readonly Effect[]): boolean {
+  return effects.some(({ kind }) => kind === 'overflow');
 }

@@ -18,6 +18,8 @@ export interface RecordedMessage extends ChannelMessage {
 
 export class MessageHistory {
   bytesMax = HISTORY_BYTES_MAX;
+  /** If set, the oldest message does not count, so that one of any size can be kept. */
+  sparesOldest = false;
   /** The entries before `#first` have been dropped. */
   #messages: (RecordedMessage | undefined)[] = [];
   #first = 0;
@@ -26,6 +28,11 @@ export class MessageHistory {
   /** Every message between these two positions is kept. */
   #start: MessagePosition = { slot: 0, count: 0 };
   #end = this.#start;
+
+  /** No message and no gap follows this position. */
+  get quietSince(): MessagePosition {
+    return this.#messages.at(-1)?.position ?? this.#start;
+  }
 
   get end(): MessagePosition {
     return this.#end;
@@ -44,7 +51,7 @@ export class MessageHistory {
   record(slot: Slot, message: ChannelMessage): void {
     const bytes = bytesOf(message);
     this.#recordedBytes += bytes;
-    if (bytes > this.bytesMax) return this.recordGap(slot);
+    if (bytes > this.bytesMax && !this.sparesOldest) return this.recordGap(slot);
     const { isSharded, channel, payload } = message;
     this.#step(slot);
     this.#messages.push({
@@ -54,7 +61,7 @@ export class MessageHistory {
       position: this.#end,
     });
     this.#bytes += bytes;
-    while (this.#bytes > this.bytesMax) this.#dropOldest();
+    while (this.#bytes - this.#sparedBytes() > this.bytesMax) this.#dropOldest();
   }
 
   /** A gap takes the position of one message, and no subscriber can continue across it. */
@@ -78,6 +85,10 @@ export class MessageHistory {
     return this.#messages.slice(last + 1) as RecordedMessage[];
   }
 
+  #sparedBytes(): number {
+    return this.sparesOldest ? bytesOf(this.#messages[this.#first] as RecordedMessage) : 0;
+  }
+
   #step(slot: Slot): void {
     this.#end = { slot, count: slot === this.#end.slot ? this.#end.count + 1 : 1 };
   }
@@ -94,11 +105,11 @@ export class MessageHistory {
   }
 }
 
-function isBefore(left: MessagePosition, right: MessagePosition): boolean {
+export function isBefore(left: MessagePosition, right: MessagePosition): boolean {
   return left.slot < right.slot || (left.slot === right.slot && left.count < right.count);
 }
 
-function bytesOf({ channel, payload }: ChannelMessage): number {
+export function bytesOf({ channel, payload }: ChannelMessage): number {
   return ENTRY_BYTES + channel.length + payload.length;
 }
 

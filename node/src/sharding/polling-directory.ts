@@ -52,6 +52,11 @@ export class PollingDirectory implements ShardDirectory {
     this.review();
   }
 
+  /** How long another shard may hold a request while it has no news. */
+  get waitMs(): number {
+    return Math.max(WAIT_MS_MIN, WAIT_MS_PER_SHARD * this.#pollers.size);
+  }
+
   ownerOf(slot: number): ShardView | undefined {
     return this.shards.find(({ slots }) => containsSlot(slots, slot));
   }
@@ -60,7 +65,7 @@ export class PollingDirectory implements ShardDirectory {
     this.#listeners.push(listener);
   }
 
-  linkTo(shard: number): Pick<ShardPoller, 'isConnected' | 'send'> | undefined {
+  linkTo(shard: number): Pick<ShardPoller, 'send'> | undefined {
     return this.#pollers.get(shard);
   }
 
@@ -119,7 +124,7 @@ export class PollingDirectory implements ShardDirectory {
       lineage,
       shard,
       client: this.#client,
-      waitMs: () => Math.max(WAIT_MS_MIN, WAIT_MS_PER_SHARD * this.#pollers.size),
+      waitMs: () => this.waitMs,
       changed: () => this.review(),
       isExpected: () => this.shards.some((view) => view.shard === shard),
       observe: this.#options.observe,

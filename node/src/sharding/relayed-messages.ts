@@ -1,14 +1,44 @@
-/** The body of `POST /v1/shard/messages`. Each message is length 4 · channel · length 4 · payload. */
+/**
+ * The response to `GET /v1/shard/messages`: a list of texts, each of which is length 4 · bytes. They are the
+ * cursors `end` and `quietSince`, the flag of a gap, and then the channel and the payload of each message.
+ */
 import { InvalidInput } from '../../lib/errors.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
+import type { MessagePosition } from '../pubsub/message-history.ts';
+import type { OutgoingBatch } from '../pubsub/outgoing-messages.ts';
 
 /** A length is an unsigned 32-bit integer, little-endian. */
 const LENGTH_BYTES = 4;
 
-export function encodeMessage({ channel, payload }: ChannelMessage): Buffer {
-  const bytes = Buffer.allocUnsafe(2 * LENGTH_BYTES + channel.length + payload.length);
+export interface Cursor extends MessagePosition {
+  /** A restored or recovered shard has another cluster ID, and other positions. Empty if it is not known. */
+  readonly cluster: string;
+}
+
+export interface RelayedBatch extends OutgoingBatch {
+  readonly end: Cursor;
+}
+
+export function cursorText({ cluster, slot, count }: Cursor): string {
+  return `${cluster}.${slot}.${count}`;
+}
+
+/** Throws `InvalidInput`. */
+export function parseCursor(text: string): Cursor {
+  const [, cluster, slot, count] = /^([\da-f]{0,32})\.(\d{1,15})\.(\d{1,15})$/.exec(text) ?? [];
+  if (cluster === undefined) throw new InvalidInput('cursor', text, 'must have the form CLUSTER.SLOT.COUNT');
+  return { cluster, slot: Number(slot), count: Number(count) };
+}
+
+export function encodeBatch(cluster: string, { end, quietSince, hasGap, messages }: OutgoingBatch): Buffer {
+  const texts = [
+    ...[end, quietSince].map(({ slot, count }) => cursorText({ cluster, slot, count })),
+    hasGap ? '1' : '0',
+    ...messages.flatMap(({ channel, payload }) => [channel, payload]),
+  ];
+  const bytes = Buffer.allocUnsafe(texts.reduce((sum, text) => sum + LENGTH_BYTES + text.length, 0));
   let offset = 0;
-  for (const text of [channel, payload]) {
+  for (const text of texts) {
     offset = bytes.writeUInt32LE(text.length, offset);
     offset += bytes.write(text, offset, 'latin1');
   }
@@ -16,7 +46,7 @@ export function encodeMessage({ channel, payload }: ChannelMessage): Buffer {
 }
 
 /** Throws `InvalidInput`. */
-export function decodeMessages(body: Buffer, countMax: number): ChannelMessage[] {
+export function decodeBatch(body: Buffer): RelayedBatch {
   let offset = 0;
   const text = (): string => {
     const start = offset + LENGTH_BYTES;
@@ -25,11 +55,8 @@ export function decodeMessages(body: Buffer, countMax: number): ChannelMessage[]
       throw new InvalidInput('the length of the body', body.length, `must be at least ${offset}`);
     return body.toString('latin1', start, offset);
   };
+  const head = { end: parseCursor(text()), quietSince: parseCursor(text()), hasGap: text() === '1' };
   const messages: ChannelMessage[] = [];
-  while (offset < body.length) {
-    messages.push({ isSharded: false, channel: text(), payload: text(), isForeign: true });
-    if (messages.length > countMax)
-      throw new InvalidInput('the number of messages', messages.length, `must be at most ${countMax}`);
-  }
-  return messages;
+  while (offset < body.length) messages.push({ isSharded: false, channel: text(), payload: text() });
+  return { ...head, messages };
 }

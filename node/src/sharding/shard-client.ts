@@ -3,8 +3,8 @@ import { HttpClient, type HttpRequest, type HttpResponse } from '../../lib/admin
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { Tls } from '../tls/tls.ts';
 
-/** The largest response is a script, which has at most this size. */
-const BODY_BYTES_MAX = 8 * 1024 * 1024;
+/** The largest response is a pub/sub message, which has at most 16 MiB. */
+const BODY_BYTES_MAX = 17 * 1024 * 1024;
 /** One connection polls, and one relays messages. */
 const IDLE_SOCKETS_MAX = 2;
 /** How much of an error response is quoted. */

@@ -48,11 +48,6 @@ export class ShardPoller implements Observation {
     this.#timer = this.#schedule(undefined, 0);
   }
 
-  /** True if `send` has a replica to send to. */
-  get isConnected(): boolean {
-    return this.#last !== undefined;
-  }
-
   /** After a repeated split or a recovery, the shard is another group, while the old one may still run. */
   isReplacedBy(endpoints: readonly string[]): boolean {
     const addresses = this.#addresses();
@@ -63,7 +58,7 @@ export class ShardPoller implements Observation {
   async send(request: HttpRequest): Promise<HttpResponse> {
     const { client, lineage, shard } = this.#options;
     if (this.#last === undefined) throw new Error('none of its replicas responds');
-    const path = `${request.path}?lineage=${lineage}&shard=${shard}`;
+    const path = `${request.path}${request.path.includes('?') ? '&' : '?'}lineage=${lineage}&shard=${shard}`;
     return await client.send(this.#last.address, { ...request, path });
   }
 

@@ -1,87 +1,88 @@
-/**
- * Carries pub/sub messages between shards. The leader that has ordered a message sends it to the admin port
- * of each other shard, which publishes it as a foreign message. Keyspace notifications go only to shard 0,
- * which has the subscribers of the gateways.
- */
+/** While this replica leads a shard, it reads the pub/sub messages of all other shards by long polling. */
+import { setTimeout as delay } from 'node:timers/promises';
 import { LogThrottle } from '../../lib/logging/log-throttle.ts';
 import type { Observer } from '../events/replica-events.ts';
-import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
-import type { Broker, MessageOutlet } from '../pubsub/broker.ts';
-import { isUnloggedChannel } from '../pubsub/unlogged-channels.ts';
-import { Failure, NotPrimary, type Outcome, type ReplicaApi } from '../replica/replica-api.ts';
-import { MessageOutbox } from './message-outbox.ts';
+import type { ReplicaApi } from '../replica/replica-api.ts';
+import { MessageReader } from './message-reader.ts';
 import type { PollingDirectory } from './polling-directory.ts';
-import { encodeMessage } from './relayed-messages.ts';
+import { type Cursor, cursorText, decodeBatch, type RelayedBatch } from './relayed-messages.ts';
 
-/** A replica responds within 1.8 s even without a quorum, and the largest message needs time to arrive. */
+/** The largest message needs time to arrive. */
 const TIMEOUT_MS = 5_000;
+/** The pauses bound the rate of requests that deliver nothing. */
+const PAUSE_MS = { published: 0, idle: 20, failed: 100 } as const;
 
-/** Gives the broker an outlet whenever this replica's shard has siblings. */
-export function relayMessages(broker: Broker, directory: PollingDirectory, observe: Observer): void {
-  const outboxes = new Map<number, MessageOutbox>();
-  const outboxOf = (shard: number): MessageOutbox => {
-    const outbox = outboxes.get(shard) ?? openOutbox(shard, directory, observe);
-    outboxes.set(shard, outbox);
-    return outbox;
-  };
-  const outlet = (): MessageOutlet | undefined => {
-    const { ownership, target } = directory.own?.replication ?? {};
-    if (ownership?.needsJoin !== false || target !== null || directory.shards.length < 2) return undefined;
-    const others = directory.shards.filter(({ shard }) => shard !== ownership.shard);
-    const first = others.filter(({ shard }) => shard === 0);
-    return {
-      wantsKeyEvents: first.length > 0,
-      send: (message) => {
-        let bytes: Buffer | undefined;
-        for (const { shard } of isUnloggedChannel(message.channel) ? first : others)
-          outboxOf(shard).add((bytes ??= encodeMessage(message)));
+const BEGINNING: Cursor = { cluster: '', slot: 0, count: 0 };
+
+export function relayMessages(replica: ReplicaApi, directory: PollingDirectory, observe: Observer): void {
+  const relay = new ShardRelay(replica, directory, observe);
+  directory.onChange(() => relay.review());
+  relay.review();
+}
+
+class ShardRelay {
+  readonly #replica: ReplicaApi;
+  readonly #directory: PollingDirectory;
+  readonly #losses: LogThrottle;
+  readonly #running = new Set<number>();
+  /** The shards that this replica should read now. */
+  #wanted: readonly number[] = [];
+  /** The target of a split reads its source from where it has replayed the handover. */
+  #source: { readonly shard: number; readonly cursor: Cursor } | undefined;
+
+  constructor(replica: ReplicaApi, directory: PollingDirectory, observe: Observer) {
+    this.#replica = replica;
+    this.#directory = directory;
+    this.#losses = new LogThrottle({
+      onSuppressed: (text) => observe({ kind: 'notice', name: 'shard-messages-lost', text }),
+    });
+  }
+
+  review(): void {
+    const { own, shards } = this.#directory;
+    const { ownership = null, target = null } = own?.replication ?? {};
+    if (ownership !== null && target !== null) {
+      const cursor = { ...BEGINNING, slot: this.#replica.broker.outgoing.position().slot };
+      this.#source = { shard: ownership.shard, cursor };
+    }
+    const isLeading = ownership !== null && target === null && this.#replica.status().role === 'leader';
+    this.#wanted = shards
+      .filter(({ report }) => isLeading && report?.replication.target === null)
+      .map(({ shard }) => shard);
+    for (const shard of this.#wanted)
+      if (!this.#running.has(shard) && this.#mayRead(shard)) void this.#read(shard);
+  }
+
+  /** The directory has no link to this shard itself, and none at all once it is closed. */
+  #mayRead(shard: number): boolean {
+    return this.#wanted.includes(shard) && this.#directory.linkTo(shard) !== undefined;
+  }
+
+  async #read(shard: number): Promise<void> {
+    const reader = new MessageReader({
+      shard,
+      first: this.#source?.shard === shard ? this.#source.cursor : BEGINNING,
+      replica: this.#replica,
+      fetch: (after) => this.#fetch(shard, after),
+      lost: (reason) => {
+        const text = `pub/sub messages of shard ${shard} may be lost, because ${reason}. Any subscribers were disconnected. Check both shards with paxosctl shards status`;
+        this.#losses.count(text, 1);
       },
-    };
-  };
-  directory.onChange(() => broker.setOutlet(outlet()));
-  broker.setOutlet(outlet());
-}
+    });
+    this.#running.add(shard);
+    while (this.#mayRead(shard)) await delay(PAUSE_MS[await reader.step()], undefined, { ref: false });
+    this.#running.delete(shard);
+  }
 
-function openOutbox(shard: number, directory: PollingDirectory, observe: Observer): MessageOutbox {
-  let lastReason = '';
-  const losses = new LogThrottle({
-    onSuppressed: (_key, count) => {
-      const text = `pub/sub messages that may not have reached shard ${shard}: ${count} (${lastReason}). Check that shard with paxosctl shards status`;
-      observe({ kind: 'notice', name: 'shard-messages-lost', text });
-    },
-  });
-  return new MessageOutbox({
-    isConnected: () => directory.linkTo(shard)?.isConnected === true,
-    send: async (body) =>
-      await directory
-        .linkTo(shard)
-        ?.send({ method: 'POST', path: '/v1/shard/messages', body, timeoutMs: TIMEOUT_MS }),
-    lost: (count, reason) => {
-      lastReason = reason;
-      losses.count('', count);
-    },
-  });
-}
-
-/** Publishes the messages of another shard, and calls `done` when all are delivered or have failed. */
-export function publishForeign(
-  replica: Pick<ReplicaApi, 'broker' | 'publish'>,
-  messages: readonly ChannelMessage[],
-  done: (failure: Failure | undefined) => void,
-): void {
-  const { logged, subscriptions } = replica.broker;
-  // A subscriber behind a gateway may be between two replicas, and will then read the history.
-  const wanted = messages.filter(
-    (message) => (logged.isOn && !isUnloggedChannel(message.channel)) || subscriptions.receivers(message) > 0,
-  );
-  let pending = wanted.length;
-  let failure: Failure | undefined;
-  const settle = (_token: number, outcome: Outcome): void => {
-    // The target of a split has no subscribers before it takes its range.
-    if (outcome instanceof Failure && !(outcome instanceof NotPrimary)) failure = outcome;
-    pending -= 1;
-    if (pending === 0) done(failure);
-  };
-  if (pending === 0) done(undefined);
-  for (const message of wanted) replica.publish(message, { settle }, 0);
+  async #fetch(shard: number, after: Cursor): Promise<RelayedBatch | undefined> {
+    const { own, waitMs } = this.#directory;
+    const events = own?.replication.ownership?.shard === 0;
+    const path = `/v1/shard/messages?cursor=${cursorText(after)}&events=${events}&waitMs=${waitMs}`;
+    // The request is repeated, and the directory reports a shard that stays unreachable.
+    return await this.#directory
+      .linkTo(shard)
+      ?.send({ path, timeoutMs: waitMs + TIMEOUT_MS })
+      .then(({ body }) => decodeBatch(body))
+      .catch(() => undefined);
+  }
 }

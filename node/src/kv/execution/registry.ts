@@ -15,7 +15,7 @@ import { MEMORY_USAGE } from '../commands/internal/memory-usage.ts';
 import { SETTINGS_COMMANDS } from '../commands/internal/settings.ts';
 import { SESSION_COMMANDS } from '../commands/internal/sessions.ts';
 import { SUBSCRIBER_COMMANDS } from '../commands/pubsub/count-subscribers.ts';
-import { RELAYED_PUBLISH } from '../commands/pubsub/publish.ts';
+import { FOREIGN_PUBLISH, RELAYED_PUBLISH } from '../commands/pubsub/publish.ts';
 import { TXN_COMMANDS } from '../commands/internal/txn.ts';
 import { UPLOAD_COMMANDS } from '../commands/internal/uploads.ts';
 import { USER_COMMANDS } from '../commands/internal/users.ts';
@@ -44,6 +44,7 @@ const BY_CODE = indexByCode([
   ...Object.values(FUNCTION_SUBCOMMANDS),
   ...SUBSCRIBER_COMMANDS,
   RELAYED_PUBLISH,
+  FOREIGN_PUBLISH,
   ...TXN_COMMANDS,
   ...USER_COMMANDS,
   ...asUserCommands(knownCommand),

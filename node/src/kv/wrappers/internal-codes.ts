@@ -56,6 +56,8 @@ export const INTERNAL = {
   /** Sends all pub/sub messages through the log: see `state/message-logging.ts`. */
   logMessages: 251,
   publish: 252,
+  /** Publishes the messages of another shard: see `state/relay-cursors.ts`. */
+  relay: 253,
   /** Users: see `acl/logged-requests.ts` and `commands/internal/users.ts`. */
   asUser: 640,
   readAsUser: 641,

@@ -8,7 +8,7 @@
 import type { Published, PubSubMessage } from '../../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { type Ballot, type ReplicaId, sameBallot } from '../../paxos/ballot.ts';
+import { type ReplicaId, sameBallot } from '../../paxos/ballot.ts';
 import { VERSION_TOO_LOW, SINCE } from '../../paxos/cluster-version.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
@@ -63,11 +63,11 @@ export class MessageRelay {
     this.broker = new Broker(applier.store, this.#peers, {
       position: applier,
       isReplaying: () => !readiness.wasCaughtUp,
-      isOwnSlot: () => this.#hasLed(applier.epoch),
       delivered: () => this.deliveries.noteMessageFromLog(),
     });
     const { tracking, logged } = this.broker;
     logged.history.bytesMax = Math.min(logged.history.bytesMax, memory.historyBytes / 2);
+    this.broker.outgoing.history.bytesMax = logged.history.bytesMax;
     tracking.bytesMax = Math.min(tracking.bytesMax, memory.clientsBytes / 2);
     this.#pending = new PendingMessages(options.incarnation, this.#peers, this.broker, options.write);
     const recipient: Recipient = {
@@ -89,12 +89,6 @@ export class MessageRelay {
     // A client that has subscribed to its own channel gets the reply first.
     this.#pending.delivered(batch);
     for (const message of batch.messages) this.broker.deliver(message);
-    if (this.#hasLed(batch.ballot)) this.broker.relay(batch.messages);
-  }
-
-  /** This is true in at most one process for each ballot, whichever replica is the leader now. */
-  #hasLed(ballot: Ballot): boolean {
-    return this.#sequencer !== undefined && sameBallot(this.#sequencer.ballot, ballot);
   }
 
   #isSupportedByCluster(): boolean {

@@ -6,7 +6,7 @@
  */
 import { type MessageBatch, messageBytes } from '../../codec/pubsub-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { type ChannelMessage, kindOfMessage } from '../../kv/keyspace/channel-message.ts';
+import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { type Ballot, sameBallot } from '../../paxos/ballot.ts';
 import type { Broker } from '../../pubsub/broker.ts';
 import { FRAME_LIST_BYTES, REPEAT_MS } from '../../pubsub/limits.ts';
@@ -75,7 +75,7 @@ export class PendingMessages {
     const nowMs = this.#peers.nowMs();
     if (leadership !== undefined) this.#retransmit(leadership, nowMs);
     if (leadership === undefined || this.#inFlight !== undefined || this.#requests.length === 0) return;
-    if (this.#broker.logged.isOn || !isPrimary) return this.#writeToLog();
+    if (this.#broker.logged.isOn || !isPrimary || this.#needsRelay()) return this.#writeToLog();
     if (this.#inLog > 0) return;
     if (this.#declinedIn === undefined || !sameBallot(this.#declinedIn, leadership))
       this.#submit(leadership, nowMs);
@@ -130,6 +130,11 @@ export class PendingMessages {
     return process === this.#process && number === this.#inFlight?.number;
   }
 
+  /** Only logged messages reach the other shards. */
+  #needsRelay(): boolean {
+    return this.#broker.isInShard && this.#requests.some(({ message }) => !message.isSharded);
+  }
+
   #writeToLog(): void {
     for (const { message, sink, token } of this.#requests.splice(0)) {
       const settle = (_token: number, outcome: Outcome): void => {
@@ -138,8 +143,8 @@ export class PendingMessages {
         sink.settle(token, outcome === 0 ? this.#broker.subscriptions.receivers(message) : outcome);
       };
       this.#inLog += 1;
-      const { channel, payload } = message;
-      this.#write(INTERNAL.publish, [String(kindOfMessage(message)), channel, payload], { settle }, 0);
+      const { isSharded, channel, payload } = message;
+      this.#write(INTERNAL.publish, [isSharded ? '1' : '0', channel, payload], { settle }, 0);
     }
   }
 

@@ -6,9 +6,10 @@
  */
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';
-import { type ChannelMessage, messageOfKind } from '../../keyspace/channel-message.ts';
+import type { ChannelMessage } from '../../keyspace/channel-message.ts';
 import { COPIED_BYTES } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { countRelayGap, relayCursorOf, setRelayCursor } from '../../state/relay-cursors.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 
 const PUBLISH = 608;
@@ -43,14 +44,36 @@ export const PUBLISH_COMMANDS: readonly Command[] = [
  * Logs a message that would otherwise bypass the log. Its replica has checked the publisher's permissions.
  */
 export const RELAYED_PUBLISH = storeCommand({
-  syntax: 'kv.publish kind channel message',
+  syntax: 'kv.publish is-sharded channel message',
   summary: 'Publish a message while message logging is on',
   group: 'internal',
   code: INTERNAL.publish,
   since: 5,
   flags: ['write'],
-  run: (store, [kind, channel, payload], context) =>
-    publish(store, context, messageOfKind(Number(kind), channel, payload)),
+  run: (store, [isSharded, channel, payload], context) =>
+    publish(store, context, { isSharded: isSharded === '1', channel, payload }),
+});
+
+/** Returns 0 and does nothing unless the cursor is as expected, so that no batch is published twice. */
+export const FOREIGN_PUBLISH = storeCommand({
+  syntax: 'kv.relay shard expected-cursor cursor has-gap [channel-or-message ...]',
+  summary: 'Publish the next messages of another shard',
+  group: 'internal',
+  code: INTERNAL.relay,
+  since: 5,
+  flags: ['write'],
+  run(store, [shard, expected, cursor, hasGap, ...texts], context) {
+    const { definitions } = store.state;
+    if (relayCursorOf(definitions, Number(shard)) !== expected) return 0;
+    setRelayCursor(definitions, Number(shard), cursor);
+    if (hasGap === '1') countRelayGap(definitions);
+    store.work.charge(texts.length / 2);
+    for (let at = 0; at + 1 < texts.length; at += 2) {
+      const [channel, payload] = [texts[at] as string, texts[at + 1] as string];
+      publish(store, context, { isSharded: false, channel, payload, isForeign: true });
+    }
+    return 1;
+  },
 });
 
 export function isPublish(code: number): boolean {

@@ -1,0 +1,60 @@
+/**
+ * Publishes the messages of one other shard in this one. Each batch enters the log together with its cursor,
+ * so that any later leader continues without a repetition (invariant MessagesAtMostOnce), or logs a gap.
+ */
+import { NO_CURSOR, relayCursorOf } from '../kv/state/relay-cursors.ts';
+import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
+import { isBefore } from '../pubsub/message-history.ts';
+import { isUnloggedChannel } from '../pubsub/unlogged-channels.ts';
+import type { Outcome, ReplicaApi } from '../replica/replica-api.ts';
+import { type Cursor, cursorText, parseCursor, type RelayedBatch } from './relayed-messages.ts';
+
+/** A batch that the log refuses this often in a row, for example for its size, must not block later ones. */
+export const REFUSALS_MAX = 20;
+
+export interface MessageReaderOptions {
+  readonly shard: number;
+  /** Where to begin if the log has no cursor. */
+  readonly first: Cursor;
+  readonly replica: Pick<ReplicaApi, 'broker' | 'definitions' | 'write'>;
+  /** Resolves to undefined if the shard does not respond. */
+  readonly fetch: (after: Cursor) => Promise<RelayedBatch | undefined>;
+  readonly lost: (reason: string) => void;
+}
+
+export class MessageReader {
+  readonly #options: MessageReaderOptions;
+  /** The shard has no message between these two cursors. Logging that would keep idle shards busy. */
+  #quiet: { readonly logged: string; readonly end: Cursor } | undefined;
+  #refusals = 0;
+
+  constructor(options: MessageReaderOptions) {
+    this.#options = options;
+  }
+
+  /** Handles one batch. */
+  async step(): Promise<'published' | 'idle' | 'failed'> {
+    const { shard, first, replica, fetch, lost } = this.#options;
+    const logged = relayCursorOf(replica.definitions, shard);
+    const cursor = logged === NO_CURSOR ? first : parseCursor(logged);
+    const batch = await fetch(this.#quiet?.logged === logged ? this.#quiet.end : cursor);
+    if (batch === undefined) return 'failed';
+    if (logged !== NO_CURSOR && !batch.hasGap && !isBefore(cursor, batch.quietSince)) {
+      this.#quiet = { logged, end: batch.end };
+      return 'idle';
+    }
+    const hasGap = batch.hasGap || (this.#refusals >= REFUSALS_MAX && batch.messages.length > 0);
+    // Only subscribers behind gateways get the keyspace notifications of other shards.
+    const texts = (hasGap ? [] : batch.messages)
+      .filter(({ channel }) => replica.broker.logged.isOn || !isUnloggedChannel(channel))
+      .flatMap(({ channel, payload }) => [channel, payload]);
+    const args = [String(shard), logged, cursorText(batch.end), hasGap ? '1' : '0', ...texts];
+    const outcome = await new Promise<Outcome>((resolve) => {
+      replica.write(INTERNAL.relay, args, { settle: (_token, result) => resolve(result) }, 0);
+    });
+    this.#refusals = typeof outcome === 'number' ? 0 : this.#refusals + 1;
+    if (outcome !== 1) return 'failed';
+    if (hasGap) lost(batch.hasGap ? 'that shard no longer has them' : 'this shard could not log them');
+    return texts.length > 0 ? 'published' : 'idle';
+  }
+}
