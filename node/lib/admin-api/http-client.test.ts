@@ -210,3 +210,16 @@ test(
     }
   },
 );
+
+test('heartbeats extend the time limit until they stop', async (t) => {
+  let beats = 0;
+  const server = await serve(t, (_, response) => {
+    const timer = setInterval(() => (beats += 1) <= 6 && response.writeProcessing(), 100);
+    response.once('close', () => clearInterval(timer));
+  });
+  await assert.rejects(
+    clientFor(t).send(server, { ...GET, timeoutMs: 500, hasHeartbeats: true }),
+    RequestTimeout,
+  );
+  assert.ok(beats >= 6, `it gave up after ${beats} heartbeats`);
+});

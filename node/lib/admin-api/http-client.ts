@@ -50,6 +50,8 @@ export interface HttpRequest {
   readonly body?: Uint8Array | string;
   /** The time limit for the whole response with `send`, and for its headers with `open`. */
   readonly timeoutMs?: number;
+  /** If set, each interim response, such as `102 Processing`, starts `timeoutMs` again. */
+  readonly hasHeartbeats?: boolean;
   /** Returns the time that is added to `timeoutMs` for a request or response body of this size. */
   readonly transferMs?: (bytes: number) => number;
   /** A separate time limit for the TCP connection. If it is set, `timeoutMs` starts once connected. */
@@ -215,6 +217,7 @@ function startTimeouts(outgoing: ClientRequest, request: HttpRequest): () => voi
       else restart(timeoutMs);
     });
   }
+  if (request.hasHeartbeats === true) outgoing.on('information', () => restart(timeoutMs));
   outgoing.once('response', ({ headers }) => {
     const furtherMs = transferMs(Number(headers['content-length'] ?? 0));
     if (furtherMs > 0 && timeoutMs !== undefined) restart(timeoutMs + furtherMs);

@@ -10,10 +10,11 @@ import { onlyMethods } from '../http/transport/routes.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { PollingDirectory } from '../sharding/polling-directory.ts';
 import { encodeBatch, parseCursor } from '../sharding/relayed-messages.ts';
+import { HEARTBEAT_MS } from '../sharding/shard-poller.ts';
 import { identityMismatch, routingTag } from '../sharding/shard-report.ts';
 
 /** Twice the longest wait that a replica asks for. */
-const WAIT_MS_MAX = 10_000;
+const WAIT_MS_MAX = 30_000;
 
 const IDENTITY_PARAMETERS = ['lineage', 'shard'];
 const MESSAGE_PARAMETERS = [...IDENTITY_PARAMETERS, 'cursor', 'events', 'waitMs'];
@@ -31,6 +32,8 @@ export class ShardRoutes {
   readonly #waiting = new Map<Response, string>();
   /** Each answers a request that waits for messages. */
   readonly #readers = new Set<() => void>();
+  /** Requests are no longer held then, because they would delay the shutdown. */
+  #isClosed = false;
 
   constructor(parts: ShardRouteParts) {
     this.#parts = parts;
@@ -65,6 +68,7 @@ export class ShardRoutes {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#releaseUnless(undefined);
   }
 
@@ -77,13 +81,17 @@ export class ShardRoutes {
     const values = parseQuery(splitTarget(request.url).query, ['unless', 'waitMs']);
     const waitMs = integerParameter(values, 'waitMs', 0, WAIT_MS_MAX, 0);
     const known = values.get('unless');
-    if (known === undefined || known !== this.#tag()) {
+    if (this.#isClosed || known === undefined || known !== this.#tag()) {
       this.#parts.directory.review();
       return this.#sendReport(response);
     }
     this.#waiting.set(response, known);
     const timer = setTimeout(() => this.#release(response), waitMs);
+    const heartbeats = setInterval(() => {
+      if (!response.headersSent) response.writeProcessing();
+    }, HEARTBEAT_MS);
     response.once('close', () => {
+      clearInterval(heartbeats);
       clearTimeout(timer);
       this.#waiting.delete(response);
     });
@@ -117,7 +125,8 @@ export class ShardRoutes {
     const send = (batch = outgoing.read(from, wantsEvents)): void =>
       void response.type('application/octet-stream').end(encodeBatch(cluster, batch));
     const ready = outgoing.read(from, wantsEvents);
-    if (ready.hasGap || ready.messages.length > 0 || cursor.cluster === '') return send(ready);
+    if (this.#isClosed || ready.hasGap || ready.messages.length > 0 || cursor.cluster === '')
+      return send(ready);
     const respond = (): void => {
       if (this.#readers.delete(respond)) send();
     };

@@ -1,5 +1,6 @@
 /** The directory of a running replica. It has no timer and no connection unless the cluster is sharded. */
 import { hash } from 'node:crypto';
+import { callerHeaders } from '../../lib/admin-api/shard-callers.ts';
 import type { ShardReport, ShardView } from '../../lib/admin-api/shards.ts';
 import { containsSlot } from '../../lib/sharding/ownership.ts';
 import type { Observer } from '../events/replica-events.ts';
@@ -12,9 +13,6 @@ import { routingTag, shardReport } from './shard-report.ts';
 
 /** Changes of the members and of their health cause no event, and are found this late at most. */
 const REVIEW_MS = 500;
-/** Polls last longer with more shards, so that a replica sends about three per second at most. */
-const WAIT_MS_PER_SHARD = 300;
-const WAIT_MS_MIN = 1_000;
 /** A `learn` step that had no effect must not fill the log. */
 const LEARN_RETRY_MS = 10_000;
 /** A client waits while a script is searched for. */
@@ -50,11 +48,6 @@ export class PollingDirectory implements ShardDirectory {
     options.replication.onOwnershipChange(() => this.review());
     options.routing.onChange(() => this.review());
     this.review();
-  }
-
-  /** How long another shard may hold a request while it has no news. */
-  get waitMs(): number {
-    return Math.max(WAIT_MS_MIN, WAIT_MS_PER_SHARD * this.#pollers.size);
   }
 
   ownerOf(slot: number): ShardView | undefined {
@@ -124,7 +117,7 @@ export class PollingDirectory implements ShardDirectory {
       lineage,
       shard,
       client: this.#client,
-      waitMs: () => this.waitMs,
+      headers: () => (this.own === undefined ? {} : callerHeaders(this.own.replication)),
       changed: () => this.review(),
       isExpected: () => this.shards.some((view) => view.shard === shard),
       observe: this.#options.observe,

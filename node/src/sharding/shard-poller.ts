@@ -13,6 +13,10 @@ import { identityMismatch, mergeReports, type ShardIdentity } from './shard-repo
 
 /** A replica responds from memory, but may be busy with a long command. */
 const TIMEOUT_MS = 2_000;
+/** How long a request is held while nothing changes, and so the age that a report's figures can reach. */
+const WAIT_MS = 5_000;
+/** A replica that holds a request shows this often that it is alive, which costs much less than a request. */
+export const HEARTBEAT_MS = 1_000;
 /** The pause between two requests, which bounds their rate whatever the responses are. */
 const PAUSE_MS = 20;
 /** The pause after all addresses have failed. A new shard must be found before it takes its range. */
@@ -20,8 +24,8 @@ const RETRY_MS = 250;
 
 export interface ShardPollerOptions extends ShardIdentity {
   readonly client: ShardClient;
-  /** Returns how long the shard may hold a request while nothing changes. */
-  readonly waitMs: () => number;
+  /** Returns the headers with which this replica identifies its group. */
+  readonly headers: () => Record<string, string>;
   /** Called when anything but the figures of the report has changed. */
   readonly changed: () => void;
   /** Returns false while the shard need not be running yet. */
@@ -40,6 +44,8 @@ export class ShardPoller implements Observation {
   readonly #errors = new Map<string, string>();
   /** The last response, unless its replica has failed since. */
   #last: { readonly address: string; readonly tag: string } | undefined;
+  /** The requests of `send`, with their addresses. They end when polling leaves that address. */
+  readonly #requests = new Map<AbortController, string>();
   #hasWarned = false;
   #timer: NodeJS.Timeout;
 
@@ -59,12 +65,17 @@ export class ShardPoller implements Observation {
     const { client, lineage, shard } = this.#options;
     if (this.#last === undefined) throw new Error('none of its replicas responds');
     const path = `${request.path}${request.path.includes('?') ? '&' : '?'}lineage=${lineage}&shard=${shard}`;
-    return await client.send(this.#last.address, { ...request, path });
+    const failed = new AbortController();
+    this.#requests.set(failed, this.#last.address);
+    return await client
+      .send(this.#last.address, { ...request, path, signal: failed.signal })
+      .finally(() => this.#requests.delete(failed));
   }
 
   close(): void {
     clearTimeout(this.#timer);
     this.#stop.abort();
+    for (const request of this.#requests.keys()) request.abort();
   }
 
   #schedule(address: string | undefined, delayMs: number): NodeJS.Timeout {
@@ -81,16 +92,19 @@ export class ShardPoller implements Observation {
       this.#last = { address, tag: result.tag };
       this.#noteReport(address, result.report);
     }
+    for (const [request, target] of this.#requests) if (target !== this.#last?.address) request.abort();
     if (isReachable !== this.isReachable || last?.tag !== this.#last?.tag) this.#options.changed();
   }
 
   async #fetch(address: string): Promise<{ readonly report: ShardReport; readonly tag: string }> {
     // Without a quorum, the replica may be cut off from the others, which must be asked soon.
-    const holdMs = this.report?.hasQuorum === true ? this.#options.waitMs() : RETRY_MS;
+    const holdMs = this.report?.hasQuorum === true ? WAIT_MS : RETRY_MS;
     const waitMs = this.#last?.address === address || this.report?.hasQuorum === false ? holdMs : 0;
     const { body, headers } = await this.#options.client.send(address, {
       path: `/v1/shard?unless=${this.#last?.tag ?? ''}&waitMs=${waitMs}`,
-      timeoutMs: waitMs + TIMEOUT_MS,
+      headers: this.#options.headers(),
+      timeoutMs: Math.min(waitMs, HEARTBEAT_MS) + TIMEOUT_MS,
+      hasHeartbeats: true,
       signal: this.#stop.signal,
     });
     const report = parseShardReport(JSON.parse(body.toString('utf8')));

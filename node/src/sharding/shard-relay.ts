@@ -7,6 +7,8 @@ import { MessageReader } from './message-reader.ts';
 import type { PollingDirectory } from './polling-directory.ts';
 import { type Cursor, cursorText, decodeBatch, type RelayedBatch } from './relayed-messages.ts';
 
+/** An idle shard holds a request this long. The directory ends the request sooner if the replica fails. */
+const WAIT_MS = 15_000;
 /** The largest message needs time to arrive. */
 const TIMEOUT_MS = 5_000;
 /** The pauses bound the rate of requests that deliver nothing. */
@@ -75,13 +77,13 @@ class ShardRelay {
   }
 
   async #fetch(shard: number, after: Cursor): Promise<RelayedBatch | undefined> {
-    const { own, waitMs } = this.#directory;
+    const { own } = this.#directory;
     const events = own?.replication.ownership?.shard === 0;
-    const path = `/v1/shard/messages?cursor=${cursorText(after)}&events=${events}&waitMs=${waitMs}`;
+    const path = `/v1/shard/messages?cursor=${cursorText(after)}&events=${events}&waitMs=${WAIT_MS}`;
     // The request is repeated, and the directory reports a shard that stays unreachable.
     return await this.#directory
       .linkTo(shard)
-      ?.send({ path, timeoutMs: waitMs + TIMEOUT_MS })
+      ?.send({ path, timeoutMs: WAIT_MS + TIMEOUT_MS })
       .then(({ body }) => decodeBatch(body))
       .catch(() => undefined);
   }

@@ -38,8 +38,16 @@ export function shardReport(
   };
 }
 
+const TAGS = new WeakMap<ShardReport, string>();
+
 /** Returns a checksum of everything in a report that routing depends on. Writes do not change it. */
-export function routingTag({ replication, leader, hasQuorum, members, loadBalancer }: ShardReport): string {
+export function routingTag(report: ShardReport): string {
+  const tag = TAGS.get(report) ?? computeTag(report);
+  TAGS.set(report, tag);
+  return tag;
+}
+
+function computeTag({ replication, leader, hasQuorum, members, loadBalancer }: ShardReport): string {
   const { cluster, lineage, ownership, handover, target } = replication;
   const parts = [cluster, lineage, ownership, handover, target, leader, hasQuorum, members, loadBalancer];
   return hash('sha1', JSON.stringify(parts));
