@@ -44,6 +44,10 @@ test('the controller labels shard 0 in place, and keeps the resource of a known 
   await eventually('Ready names the shard', () => cluster.condition('Ready')?.message.startsWith('demo-s1,'));
   assert.equal(server.find(SECRET, named('demo-s1-cluster-secret')), undefined);
 
+  const ownersOf = (claim: string): string =>
+    (server.get(PERSISTENT_VOLUME_CLAIM, named(claim)).metadata.ownerReferences ?? [])
+      .map((owner) => `${owner.kind}/${owner.name}`)
+      .join();
   await t.test('its claims are deleted with the whole cluster, and not with the shard', async () => {
     const { apiVersion, kind } = PERSISTENT_VOLUME_CLAIM;
     const [needed, surplus] = ['data-demo-s1-0', 'data-demo-s1-1'];
@@ -56,10 +60,6 @@ test('the controller labels shard 0 in place, and keeps the resource of a known 
       };
       server.create(PERSISTENT_VOLUME_CLAIM, claim);
     }
-    const ownersOf = (claim: string): string =>
-      (server.get(PERSISTENT_VOLUME_CLAIM, named(claim)).metadata.ownerReferences ?? [])
-        .map((owner) => `${owner.kind}/${owner.name}`)
-        .join();
     for (const [whenDeleted, owners] of [
       ['Delete', 'PaxosCluster/demo'],
       ['Retain', ''],
