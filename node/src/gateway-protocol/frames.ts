@@ -99,7 +99,7 @@ export interface CommonFrames {
   /** Gives up credit. It answers each `reclaim`, possibly with 0 bytes. */
   release(stream: number, bytes: number): void;
   /**
-   * An invalidation for the client's `REDIRECT` target, which the gateway passes from another shard to shard 0.
+   * An invalidation for a `REDIRECT` target, which the gateway passes from another shard to shard 0.
    * Null means all keys, and replaces a list that is too long.
    */
   invalidate(stream: number, keys: readonly string[] | null): void;

@@ -72,7 +72,7 @@ export class ShardGuard {
   }
 
   /**
-   * Tells the gateway where a command for all shards continues. `executedThrough` is the end of the range when
+   * Tells the gateway where a command for all shards continues. `executedThrough` was the last hash slot when
    * a logged request ran: a shard that was split off since then has inherited its effect. Any other reply
    * covers at least the present range.
    */
