@@ -60,6 +60,12 @@ export class Faults {
     for (const each of machines) this.#crash(group, each, 0);
   }
 
+  /** Cuts one replica off from its peers, if it has any, so that it misses the next steps. */
+  leaveBehind(group: Group): void {
+    if (group.machines.length > 1)
+      this.#isolate(group, this.#random.pick(group.machines), this.#random.exponential(250));
+  }
+
   #crash(group: Group, machine: Machine, durationMs: number): void {
     if (!machine.isUp) return;
     machine.crash(this.#random.pick(['kill', 'power']));

@@ -98,6 +98,29 @@ export class Workload {
       this.#random.pick(this.#requests)(connection, this.#newToken());
   }
 
+  tryLock(group: Group): void {
+    const connection = this.#isStopped ? undefined : this.#connect(group);
+    if (connection !== undefined) this.#takeLock(connection);
+  }
+
+  /** Writes at one group, and after the reply reads at every replica of another one. */
+  writeThenRead(writer: Group, reader: Group): void {
+    const connection = this.#isStopped ? undefined : this.#connect(writer);
+    if (connection === undefined) return;
+    const token = this.#newToken();
+    const settle = this.#expectAppend(connection, token, 'write');
+    const readAll = (): void => {
+      for (const machine of this.#isStopped ? [] : reader.machines) {
+        const other = this.#connect(reader, machine);
+        if (other !== undefined) this.#read(other);
+      }
+    };
+    connection.send('write', this.#scope.append(this.#key('ledger'), token), (outcome) => {
+      settle(outcome);
+      this.#world.time.schedule(0, readAll);
+    });
+  }
+
   get fault(): string | undefined {
     for (const connection of this.#connections) connection.review();
     this.#connections = this.#connections.filter(({ names }) => names.length > 0);
@@ -163,8 +186,7 @@ export class Workload {
     return call('LRANGE', this.#key(name), '0', '-1');
   }
 
-  #connect(group: Group): Connection | undefined {
-    const machine = this.#random.pick(group.machines);
+  #connect(group: Group, machine = this.#random.pick(group.machines)): Connection | undefined {
     if (machine.replica?.peerRegistry.cluster === undefined) return undefined;
     const connection = this.#scope.connect(group, machine, machine.replica);
     this.#connections.push(connection);

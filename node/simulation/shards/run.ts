@@ -137,10 +137,24 @@ class ShardsRun {
       if (random.chance(0.05)) clients.crossSlots(group);
     }
     if (isCalm) return;
+    this.#probeHandover(group);
     this.#straySteps.follow(group);
     this.#disaster?.follow(group);
     if (random.chance(FAULT_AT_STEP_SHARE))
       time.schedule(random.exponential(2), () => this.#faults.strike(group));
+  }
+
+  /** Random requests and faults rarely expose a lock that ends early, or a replica that has missed `give`. */
+  #probeHandover(group: Group): void {
+    const handover = group.status?.handover ?? null;
+    if (handover === null) return;
+    const isOpened = handover.phase === 'open' && handover.from === group.id;
+    const isTaken = handover.phase === 'completed' && handover.to === group.id;
+    if (isOpened && this.#random.chance(0.7)) this.#faults.leaveBehind(group);
+    for (const { workload } of this.#slots) {
+      if (isOpened || isTaken) workload.tryLock(group);
+      if (isTaken) workload.writeThenRead(group, this.#shards.byId(handover.from));
+    }
   }
 
   #allow({ slots, completeThroughMs }: Loss): void {

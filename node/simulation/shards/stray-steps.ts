@@ -26,18 +26,29 @@ export class StraySteps {
     const { time, options } = this.#world;
     const { cancelShare, strayStepShare, theme } = options;
     if (random.chance(cancelShare))
-      time.schedule(random.exponential(random.pick([1, 20])), () => this.#cancel());
+      time.schedule(random.exponential(random.pick([1, 20])), () =>
+        this.#plan(random.shuffle(this.#shards.targets)[0], true),
+      );
     if (random.chance(strayStepShare)) this.#link.repeat(group);
     if (random.chance(strayStepShare)) this.#confuse(group);
     if (random.chance(strayStepShare)) this.#confuse(random.pick(this.#shards.running));
+    if (group === this.#shards.source) this.#declineAtRivals(group);
     if (theme === 'rehearsal' && random.chance(0.4)) this.#link.submit(group, { step: 'disable' });
   }
 
-  #cancel(): void {
-    const { source, targets } = this.#shards;
-    const status = this.#random.shuffle(targets)[0]?.status;
+  /** The targets that were not chosen decline, and their movers see that before the split closes. */
+  #declineAtRivals({ status }: Group): void {
+    if (status?.handover?.phase !== 'given' || this.#random.chance(0.5)) return;
+    const { number, to } = status.handover;
+    for (const rival of this.#shards.targets.filter(({ id }) => id !== to))
+      this.#link.submit(rival, { step: 'decline', number }, () => this.#plan(rival, false));
+  }
+
+  #plan(group: Group | undefined, isCancelled: boolean): void {
+    const { source } = this.#shards;
+    const status = group?.status;
     const target = status && { status, hasAllVoters: true, uncertaintyMs: 0 };
-    const move = nextSplitStep({ source: source?.status, target, isCancelled: true });
+    const move = nextSplitStep({ source: source?.status, target, isCancelled });
     if (move !== undefined) this.#link.submit(this.#shards.byId(move.cluster), move.step);
   }
 

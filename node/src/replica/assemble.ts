@@ -69,7 +69,7 @@ export interface AssembledReplica {
   /** For inspection only, and much cheaper than a full status. */
   readonly applier: Pick<
     Applier,
-    'applied' | 'digest' | 'store' | 'isPrimary' | 'historySlot' | 'replication' | 'onReplayed'
+    'applied' | 'digest' | 'store' | 'isPrimary' | 'historySlot' | 'stampMs' | 'replication' | 'onReplayed'
   >;
   readonly peerRegistry: PeerRegistry;
   readonly peerQueries: PeerQueries;
