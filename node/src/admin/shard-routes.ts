@@ -125,7 +125,7 @@ export class ShardRoutes {
     const send = (batch = outgoing.read(from, wantsEvents)): void =>
       void response.type('application/octet-stream').end(encodeBatch(cluster, batch));
     const ready = outgoing.read(from, wantsEvents);
-    if (this.#isClosed || ready.hasGap || ready.messages.length > 0 || cursor.cluster === '')
+    if (this.#isClosed || ready.gap !== undefined || ready.messages.length > 0 || cursor.cluster === '')
       return send(ready);
     const respond = (): void => {
       if (this.#readers.delete(respond)) send();

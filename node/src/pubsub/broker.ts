@@ -6,7 +6,7 @@ import { SUBSCRIPTION_KINDS, type SubscriptionKind } from '../codec/pubsub-messa
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Effect } from '../kv/database/changes/effects.ts';
 import { eventClassesOf } from '../kv/state/event-classes.ts';
-import { relayGapsOf } from '../kv/state/relay-cursors.ts';
+import { type RelayGap, relayGapsOf } from '../kv/state/relay-cursors.ts';
 import { settingOf } from '../kv/state/settings.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
@@ -44,7 +44,7 @@ export class Broker {
   readonly #log: MessageLog;
   #store: Store;
   #isMonitored = false;
-  #relayGaps: number;
+  #relayGaps: Record<RelayGap, number>;
 
   constructor(store: Store, peers: Peers, log: MessageLog) {
     this.#store = store;
@@ -142,9 +142,11 @@ export class Broker {
 
   /** Messages of another shard were lost. All replicas notice that at the same point in the log. */
   #reviewRelayGaps(): void {
-    const gaps = relayGapsOf(this.#store.state.definitions);
-    if (gaps === this.#relayGaps) return;
-    this.#relayGaps = gaps;
+    const before = this.#relayGaps;
+    this.#relayGaps = relayGapsOf(this.#store.state.definitions);
+    if (this.#relayGaps.events !== before.events)
+      for (const subscriber of this.subscriptions.foreignEventSubscribers()) subscriber.missedMessages();
+    if (this.#relayGaps.messages === before.messages) return;
     this.logged.history.recordGap(this.#log.position.historySlot);
     for (const subscriber of this.subscriptions.allLocal(['channel', 'pattern'])) subscriber.missedMessages();
   }

@@ -45,3 +45,5 @@ export const POSITION_UPDATE_MS = 500;
 export const LOGGING_UNUSED_MS = 60_000;
 /** The messages that another shard gets at once, and publishes in one command. A larger one travels alone. */
 export const RELAYED_BYTES_MAX = 2 * MIB;
+/** The largest channel and payload that reach another shard. Only a script can publish more. */
+export const RELAYED_MESSAGE_BYTES_MAX = 17 * MIB;

@@ -54,14 +54,26 @@ export class MessageHistory {
     if (bytes > this.bytesMax && !this.sparesOldest) return this.recordGap(slot);
     const { isSharded, channel, payload } = message;
     this.#step(slot);
-    this.#messages.push({
+    this.#keep({
       isSharded,
       channel: copyOf(channel),
       payload: copyOf(payload),
       position: this.#end,
     });
-    this.#bytes += bytes;
+  }
+
+  #keep(message: RecordedMessage): void {
+    this.#messages.push(message);
+    this.#bytes += bytesOf(message);
     while (this.#bytes - this.#sparedBytes() > this.bytesMax) this.#dropOldest();
+  }
+
+  /** Copies the last message or gap of a history that also has other messages, with its position there. */
+  copyLast(other: MessageHistory): void {
+    const message = other.#messages.at(-1);
+    this.#end = other.#end;
+    if (message === undefined) this.clear();
+    else this.#keep(message);
   }
 
   /** A gap takes the position of one message, and no subscriber can continue across it. */

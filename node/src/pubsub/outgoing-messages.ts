@@ -3,15 +3,15 @@
  * positions on all its replicas, so a reader can continue at any of them.
  */
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
-import { RELAYED_BYTES_MAX } from './limits.ts';
+import type { RelayGap } from '../kv/state/relay-cursors.ts';
+import { RELAYED_BYTES_MAX, RELAYED_MESSAGE_BYTES_MAX } from './limits.ts';
 import type { HistoryPosition } from './logged-messages.ts';
 import { bytesOf, isBefore, MessageHistory, type MessagePosition } from './message-history.ts';
 import { isUnloggedChannel } from './unlogged-channels.ts';
 
 export interface OutgoingBatch {
   readonly messages: readonly ChannelMessage[];
-  /** True if messages may be missing. The batch is then empty. */
-  readonly hasGap: boolean;
+  readonly gap: RelayGap | undefined;
   /** Where the reader continues. */
   readonly end: MessagePosition;
   /** Any position from this one to `end` would serve as well. */
@@ -20,45 +20,50 @@ export interface OutgoingBatch {
 
 interface Waiter {
   readonly wantsEvents: boolean;
-  /** It is woken at this total, before unwanted messages push its position out of the history. */
-  readonly recordedBytesMax: number;
   readonly wake: () => void;
 }
 
 type Log = Pick<HistoryPosition, 'historySlot'> & { readonly isPrimary: boolean };
 
 export class OutgoingMessages {
-  readonly history = new MessageHistory();
+  readonly #all = new MessageHistory();
+  /** It has no *events*, or keyspace notifications, so that a burst of them displaces no other message. */
+  readonly #published = new MessageHistory();
+  readonly #histories = [this.#all, this.#published];
   readonly #log: Log;
   readonly #waiters = new Set<Waiter>();
 
   constructor(log: Log) {
     this.#log = log;
-    this.history.sparesOldest = true;
+    for (const history of this.#histories) history.sparesOldest = true;
     this.restart();
+  }
+
+  limitTo(bytesMax: number): void {
+    for (const history of this.#histories) history.bytesMax = bytesMax;
   }
 
   /** Continues after slots whose messages are unknown. The target of a split has not published any yet. */
   restart(): void {
     if (!this.#log.isPrimary) return;
-    this.history.reach(this.#log.historySlot + 1);
-    this.history.clear();
+    this.#passAppliedSlots();
+    for (const history of this.#histories) history.clear();
   }
 
-  position(): MessagePosition {
-    this.history.reach(this.#log.historySlot);
-    return this.history.end;
-  }
-
-  /** Takes the messages of one command. `isIncomplete` means that it had more. */
-  record(messages: readonly ChannelMessage[], isIncomplete: boolean): void {
+  /** Takes the messages of one command. `lacksEvents` means that it had too many events to record. */
+  record(messages: readonly ChannelMessage[], lacksEvents: boolean): void {
     const own = messages.filter(({ isSharded, isForeign }) => !isSharded && isForeign !== true);
-    if (own.length === 0 && !isIncomplete) return;
-    for (const message of own) this.history.record(this.#log.historySlot, message);
-    if (isIncomplete) this.history.recordGap(this.#log.historySlot);
-    const isForAll = isIncomplete || own.some(({ channel }) => !isUnloggedChannel(channel));
+    if (own.length === 0 && !lacksEvents) return;
+    const { historySlot } = this.#log;
+    const before = this.#published.end;
+    for (const message of own) {
+      if (bytesOf(message) > RELAYED_MESSAGE_BYTES_MAX) this.#all.recordGap(historySlot);
+      else this.#all.record(historySlot, message);
+      if (!isUnloggedChannel(message.channel)) this.#published.copyLast(this.#all);
+    }
+    if (lacksEvents) this.#all.recordGap(historySlot);
     for (const waiter of this.#waiters) {
-      if (!isForAll && !waiter.wantsEvents && this.history.recordedBytes < waiter.recordedBytesMax) continue;
+      if (!waiter.wantsEvents && this.#published.end === before) continue;
       this.#waiters.delete(waiter);
       waiter.wake();
     }
@@ -66,26 +71,33 @@ export class OutgoingMessages {
 
   /** Calls `wake` once, from within a command, when there is more to read. The result ends the wait. */
   wait(wantsEvents: boolean, wake: () => void): () => void {
-    const { recordedBytes, bytesMax } = this.history;
-    const waiter = { wantsEvents, wake, recordedBytesMax: recordedBytes + bytesMax / 4 };
+    const waiter = { wantsEvents, wake };
     this.#waiters.add(waiter);
     return () => void this.#waiters.delete(waiter);
   }
 
-  /** `from` is undefined if the reader's position is in another log. Events are keyspace notifications. */
+  /** `from` is undefined if the reader's position is in another log. No command may be running. */
   read(from: MessagePosition | undefined, wantsEvents: boolean): OutgoingBatch {
-    const end = this.position();
-    const { quietSince } = this.history;
+    this.#passAppliedSlots();
+    const { end, quietSince } = wantsEvents ? this.#all : this.#published;
     // This replica is behind the one that the reader has used before.
     if (from !== undefined && isBefore(end, from))
-      return { messages: [], hasGap: false, end: from, quietSince };
-    const found = from && this.history.after(from);
-    const wanted = found?.filter(({ channel }) => wantsEvents || !isUnloggedChannel(channel)) ?? [];
+      return { messages: [], gap: undefined, end: from, quietSince };
+    const withEvents = wantsEvents ? from && this.#all.after(from) : undefined;
+    const found =
+      withEvents ?? (from && (isBefore(from, this.#published.end) ? this.#published.after(from) : []));
+    if (found === undefined) return { messages: [], gap: 'messages', end, quietSince };
     let bytes = 0;
-    const messages = wanted.filter(
+    const messages = found.filter(
       (each, index) => (bytes += bytesOf(each)) <= RELAYED_BYTES_MAX || index === 0,
     );
-    const cut = messages.length < wanted.length ? messages.at(-1)?.position : undefined;
-    return { messages, hasGap: found === undefined, end: cut ?? end, quietSince: cut ?? quietSince };
+    const cut = messages.length < found.length ? messages.at(-1)?.position : undefined;
+    const gap = wantsEvents && withEvents === undefined ? 'events' : undefined;
+    return { messages, gap, end: cut ?? end, quietSince: cut ?? quietSince };
+  }
+
+  /** A reader then gets the position at which a replica that restarted now would begin. */
+  #passAppliedSlots(): void {
+    for (const history of this.#histories) history.reach(this.#log.historySlot + 1);
   }
 }

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RELAYED_BYTES_MAX } from '../pubsub/limits.ts';
+import { RELAYED_BYTES_MAX, RELAYED_MESSAGE_BYTES_MAX } from '../pubsub/limits.ts';
 import { OutgoingMessages } from '../pubsub/outgoing-messages.ts';
 import { Failure, type ReplicaApi } from '../replica/replica-api.ts';
 import { StoreReplica } from '../replica/testing/store-replica.ts';
-import { MessageReader, REFUSALS_MAX } from './message-reader.ts';
+import { FAILURES_MAX, MessageReader, REFUSALS_MAX } from './message-reader.ts';
 import { decodeBatch, encodeBatch } from './relayed-messages.ts';
 
-function twoShards() {
+const EVENTS = '__keyevent@0__:set';
+
+function twoShards(wantsEvents = false) {
   const log = { historySlot: 0, isPrimary: true };
   const outgoing = new OutgoingMessages(log);
   const replica = new StoreReplica();
@@ -20,7 +22,11 @@ function twoShards() {
   const publish = (...payloads: string[]): void => {
     log.historySlot += 1;
     outgoing.record(
-      payloads.map((payload) => ({ isSharded: false, channel: 'news', payload })),
+      payloads.map((payload) => ({
+        isSharded: false,
+        channel: payload === 'event' ? EVENTS : 'news',
+        payload,
+      })),
       false,
     );
   };
@@ -29,7 +35,8 @@ function twoShards() {
       shard: 1,
       first: { cluster: '', slot: 1, count: 0 },
       replica: { broker: replica.broker, definitions: replica.definitions, write },
-      fetch: (after) => Promise.resolve(decodeBatch(encodeBatch('ab', outgoing.read(after, false)))),
+      fetch: (after) => Promise.resolve(decodeBatch(encodeBatch('ab', outgoing.read(after, wantsEvents)))),
+      failing: assert.ifError,
       lost: () => undefined,
     });
   return { outgoing, replica, seen, publish, leader };
@@ -44,7 +51,7 @@ test('competing and later leaders publish each message once, also if a slot need
 
 test('a message may exceed the history, and subscribers notice those that have left it', async () => {
   const { outgoing, seen, publish, leader } = twoShards();
-  outgoing.history.bytesMax = 300;
+  outgoing.limitTo(300);
   for (const payloads of [['a'.repeat(1_000), 'b'], ['c', 'd', 'e'], ['f']]) {
     publish(...payloads);
     await leader().step();
@@ -61,7 +68,7 @@ test('a quiet shard causes no writes, and no gap when a restarted replica takes 
   publish();
   await reader.step();
   assert.equal(replica.definitions.generation, settings);
-  outgoing.history.clear();
+  outgoing.restart();
   await reader.step();
   publish('a');
   await leader().step();
@@ -85,4 +92,44 @@ test('a response that is cut off is refused', () => {
   const body = encodeBatch('ab', twoShards().outgoing.read(undefined, false));
   for (let length = 0; length < body.length; length += 1)
     assert.throws(() => decodeBatch(body.subarray(0, length)), /must be at least/);
+});
+
+test('a burst of keyspace notifications disconnects only those who subscribe to them', async () => {
+  for (const wantsEvents of [false, true]) {
+    const { outgoing, replica, seen, publish, leader } = twoShards(wantsEvents);
+    replica.broker.subscribe('channel', EVENTS, {
+      seesAllShards: true,
+      receive: () => assert.fail('the events are lost'),
+      invalidate: () => assert.fail('nothing is tracked'),
+      missedMessages: () => seen.push('lost events'),
+    });
+    outgoing.limitTo(300);
+    publish('a', 'event', 'event', 'event', 'b');
+    await leader().step();
+    await leader().step();
+    assert.deepEqual(seen, wantsEvents ? ['lost events', 'a', 'b'] : ['a', 'b']);
+  }
+});
+
+test('a message that no response can carry becomes a gap', async () => {
+  const { seen, publish, leader } = twoShards();
+  for (const payload of ['x'.repeat(RELAYED_MESSAGE_BYTES_MAX), 'a']) {
+    publish(payload);
+    await leader().step();
+  }
+  assert.deepEqual(seen, ['gap', 'a']);
+});
+
+test('requests that keep failing are reported', async () => {
+  const reported: string[] = [];
+  const reader = new MessageReader({
+    shard: 1,
+    first: { cluster: '', slot: 0, count: 0 },
+    replica: new StoreReplica(),
+    fetch: () => Promise.reject(new Error('refused')),
+    failing: ({ message }) => reported.push(message),
+    lost: (reason) => assert.fail(reason),
+  });
+  for (let round = 0; round < FAILURES_MAX; round += 1) await reader.step();
+  assert.deepEqual(reported, ['refused']);
 });

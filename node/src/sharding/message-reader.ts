@@ -11,14 +11,17 @@ import { type Cursor, cursorText, parseCursor, type RelayedBatch } from './relay
 
 /** A batch that the log refuses this often in a row, for example for its size, must not block later ones. */
 export const REFUSALS_MAX = 20;
+/** Fewer failed requests in a row are normal when a replica of the other shard stops. */
+export const FAILURES_MAX = 20;
 
 export interface MessageReaderOptions {
   readonly shard: number;
   /** Where to begin if the log has no cursor. */
   readonly first: Cursor;
   readonly replica: Pick<ReplicaApi, 'broker' | 'definitions' | 'write'>;
-  /** Resolves to undefined if the shard does not respond. */
-  readonly fetch: (after: Cursor) => Promise<RelayedBatch | undefined>;
+  readonly fetch: (after: Cursor) => Promise<RelayedBatch>;
+  /** Called for each failure of `fetch` from the `FAILURES_MAX`th in a row. */
+  readonly failing: (error: Error) => void;
   readonly lost: (reason: string) => void;
 }
 
@@ -27,6 +30,7 @@ export class MessageReader {
   /** The shard has no message between these two cursors. Logging that would keep idle shards busy. */
   #quiet: { readonly logged: string; readonly end: Cursor } | undefined;
   #refusals = 0;
+  #failures = 0;
 
   constructor(options: MessageReaderOptions) {
     this.#options = options;
@@ -34,27 +38,35 @@ export class MessageReader {
 
   /** Handles one batch. */
   async step(): Promise<'published' | 'idle' | 'failed'> {
-    const { shard, first, replica, fetch, lost } = this.#options;
+    const { shard, first, replica, fetch, failing, lost } = this.#options;
     const logged = relayCursorOf(replica.definitions, shard);
     const cursor = logged === NO_CURSOR ? first : parseCursor(logged);
-    const batch = await fetch(this.#quiet?.logged === logged ? this.#quiet.end : cursor);
-    if (batch === undefined) return 'failed';
-    if (logged !== NO_CURSOR && !batch.hasGap && !isBefore(cursor, batch.quietSince)) {
+    const batch = await fetch(this.#quiet?.logged === logged ? this.#quiet.end : cursor).catch(
+      (error: unknown) => error as Error,
+    );
+    this.#failures = batch instanceof Error ? this.#failures + 1 : 0;
+    if (batch instanceof Error) {
+      if (this.#failures >= FAILURES_MAX) failing(batch);
+      return 'failed';
+    }
+    if (logged !== NO_CURSOR && batch.gap === undefined && !isBefore(cursor, batch.quietSince)) {
       this.#quiet = { logged, end: batch.end };
       return 'idle';
     }
-    const hasGap = batch.hasGap || (this.#refusals >= REFUSALS_MAX && batch.messages.length > 0);
+    const isRefused = this.#refusals >= REFUSALS_MAX && batch.messages.length > 0;
+    const gap = isRefused ? 'messages' : batch.gap;
     // Only subscribers behind gateways get the keyspace notifications of other shards.
-    const texts = (hasGap ? [] : batch.messages)
+    const texts = (isRefused ? [] : batch.messages)
       .filter(({ channel }) => replica.broker.logged.isOn || !isUnloggedChannel(channel))
       .flatMap(({ channel, payload }) => [channel, payload]);
-    const args = [String(shard), logged, cursorText(batch.end), hasGap ? '1' : '0', ...texts];
+    const args = [String(shard), logged, cursorText(batch.end), gap ?? '', ...texts];
     const outcome = await new Promise<Outcome>((resolve) => {
       replica.write(INTERNAL.relay, args, { settle: (_token, result) => resolve(result) }, 0);
     });
     this.#refusals = typeof outcome === 'number' ? 0 : this.#refusals + 1;
     if (outcome !== 1) return 'failed';
-    if (hasGap) lost(batch.hasGap ? 'that shard no longer has them' : 'this shard could not log them');
+    if (gap === 'messages' || (gap === 'events' && replica.broker.logged.isOn))
+      lost(isRefused ? 'this shard could not log them' : 'that shard no longer has them');
     return texts.length > 0 ? 'published' : 'idle';
   }
 }

@@ -1,9 +1,10 @@
 /**
  * The response to `GET /v1/shard/messages`: a list of texts, each of which is length 4 · bytes. They are the
- * cursors `end` and `quietSince`, the flag of a gap, and then the channel and the payload of each message.
+ * cursors `end` and `quietSince`, the kind of a gap, and then the channel and the payload of each message.
  */
 import { InvalidInput } from '../../lib/errors.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
+import { parseRelayGap } from '../kv/state/relay-cursors.ts';
 import type { MessagePosition } from '../pubsub/message-history.ts';
 import type { OutgoingBatch } from '../pubsub/outgoing-messages.ts';
 
@@ -30,10 +31,10 @@ export function parseCursor(text: string): Cursor {
   return { cluster, slot: Number(slot), count: Number(count) };
 }
 
-export function encodeBatch(cluster: string, { end, quietSince, hasGap, messages }: OutgoingBatch): Buffer {
+export function encodeBatch(cluster: string, { end, quietSince, gap, messages }: OutgoingBatch): Buffer {
   const texts = [
     ...[end, quietSince].map(({ slot, count }) => cursorText({ cluster, slot, count })),
-    hasGap ? '1' : '0',
+    gap ?? '',
     ...messages.flatMap(({ channel, payload }) => [channel, payload]),
   ];
   const bytes = Buffer.allocUnsafe(texts.reduce((sum, text) => sum + LENGTH_BYTES + text.length, 0));
@@ -55,7 +56,7 @@ export function decodeBatch(body: Buffer): RelayedBatch {
       throw new InvalidInput('the length of the body', body.length, `must be at least ${offset}`);
     return body.toString('latin1', start, offset);
   };
-  const head = { end: parseCursor(text()), quietSince: parseCursor(text()), hasGap: text() === '1' };
+  const head = { end: parseCursor(text()), quietSince: parseCursor(text()), gap: parseRelayGap(text()) };
   const messages: ChannelMessage[] = [];
   while (offset < body.length) messages.push({ isSharded: false, channel: text(), payload: text() });
   return { ...head, messages };

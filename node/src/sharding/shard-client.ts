@@ -1,10 +1,11 @@
 /** Sends requests to the admin ports of other shards, with this replica's cluster secret and TLS files. */
 import { HttpClient, type HttpRequest, type HttpResponse } from '../../lib/admin-api/http-client.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
+import { RELAYED_MESSAGE_BYTES_MAX } from '../pubsub/limits.ts';
 import type { Tls } from '../tls/tls.ts';
 
-/** The largest response is a pub/sub message, which has at most 16 MiB. */
-const BODY_BYTES_MAX = 17 * 1024 * 1024;
+/** The largest response is a pub/sub message with its cursors. */
+const BODY_BYTES_MAX = RELAYED_MESSAGE_BYTES_MAX + 1024;
 /** One connection polls, and one relays messages. */
 const IDLE_SOCKETS_MAX = 2;
 /** How much of an error response is quoted. */

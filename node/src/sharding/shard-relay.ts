@@ -25,7 +25,8 @@ export function relayMessages(replica: ReplicaApi, directory: PollingDirectory, 
 class ShardRelay {
   readonly #replica: ReplicaApi;
   readonly #directory: PollingDirectory;
-  readonly #losses: LogThrottle;
+  readonly #observe: Observer;
+  readonly #notices = new LogThrottle();
   readonly #running = new Set<number>();
   /** The shards that this replica should read now. */
   #wanted: readonly number[] = [];
@@ -35,16 +36,14 @@ class ShardRelay {
   constructor(replica: ReplicaApi, directory: PollingDirectory, observe: Observer) {
     this.#replica = replica;
     this.#directory = directory;
-    this.#losses = new LogThrottle({
-      onSuppressed: (text) => observe({ kind: 'notice', name: 'shard-messages-lost', text }),
-    });
+    this.#observe = observe;
   }
 
   review(): void {
     const { own, shards } = this.#directory;
     const { ownership = null, target = null } = own?.replication ?? {};
     if (ownership !== null && target !== null) {
-      const cursor = { ...BEGINNING, slot: this.#replica.broker.outgoing.position().slot };
+      const cursor = { ...BEGINNING, slot: this.#replica.broker.logged.position().slot };
       this.#source = { shard: ownership.shard, cursor };
     }
     const isLeading = ownership !== null && target === null && this.#replica.status().role === 'leader';
@@ -67,8 +66,13 @@ class ShardRelay {
       replica: this.#replica,
       fetch: (after) => this.#fetch(shard, after),
       lost: (reason) => {
-        const text = `pub/sub messages of shard ${shard} may be lost, because ${reason}. Any subscribers were disconnected. Check both shards with paxosctl shards status`;
-        this.#losses.count(text, 1);
+        const text = `pub/sub messages of shard ${shard} may be lost, because ${reason}. The affected subscribers were disconnected. Check both shards with paxosctl shards status`;
+        if (this.#notices.admits(text)) this.#observe({ kind: 'notice', name: 'shard-messages-lost', text });
+      },
+      failing: ({ message }) => {
+        const text = `cannot read the pub/sub messages of shard ${shard} (${message}). Check its replicas with paxosctl shards status`;
+        if (this.#notices.admits(String(shard)))
+          this.#observe({ kind: 'notice', name: 'shard-unreachable', text });
       },
     });
     this.#running.add(shard);
@@ -76,15 +80,12 @@ class ShardRelay {
     this.#running.delete(shard);
   }
 
-  async #fetch(shard: number, after: Cursor): Promise<RelayedBatch | undefined> {
+  async #fetch(shard: number, after: Cursor): Promise<RelayedBatch> {
     const { own } = this.#directory;
     const events = own?.replication.ownership?.shard === 0;
     const path = `/v1/shard/messages?cursor=${cursorText(after)}&events=${events}&waitMs=${WAIT_MS}`;
-    // The request is repeated, and the directory reports a shard that stays unreachable.
-    return await this.#directory
-      .linkTo(shard)
-      ?.send({ path, timeoutMs: WAIT_MS + TIMEOUT_MS })
-      .then(({ body }) => decodeBatch(body))
-      .catch(() => undefined);
+    const link = this.#directory.linkTo(shard);
+    if (link === undefined) throw new Error('its address is not known');
+    return decodeBatch((await link.send({ path, timeoutMs: WAIT_MS + TIMEOUT_MS })).body);
   }
 }

@@ -67,7 +67,7 @@ export class MessageRelay {
     });
     const { tracking, logged } = this.broker;
     logged.history.bytesMax = Math.min(logged.history.bytesMax, memory.historyBytes / 2);
-    this.broker.outgoing.history.bytesMax = logged.history.bytesMax;
+    this.broker.outgoing.limitTo(logged.history.bytesMax);
     tracking.bytesMax = Math.min(tracking.bytesMax, memory.clientsBytes / 2);
     this.#pending = new PendingMessages(options.incarnation, this.#peers, this.broker, options.write);
     const recipient: Recipient = {

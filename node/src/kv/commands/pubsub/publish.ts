@@ -9,7 +9,7 @@ import type { Command, Context } from '../../declaration/command.ts';
 import type { ChannelMessage } from '../../keyspace/channel-message.ts';
 import { COPIED_BYTES } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
-import { countRelayGap, relayCursorOf, setRelayCursor } from '../../state/relay-cursors.ts';
+import { countRelayGap, parseRelayGap, relayCursorOf, setRelayCursor } from '../../state/relay-cursors.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 
 const PUBLISH = 608;
@@ -56,17 +56,18 @@ export const RELAYED_PUBLISH = storeCommand({
 
 /** Returns 0 and does nothing unless the cursor is as expected, so that no batch is published twice. */
 export const FOREIGN_PUBLISH = storeCommand({
-  syntax: 'kv.relay shard expected-cursor cursor has-gap [channel-or-message ...]',
+  syntax: 'kv.relay shard expected-cursor cursor gap [channel-or-message ...]',
   summary: 'Publish the next messages of another shard',
   group: 'internal',
   code: INTERNAL.relay,
   since: 5,
   flags: ['write'],
-  run(store, [shard, expected, cursor, hasGap, ...texts], context) {
+  run(store, [shard, expected, cursor, gapText, ...texts], context) {
     const { definitions } = store.state;
     if (relayCursorOf(definitions, Number(shard)) !== expected) return 0;
     setRelayCursor(definitions, Number(shard), cursor);
-    if (hasGap === '1') countRelayGap(definitions);
+    const gap = parseRelayGap(gapText);
+    if (gap !== undefined) countRelayGap(definitions, gap);
     store.work.charge(texts.length / 2);
     for (let at = 0; at + 1 < texts.length; at += 2) {
       const [channel, payload] = [texts[at] as string, texts[at + 1] as string];
