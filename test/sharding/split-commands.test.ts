@@ -66,10 +66,12 @@ test('paxosctl shards', async (t) => {
   await t.test('carries out a split, and can be repeated', async () => {
     assert.match(succeeded(await shards('split', to, '--no-wait')).out, /paxosctl seed --shard 1 /);
     assert.match(succeeded(await shards('status')).out, /waits for the new shard/);
-    const splitting = shards('split', to);
+    const both = `--endpoints=${first.endpoints},127.0.0.1:${portBase + 3_000}`;
+    const splitting = paxosctl(['shards', 'split', to, both]);
     await startStandby(t, [...first.argumentsAs('primary'), '--shard=1'], 1, { portBase });
     const { out, error } = succeeded(await splitting);
     t.diagnostic(error + out + (await shards('status')).out);
+    assert.ok(error.includes(`--primary http://${first.endpoints} `), 'the target is no part of its source');
     assert.match(out, /Shard 1 now serves the hash slots 8192-16383/);
     assert.match(succeeded(await shards('split', to)).out, /already shard 1/);
     await incrementSpreadKeys(cluster.address(0).clusterPort, 3);

@@ -46,7 +46,8 @@ export const SEED: Command = {
       rows.map((row) => ({ ...row, cluster, primary, slot, keys })),
       MEMBER_COLUMNS,
     );
-    output.note(`${seededText(seeded)}\nStart its replicas, and then run paxosctl follow.`);
+    const next = seeded.shard === undefined ? 'run paxosctl follow' : 'let paxosctl shards split finish';
+    output.note(`${seededText(seeded)}\nStart its replicas, and then ${next}.`);
     return EXIT.ok;
   },
 };
