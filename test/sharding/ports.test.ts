@@ -125,6 +125,7 @@ async function handOver(t: TestContext, cluster: ShardedCluster): Promise<void> 
   };
   const [moving, staying] = [await open('SSUBSCRIBE foo'), await open('SSUBSCRIBE bar')];
   const [cache, transaction] = [await open('CLIENT TRACKING ON', 'GET foo'), await open('MULTI', 'INCR foo')];
+  const subscribing = await open('MULTI', 'SSUBSCRIBE foo');
   const blocked = ['BLPOP {foo}list 0', 'XREAD BLOCK 0 STREAMS {foo}stream $'].map((each) =>
     ask(source, each),
   );
@@ -133,6 +134,7 @@ async function handOver(t: TestContext, cluster: ShardedCluster): Promise<void> 
   const moved = `Error: MOVED 12182 127.0.0.1:${target}`;
   assert.deepEqual(await Promise.all(blocked), [moved, moved]);
   assert.equal(String(await transaction.ask('EXEC')), moved);
+  assert.match(String(await subscribing.ask('EXEC')), /ERR the shard channel has moved/);
   for (const request of [
     'GET foo',
     'READONLY|GET foo',

@@ -5,11 +5,14 @@
 import { PATTERN_TOO_LONG } from '../../kv/commands/support/scan-options.ts';
 import { matchesChannel, tooManyPatterns } from '../../kv/commands/pubsub/channel-patterns.ts';
 import { Glob } from '../../redis/glob.ts';
+import { keySlot } from '../../redis/key-slot.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
 import { Confirmations } from '../wire/client-reply.ts';
 import { subscriberOf } from '../client/client-subscriber.ts';
 import type { ChannelKind } from '../client/push-modes.ts';
+import { CHANNEL_MOVED } from '../sharding/port-refusals.ts';
+import { servesSlot } from '../sharding/port-shards.ts';
 import {
   type Caller,
   type ConnectionCommand,
@@ -99,7 +102,7 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
 function subscribe(command: string, kind: ChannelKind): Run {
   return (caller, names) => {
     if (kind === 'pattern' && names.some((name) => name.length > PATTERN_BYTES_MAX)) return PATTERN_TOO_LONG;
-    const refusal = refuseNames(caller, kind, names);
+    const refusal = refuseMovedChannels(caller, kind, names) ?? refuseNames(caller, kind, names);
     if (refusal !== undefined) return refusal;
     const subscriber = subscriberOf(caller);
     return new Confirmations(
@@ -109,6 +112,17 @@ function subscribe(command: string, kind: ChannelKind): Run {
       }),
     );
   };
+}
+
+/** A hash slot can move while `SSUBSCRIBE` is queued in a transaction. No message would then arrive here. */
+function refuseMovedChannels(
+  { server }: Caller,
+  kind: ChannelKind,
+  names: readonly string[],
+): ErrorReply | undefined {
+  if (kind !== 'shard' || server.sharding?.isSharded !== true) return undefined;
+  const { ownership } = server.sharding.replication;
+  return names.every((name) => servesSlot(ownership, keySlot(name))) ? undefined : CHANNEL_MOVED;
 }
 
 /** Every replica holds the names of all subscriptions in the cluster, so they must fit the smallest one. */

@@ -33,3 +33,7 @@ export function unknownOwner(slot: number): ErrorReply {
     `CLUSTERDOWN the shard of hash slot ${slot} has not reported its address; this request was not executed and can be retried`,
   );
 }
+
+export const CHANNEL_MOVED = new ErrorReply(
+  'ERR the shard channel has moved to another shard since the command was queued: subscribe again',
+);
