@@ -10,3 +10,7 @@ test('a seed with shards and gateways repeats exactly, with or without a readabl
     result,
   );
 });
+
+test('a resumed connection is served although its restarted replica would assign its id again', () => {
+  assert.doesNotThrow(() => runShardsSeed(1521));
+});

@@ -197,7 +197,10 @@ export class RespPort implements ConnectionOwner, LinkHost {
   }
 
   #newClient(remoteAddress: string, localAddress: string): Client {
-    const id = this.#clientIds.next(this.topology.recentStatus(this.loop.nowMs()), this.clock());
+    const status = this.topology.recentStatus(this.loop.nowMs());
+    let id = this.#clientIds.next(status, this.clock());
+    // A resumed connection keeps its id from before a restart, which recurs if the clock is wrong.
+    while (this.clients.has(id)) id = this.#clientIds.next(status, this.clock());
     return new Client(id, remoteAddress, localAddress, this.clock());
   }
 
