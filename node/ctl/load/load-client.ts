@@ -1,4 +1,5 @@
 /** The RESP and HTTP clients of `paxosctl load`. Each sends one request at a time. */
+import { SHARDED_ERROR_PREFIX } from '../../lib/sharding/redis-port-refusal.ts';
 import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
 import { keySlot } from '../../src/redis/key-slot.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
@@ -135,7 +136,7 @@ class RespSender implements Sender {
     if (!(reply instanceof ErrorReply))
       return { kind: 'ok', value: typeof reply === 'string' ? reply : undefined };
     // Sharding may be enabled at any time during a run.
-    if (reply.message.startsWith('ERR this cluster is sharded')) {
+    if (reply.message.startsWith(SHARDED_ERROR_PREFIX)) {
       this.home = `${this.#endpoint.addresses.host}:${this.#endpoint.addresses.clusterPort}`;
       return { kind: 'moved', address: this.home };
     }

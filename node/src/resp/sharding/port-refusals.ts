@@ -1,10 +1,11 @@
 /** The errors with which the ports of a sharded cluster refuse a request, or give up holding it. */
+import { SHARDED_ERROR_PREFIX } from '../../../lib/sharding/redis-port-refusal.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 
 export function useClusterPort(clusterPort: number | undefined, what = 'database 0'): ErrorReply {
   const port = clusterPort === undefined ? 'the cluster port' : `the cluster port (${clusterPort})`;
   return new ErrorReply(
-    `ERR this cluster is sharded, so the Redis port does not serve ${what}: connect a cluster client to ${port}, or use a gateway`,
+    `${SHARDED_ERROR_PREFIX}, so the Redis port does not serve ${what}: connect a cluster client to ${port}, or use a gateway`,
   );
 }
 
@@ -13,11 +14,11 @@ export const ONLY_ON_FIRST_SHARD = new ErrorReply(
 );
 
 export const EVENTS_OF_ONE_SHARD = new ErrorReply(
-  "ERR this cluster is sharded, so this subscription would miss the notifications of other shards' keys: subscribe on the cluster port of every shard, or use a gateway",
+  `${SHARDED_ERROR_PREFIX}, so this subscription would miss the notifications of other shards' keys: subscribe on the cluster port of every shard, or use a gateway`,
 );
 
 export const SYNC_OF_ONE_SHARD = new ErrorReply(
-  'ERR this cluster is sharded, so SYNC would send only a part of the data: use paxosctl export, or send SYNC to the cluster port of every shard',
+  `${SHARDED_ERROR_PREFIX}, so SYNC would send only a part of the data: use paxosctl export, or send SYNC to the cluster port of every shard`,
 );
 
 export const SYNC_OF_FOREIGN_KEYS = new ErrorReply(
