@@ -6,7 +6,6 @@
 import { splitQualifiedKey } from '../../src/kv/keyspace/qualified-key.ts';
 import {
   comparePositions,
-  EXPIRY_POSITION,
   type Halt,
   outcomeText,
   type CommandPosition,
@@ -69,6 +68,7 @@ export class Omissions implements ApplyGate {
   readonly #rules: SkipRules;
   readonly #failures: ReadonlyMap<string, Halt>;
   readonly #next: ApplyGate | undefined;
+  readonly #usedSkips = new Set<Skip>();
   /** How many commands of each name were dropped because they follow the failure. */
   readonly #later = new Map<string, number>();
   /**
@@ -86,23 +86,24 @@ export class Omissions implements ApplyGate {
   }
 
   admits(step: ApplyStep, store: Store): boolean {
-    const { slot, position } = step;
-    const isExpiry = position === EXPIRY_POSITION;
+    const { slot, position, isExpiry } = step;
     if (isExpiry && (this.hasStopped || this.#isExpirySuspended)) return false;
     if (this.hasStopped) {
       const label = stepLabel(step);
       this.#later.set(label, (this.#later.get(label) ?? 0) + 1);
       return false;
     }
-    const isNamed = this.#rules.skips.some((skip) => names(skip, step));
+    const skips = this.#rules.skips.filter((skip) => names(skip, step));
+    const isNamed = skips.length > 0;
     const failure = this.#failures.size === 0 ? undefined : this.#failures.get(keyOf(step));
     if (!isNamed && failure === undefined) return this.#next?.admits(step, store) ?? true;
+    for (const skip of skips) this.#usedSkips.add(skip);
     this.dropped.push({ slot, position, command: stepLabel(step), error: failure?.error ?? null });
     this.intactRevision = Math.min(this.intactRevision, store.state.revision);
     this.droppedAtMs ??= store.state.timeMs;
     this.#isExpirySuspended ||= isExpiry;
     this.hasStopped = isNamed
-      ? this.#rules.skips.some((skip) => skip.option === 'stop-at' && names(skip, step))
+      ? skips.some(({ option }) => option === 'stop-at')
       : this.#rules.onFailure === 'stop';
     return false;
   }
@@ -120,7 +121,7 @@ export class Omissions implements ApplyGate {
     const end = this.hasStopped ? this.dropped.at(-1) : undefined;
     for (const skip of this.#rules.skips) {
       const isAfterEnd = end !== undefined && comparePositions({ position: Infinity, ...skip }, end) > 0;
-      if (isAfterEnd || this.dropped.some((each) => names(skip, each))) continue;
+      if (isAfterEnd || this.#usedSkips.has(skip)) continue;
       const text = skip.position === undefined ? `${skip.slot}` : keyOf({ position: 0, ...skip });
       throw new InvalidInput(
         `--${skip.option}`,
@@ -181,11 +182,8 @@ function droppedText({ error, ...step }: Dropped): string {
     : `Dropped: ${stepText(step)}, which ${outcomeText(error)}.`;
 }
 
-function names(skip: Skip, { slot, position }: CommandPosition): boolean {
-  return (
-    skip.slot === slot &&
-    (skip.position === undefined ? position !== EXPIRY_POSITION : skip.position === position)
-  );
+function names(skip: Skip, { slot, position, isExpiry }: ApplyStep): boolean {
+  return skip.slot === slot && (skip.position === undefined ? !isExpiry : skip.position === position);
 }
 
 function keyOf({ slot, position }: CommandPosition): string {

@@ -2,7 +2,7 @@
  * Describes an exception thrown while applying the log, and defines the hook that sees each step before it
  * runs.
  */
-import { EXPIRY_POSITION, type Halt, type CommandPosition } from '../../../lib/admin-api/halt.ts';
+import type { Halt, CommandPosition } from '../../../lib/admin-api/halt.ts';
 import { commandLabel } from '../../kv/execution/command-label.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
@@ -16,7 +16,7 @@ export interface ApplyStep extends CommandPosition {
   /** Undefined for the deletion of expired keys, and where the batch itself cannot be read. */
   readonly command: QueuedCommand | undefined;
   /** True for the deletion of expired keys. A replayed one is not at `EXPIRY_POSITION`. */
-  readonly isExpiry?: boolean;
+  readonly isExpiry: boolean;
 }
 
 export interface ApplyGate {
@@ -39,7 +39,7 @@ export interface ErrorDetails {
   readonly frames: string;
 }
 
-export function stepLabel({ position, command, isExpiry = position === EXPIRY_POSITION }: ApplyStep): string {
+export function stepLabel({ command, isExpiry }: ApplyStep): string {
   if (command !== undefined) return commandLabel(command.code, command.args);
   return isExpiry ? 'key expiry' : 'unreadable command';
 }
