@@ -8,12 +8,18 @@ import { SCALING_MIN, type ScalingFigures } from './figures.ts';
 import { type Group, Groups } from './groups.ts';
 import { type RunningLoad, SHARD_LOADS, type StartLoad } from './loads.ts';
 
-/** V8 needs about this long for each group to compile its code. That happens without the quota. */
-const WARM_UP_MS = 8_000;
+/** The time for each group, without the quota. Compiling that is left over would count against the quota. */
+const WARM_UP_MS = 20_000;
 /** The time for the queues to fill, and then for the batches to adapt to the quota. */
 const SETTLE_MS = 1_500;
 /** Otherwise the quota is not the limit, and more groups would merely get a larger share of the machine. */
 const THROTTLED_SHARE_MIN = 0.5;
+
+interface Run {
+  readonly rate: number;
+  readonly throttledShare: number;
+  readonly hadElection: boolean;
+}
 
 export class ShardsBenchmark {
   readonly #options: BenchOptions;
@@ -35,7 +41,7 @@ export class ShardsBenchmark {
     for (const count of SCALING_MIN.keys()) {
       this.#progress(`growing to ${count} shards, and to as many independent clusters`);
       for (const groups of [this.#shards, this.#independent]) {
-        this.#runOnly(groups.all);
+        await this.#runOnly(groups.all);
         await groups.growTo(count);
       }
       for (const [load, start] of Object.entries(SHARD_LOADS)) figures.push(await this.#compare(load, start));
@@ -50,19 +56,23 @@ export class ShardsBenchmark {
 
   async #compare(load: string, start: StartLoad): Promise<ScalingFigures> {
     const [shards, independent] = [this.#shards.all, this.#independent.all];
-    const lineup = { one: independent.slice(0, 1), shards, independent };
     const figures: ScalingFigures = { load, count: shards.length, one: [], shards: [], independent: [] };
     for (const groups of [shards, independent])
       await this.#under(start, groups, () => pause(WARM_UP_MS * groups.length));
     for (let round = 1; round <= this.#options.rounds; round += 1) {
+      // A cluster that was always the baseline would be warmer than the others. The newest one begins.
+      const one = [independent.at(-round % independent.length) as Group];
+      const lineup = { one, shards, independent };
       for (const kind of inTurn(['one', 'shards', 'independent'] as const, round)) {
         const groups = lineup[kind];
-        const { rate, throttledShare } = await this.#under(start, groups, (running) =>
+        const { rate, throttledShare, hadElection } = await this.#under(start, groups, (running) =>
           this.#run(running, groups),
         );
-        figures[kind].push(throttledShare >= THROTTLED_SHARE_MIN ? rate : undefined);
-        const throttling = `throttled in ${Math.round(100 * throttledShare)}% of the periods`;
-        this.#progress(`${load}, ${kind}: round ${round}, ${format(rate)}/s, ${throttling}`);
+        figures[kind].push(throttledShare >= THROTTLED_SHARE_MIN && !hadElection ? rate : undefined);
+        const remark = hadElection
+          ? 'discarded because of an election'
+          : `throttled in ${Math.round(100 * throttledShare)}% of the periods`;
+        this.#progress(`${load}, ${kind}: round ${round}, ${format(rate)}/s, ${remark}`);
       }
     }
     return figures;
@@ -73,7 +83,9 @@ export class ShardsBenchmark {
     groups: readonly Group[],
     work: (load: RunningLoad) => Promise<Result>,
   ): Promise<Result> {
-    this.#runOnly(groups);
+    await this.#runOnly(groups);
+    // The load connects to the current leaders, so only later elections matter.
+    await hasNewLeader(groups);
     const load = (this.#load = await start(groups, this.#options.keys));
     try {
       await load.completed();
@@ -85,12 +97,13 @@ export class ShardsBenchmark {
   }
 
   /** Even idle replicas would take a large part of the CPU time that the quotas leave for the clients. */
-  #runOnly(groups: readonly Group[]): void {
+  async #runOnly(groups: readonly Group[]): Promise<void> {
     for (const group of [...this.#shards.all, ...this.#independent.all])
-      group.cluster.setSuspended(!groups.includes(group));
+      if (!groups.includes(group)) group.cluster.suspend();
+    await Promise.all(groups.map(({ cluster }) => cluster.resume()));
   }
 
-  async #run(load: RunningLoad, groups: readonly Group[]): Promise<{ rate: number; throttledShare: number }> {
+  async #run(load: RunningLoad, groups: readonly Group[]): Promise<Run> {
     for (const { quota } of groups) quota.enforce(true);
     await pause(SETTLE_MS);
     const before = await load.completed();
@@ -101,6 +114,16 @@ export class ShardsBenchmark {
     const elapsedMs = performance.now() - beganMs;
     const throttledMs = Math.min(...throttled.map(({ quota, beforeMs }) => quota.throttledMs - beforeMs));
     for (const { quota } of groups) quota.enforce(false);
-    return { rate: (1_000 * operations) / elapsedMs, throttledShare: throttledMs / elapsedMs };
+    return {
+      rate: (1_000 * operations) / elapsedMs,
+      throttledShare: throttledMs / elapsedMs,
+      hadElection: await hasNewLeader(groups),
+    };
   }
+}
+
+/** Whether any of the groups has changed its leader since the previous call. */
+async function hasNewLeader(groups: readonly Group[]): Promise<boolean> {
+  const disturbances = await Promise.all(groups.map(({ cluster }) => cluster.disturbances()));
+  return disturbances.some(({ leadersLost }) => leadersLost > 0);
 }

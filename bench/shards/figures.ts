@@ -2,7 +2,7 @@
 import { medianOf, type Ratio, ratio } from '../ratios.ts';
 import { format, textOf } from '../report.ts';
 
-/** The operations per second in each round. A run in which the quota was not the limit has no figure. */
+/** The operations per second in each round. A run that was discarded has no figure. */
 type Rates = (number | undefined)[];
 
 export interface ScalingFigures {

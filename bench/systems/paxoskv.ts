@@ -1,5 +1,6 @@
 /** Three replicas as `npm start` runs them. */
 import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { allReady, clusterStatus, leaderOf } from '../../node/local/cluster-watch.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
@@ -7,6 +8,7 @@ import { describeEvent } from '../../node/local/messages.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
 import type { Supervisor, SupervisorOptions } from '../../node/local/supervisor.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
+import { TIMING } from '../../node/src/paxos/timing.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { fill } from '../fill.ts';
 import { untilWritten } from '../outage.ts';
@@ -18,6 +20,8 @@ import { ReplicaMetrics } from './replica-metrics.ts';
 
 export const REPLICAS = 3;
 const FEW_KEYS = 1_000;
+/** Replicas that were suspended report their old leader until their election timers have fired. */
+const RESUME_MS = 2 * TIMING.electionMaxMs;
 const THIS_CHECKOUT = path.join(import.meta.dirname, '../..');
 /** Each checkout starts its replicas itself, because the settings of the runtime are part of a release. */
 export const SUPERVISOR_FILE = 'node/local/supervisor.ts';
@@ -88,6 +92,8 @@ export class Cluster {
   #supervisor: Supervisor | undefined;
   /** What replicas log while they stop, restart or elect a leader is not shown. */
   #isOutage = false;
+  /** Their warnings about a suspension are not shown either. */
+  #isSuspended = false;
   /** The replica that was killed on purpose. */
   #killed: number | undefined;
   #lost: string | undefined;
@@ -162,16 +168,28 @@ export class Cluster {
     return await this.#metrics.disturbances(this.addresses);
   }
 
-  setSuspended(isSuspended: boolean): void {
-    this.#isOutage ||= isSuspended;
-    for (const { pid } of this.#supervisor?.processes ?? [])
-      if (pid !== undefined) process.kill(pid, isSuspended ? 'SIGSTOP' : 'SIGCONT');
+  suspend(): void {
+    this.#isSuspended = true;
+    this.#signal('SIGSTOP');
+  }
+
+  /** Resolves when any election that the suspension has caused is over. */
+  async resume(): Promise<void> {
+    if (!this.#isSuspended) return;
+    this.#signal('SIGCONT');
+    await pause(RESUME_MS);
+    await this.leader();
+    this.#isSuspended = false;
   }
 
   async stop(): Promise<void> {
     this.#isOutage = true;
-    this.setSuspended(false);
+    this.#signal('SIGCONT');
     await this.#supervisor?.stop();
+  }
+
+  #signal(signal: NodeJS.Signals): void {
+    for (const { pid } of this.#supervisor?.processes ?? []) if (pid !== undefined) process.kill(pid, signal);
   }
 
   #startReplicas(): void {
@@ -183,7 +201,7 @@ export class Cluster {
     const text = describeEvent(event);
     if (event.kind === 'died' && event.index !== this.#killed) this.#lost = text;
     const isRoutine = event.kind === 'started' || (event.kind === 'line' && INFO_LINE.test(event.text));
-    if (!isRoutine && text !== undefined && !this.#isOutage) console.error(text);
+    if (!isRoutine && text !== undefined && !this.#isOutage && !this.#isSuspended) console.error(text);
   }
 
   /** Throws if a replica has exited unexpectedly, because the cluster's measurements would be invalid. */
