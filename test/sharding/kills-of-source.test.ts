@@ -1,0 +1,7 @@
+import { test } from 'node:test';
+import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { assertSplitsSurviveKills } from './testing/killed-splits.ts';
+
+if (THOROUGH)
+  test('kills of the source at each step leave a linearizable history', (t) =>
+    assertSplitsSurviveKills(t, ['source']));
