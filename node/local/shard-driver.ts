@@ -10,6 +10,7 @@ import { attempt } from '../ctl/replication/attempt.ts';
 import { failureText } from '../ctl/replication/cannot-follow.ts';
 import { seedStandby } from '../ctl/seeding/seed-standby.ts';
 import { driveSplit } from '../ctl/sharding/drive-split.ts';
+import { advanceJoin } from '../ctl/sharding/join-shards.ts';
 import {
   clientOf,
   enableSharding,
@@ -24,7 +25,6 @@ import { EXIT } from '../lib/cli/exit-code.ts';
 import { CommandFailure } from '../lib/cli/failure.ts';
 import { Output } from '../lib/cli/output.ts';
 import { PROCESS_STREAMS } from '../lib/cli/process-output.ts';
-import { planJoin } from '../lib/sharding/join-plan.ts';
 import { type Ownership, rangeText, type SplitTarget } from '../lib/sharding/ownership.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
 import { nextGrowth } from '../src/replication-plan/growth.ts';
@@ -48,6 +48,8 @@ import {
 const RETRY_MS = 250;
 /** A shorter wait, such as that for starting replicas, is not explained. */
 const EXPLAIN_MS = 10_000;
+const JOIN_HINT =
+  'If all shards are in --dir, start with their number in --shards. Otherwise, run paxosctl shards join';
 
 export interface ShardProcesses {
   start(shard: number): void;
@@ -156,30 +158,18 @@ export class ShardDriver {
 
   /** Joins shards that were restored or recovered. Returns why the other actions have to wait, if they do. */
   async #join(): Promise<string | undefined> {
-    const groups = await Promise.all(
-      shardsIn(this.#options.directory).map(async (shard) => {
-        const client = clientOf(this.#connectionsTo(shard), this.#signal);
-        const status = await attempt(client.status());
-        return {
-          shard,
-          client,
-          endpoints: this.#endpoints(shard),
-          status: status instanceof Error ? undefined : status,
-        };
-      }),
-    );
-    const isUnsettled = groups.some(({ status }) => status?.ownership?.needsJoin === true);
-    const plan = planJoin(groups);
-    if (plan.kind === 'blocked') return isUnsettled ? plan.reason : undefined;
-    if (plan.kind === 'done') {
-      for (const { shard } of groups.filter((_, index) => plan.discard.includes(index)))
-        await this.#discard(shard);
-      return undefined;
+    const shards = shardsIn(this.#options.directory);
+    const clients = shards.map((shard) => clientOf(this.#connectionsTo(shard), this.#signal));
+    // The directories do not prove the number: a shard may have been moved, or added with paxosctl.
+    const confirmed = { count: this.#options.shards, isTargetLost: false };
+    const outcome = await attempt(advanceJoin(clients, confirmed, this.#signal));
+    if (outcome === undefined) return 'restored or recovered shards are joining the others';
+    if (outcome instanceof Error) {
+      const mustJoin = clients.some(({ latest }) => latest?.ownership?.needsJoin === true);
+      return mustJoin ? `${outcome.message}. ${JOIN_HINT}` : undefined;
     }
-    let obstacle = 'restored or recovered shards are joining the others';
-    for (const { group, cluster, step } of plan.steps)
-      obstacle = (await groups[group]?.client.submit(cluster, step))?.refusal ?? obstacle;
-    return obstacle;
+    for (const index of outcome.discard) await this.#discard(shards[index] as number);
+    return undefined;
   }
 
   async #continue(source: ShardGroup, split: SplitTarget): Promise<void> {
