@@ -85,6 +85,13 @@ export class GatewayConnection extends Connection {
     this.#port = port;
   }
 
+  /** Whether both are attempts to serve the same connection of one gateway. */
+  servesSameClientAs(other: Connection): boolean {
+    if (!(other instanceof GatewayConnection)) return false;
+    const { gateway, connection } = other.#stream.opening;
+    return gateway === this.#stream.opening.gateway && connection === this.#stream.opening.connection;
+  }
+
   /** The shard that the connection uses decides whether it is idle. */
   override get expectsOutput(): boolean {
     return this.#stream.isParked || this.#stream.listensElsewhere || super.expectsOutput;

@@ -168,11 +168,15 @@ export class RespPort implements ConnectionOwner, LinkHost {
     return connection;
   }
 
-  /** Gives a resumed connection the id that its client had before. */
+  /** Gives a resumed connection its earlier id, unless that has recurred and belongs to another client. */
   readonly #renumber = ({ client }: ClientHandle, id: number): void => {
     const connection = this.clients.get(client.id);
     if (connection?.client !== client || id === client.id) return;
-    this.clients.get(id)?.interrupt('the connection has moved to another stream');
+    if (this.clusterClients.local.has(id)) {
+      const holder = this.clients.get(id);
+      if (!(holder instanceof GatewayConnection && holder.servesSameClientAs(connection))) return;
+      holder.interrupt('the connection has moved to another stream');
+    }
     this.#unlist(connection);
     client.id = id;
     this.#list(connection);
@@ -200,7 +204,7 @@ export class RespPort implements ConnectionOwner, LinkHost {
     const status = this.topology.recentStatus(this.loop.nowMs());
     let id = this.#clientIds.next(status, this.clock());
     // A resumed connection keeps its id from before a restart, which recurs if the clock is wrong.
-    while (this.clients.has(id)) id = this.#clientIds.next(status, this.clock());
+    while (this.clusterClients.local.has(id)) id = this.#clientIds.next(status, this.clock());
     return new Client(id, remoteAddress, localAddress, this.clock());
   }
 

@@ -27,7 +27,7 @@ const REOPEN_DELAY_MS = 1000;
 export interface StreamSetup {
   readonly stream: GatewayStream;
   readonly sessions: Pick<SessionsApi, 'attach'>;
-  /** Gives a resumed connection its earlier id. */
+  /** Gives a resumed connection its earlier id, unless another client has it. */
   renumber(connection: ClientHandle, id: number): void;
 }
 

@@ -26,11 +26,12 @@ export class VirtualPort {
     onChange: (): void => undefined,
   };
   readonly notices: string[] = [];
+  readonly replica: StoreReplica;
   readonly port: RespPort;
 
-  constructor(clientsMax = 10_000) {
+  constructor(clientsMax = 10_000, replica = new StoreReplica()) {
     const { loop, routing } = this;
-    const replica = new StoreReplica();
+    this.replica = replica;
     this.port = new RespPort(
       {
         replica,
