@@ -127,17 +127,24 @@ export class Broker {
     this.redirects.linkDown();
   }
 
-  /** The enabled classes of keyspace notifications. Empty while nobody could receive one from here. */
-  #eventClasses(): string {
+  /** The enabled classes of keyspace notifications. Empty while no client of this replica could get one. */
+  #localClasses(): string {
     const { channel, pattern } = this.subscriptions.localCounts;
-    return channel + pattern === 0 && !this.isInShard ? '' : eventClassesOf(this.#store.state.definitions);
+    return channel + pattern === 0 ? '' : eventClassesOf(this.#store.state.definitions);
+  }
+
+  /** Shard 0 has the subscribers of the gateways, so no other shard needs its keyspace notifications. */
+  #relayedClasses(): string {
+    const { shard, definitions } = this.#store.state;
+    return (shard?.ownership.shard ?? 0) === 0 ? '' : eventClassesOf(definitions);
   }
 
   #review(): void {
     this.tracking.keysMax =
       Number(settingOf(this.#store.state.definitions, 'tracking-table-max-keys')) || Number.POSITIVE_INFINITY;
-    this.#store.effects.recordsKeys =
-      this.#isMonitored || this.tracking.clients > 0 || this.#eventClasses() !== '';
+    // This includes shard 0, because the target of a split has the ownership of its source until `take`.
+    const classes = this.isInShard ? eventClassesOf(this.#store.state.definitions) : this.#localClasses();
+    this.#store.effects.recordsKeys = this.#isMonitored || this.tracking.clients > 0 || classes !== '';
   }
 
   /** Messages of another shard were lost. All replicas notice that at the same point in the log. */
@@ -151,12 +158,6 @@ export class Broker {
     for (const subscriber of this.subscriptions.allLocal(['channel', 'pattern'])) subscriber.missedMessages();
   }
 
-  /** Shard 0 has the subscribers of the gateways, so no other shard needs its keyspace notifications. */
-  #keepForOtherShards(effects: readonly Effect[]): void {
-    const classes = this.#store.state.shard?.ownership.shard === 0 ? '' : this.#eventClasses();
-    this.outgoing.record(messagesOf(effects, classes), classes !== '' && hasOverflowed(effects));
-  }
-
   /** A standby keeps the primary's messages for the subscribers that a switchover will bring. */
   #recordOnly(effects: readonly Effect[]): void {
     if (!this.logged.isOn) return;
@@ -168,15 +169,22 @@ export class Broker {
   readonly #takeEffects = (effects: readonly Effect[]): void => {
     this.tracking.takeEffects(effects);
     if (!this.#log.position.isPrimary) return this.#recordOnly(effects);
-    if (this.isInShard) this.#keepForOtherShards(effects);
+    const classes = this.#localClasses();
+    let messages: readonly ChannelMessage[] | undefined;
+    if (this.isInShard) {
+      const relayedClasses = this.#relayedClasses();
+      const relayed = messagesOf(effects, relayedClasses);
+      this.outgoing.record(relayed, relayedClasses !== '' && hasOverflowed(effects));
+      if (relayedClasses === classes) messages = relayed;
+    }
     // A subscriber behind a gateway has a position, and must receive everything after it.
     const isSilent = this.#log.isReplaying() && this.logged.readers.size === 0;
     if (isSilent && !this.logged.isOn) return;
-    for (const message of messagesOf(effects, this.#eventClasses())) {
+    for (const message of messages ?? messagesOf(effects, classes)) {
       this.logged.record(message);
       if (!isSilent && this.deliver(message)) this.#log.delivered();
     }
-    if (this.#eventClasses() !== '' && hasOverflowed(effects)) this.missedMessages();
+    if (classes !== '' && hasOverflowed(effects)) this.missedMessages();
   };
 }
 
