@@ -67,7 +67,7 @@ test('a forced promotion closes the connections, and the gateway never returns t
   standby.link.closed();
   bench.report({ hasQuorum: true, term: { promotions: 0, handover: 5 } });
   bench.pass(60_000);
-  assert.equal(bench.gateway.replicas.preferred, undefined);
+  assert.equal(bench.gateway.shards.first.replicas.preferred, undefined);
 });
 
 test('the replicas of one cluster do not vouch for those of the other', () => {
@@ -91,7 +91,7 @@ test('a standby that answers first does not choose the lineage, but its term cou
     const standby = new PlayedReplica(gateway, { ...STANDBY, lineage, term: PROMOTED });
     assert.deepEqual([standby.closeReason, gateway.hasServed], [undefined, false]);
     const primary = new PlayedReplica(gateway, { id: 1 });
-    assert.equal(gateway.replicas.preferred === primary.link, isUsed);
+    assert.equal(gateway.shards.first.replicas.preferred === primary.link, isUsed);
   }
 });
 
@@ -101,6 +101,6 @@ test('a fixed id may name the lineage or any cluster of it', () => {
     const links = [STANDBY, { id: 1, cluster: 'third' }].map(
       (status) => new PlayedReplica(gateway, status).link,
     );
-    assert.equal(gateway.replicas.preferred, id === 'unrelated' ? undefined : links[1]);
+    assert.equal(gateway.shards.first.replicas.preferred, id === 'unrelated' ? undefined : links[1]);
   }
 });

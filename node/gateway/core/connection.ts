@@ -9,6 +9,7 @@ import type { BufferBudget } from './buffer-budget.ts';
 import { CarriedState } from './carried-state.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
+import { isServed, isStranded, leaveStream, type Leg, newLeg } from './leg.ts';
 import {
   DRAIN_QUIET_MS,
   EXHAUSTED_UNREAD_MS_MAX,
@@ -21,13 +22,7 @@ import {
   UNREAD_MS_MAX,
 } from './limits.ts';
 import type { Link } from './link.ts';
-import {
-  isServed,
-  leaveStream,
-  type Leg,
-  type RoutedConnection,
-  type StreamStart,
-} from './sharding/routed-connection.ts';
+import type { RoutedConnection, StreamStart } from './sharding/routed-connection.ts';
 import { Router } from './sharding/router.ts';
 import type { Shard, Shards } from './shards.ts';
 import type { Stream, StreamOwner } from './stream.ts';
@@ -44,6 +39,8 @@ export interface ConnectionContext {
   /** How long memory has been exhausted without any request being answered. */
   stuckMs: number;
 }
+
+const CLOSED_BY_APPLICATION = 'the application closed it';
 
 const START: Checkpoint = {
   answered: 0,
@@ -93,7 +90,7 @@ export class Connection implements RoutedConnection, BufferUser {
     this.number = number;
     this.#socket = socket;
     this.#context = context;
-    this.leg = { shard: context.shards.first, state: CarriedState.NONE, stream: undefined, link: undefined };
+    this.leg = newLeg(context.shards.first);
     this.#buffers = new ConnectionBuffers(this, socket, context.budget);
   }
 
@@ -162,7 +159,7 @@ export class Connection implements RoutedConnection, BufferUser {
     if (!this.isOpen) return;
     this.#hasInputEnded = true;
     if (this.hasUnanswered) this.sendInput();
-    else this.end('application', 'the application closed it');
+    else this.end('application', CLOSED_BY_APPLICATION);
   }
 
   writable(): void {
@@ -176,7 +173,7 @@ export class Connection implements RoutedConnection, BufferUser {
   closed(): void {
     const { orphans } = this.#context;
     if (!this.isOpen || !this.#mayOutliveSocket() || orphans.size >= ORPHANS_MAX)
-      return this.destroy('application', 'the application closed it');
+      return this.destroy('application', CLOSED_BY_APPLICATION);
     orphans.add(this);
     this.#buffers.output.close();
     this.finish();
@@ -214,7 +211,7 @@ export class Connection implements RoutedConnection, BufferUser {
 
   redirected(slot: number): void {
     const detail = `hash slot ${slot} belongs to another shard`;
-    if (this.#hasGivenUp()) return this.end('application', 'the application closed it');
+    if (this.#hasGivenUp()) return this.end('application', CLOSED_BY_APPLICATION);
     const obstacle = this.obstacleToMoving();
     if (obstacle !== undefined) return this.end('not_resumable', `${detail}, but ${obstacle}`);
     leaveStream(this.leg, 'abandon');
@@ -230,7 +227,7 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   move(reason: MoveReason, detail: string): void {
-    if (this.#hasGivenUp()) return this.end('application', 'the application closed it');
+    if (this.#hasGivenUp()) return this.end('application', CLOSED_BY_APPLICATION);
     const wasRunning = this.hasUnanswered && !this.isWaiting && !this.#checkpoint.isBlocked;
     if (reason === 'detached' && wasRunning && this.#sinceChangeMs >= SETTLE_MS) this.#failedAttempts += 1;
     if (this.#failedAttempts >= FAILED_ATTEMPTS_MAX)
@@ -266,8 +263,7 @@ export class Connection implements RoutedConnection, BufferUser {
     if (router === undefined && this.leg.stream !== undefined) return;
     router?.advance();
     // The replica cannot see the end of the input behind a request that is held back.
-    if (router?.holdsRequest === true && this.#hasGivenUp())
-      this.end('application', 'the application closed it');
+    if (router?.holdsRequest === true && this.#hasGivenUp()) this.end('application', CLOSED_BY_APPLICATION);
     if (!this.isOpen) return;
     if (this.leg.stream === undefined && (router === undefined || router.legs.current !== undefined)) {
       const delayMs = this.#shortStreams < 2 ? 0 : backoffMs(this.#shortStreams - 2, RESUME_BACKOFF);
@@ -384,10 +380,7 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   #leaveUnusableReplica(elapsedMs: number): void {
-    const { usable } = this.leg.shard.replicas;
-    const isStranded =
-      this.leg.stream !== undefined && usable.length > 0 && !usable.includes(this.leg.link as Link);
-    this.#strandedMs = isStranded ? this.#strandedMs + elapsedMs : 0;
+    this.#strandedMs = isStranded(this.leg) ? this.#strandedMs + elapsedMs : 0;
     if (this.#strandedMs >= STRANDED_MS_MAX) this.move('failure', 'it has no quorum or is not serving');
   }
 
@@ -403,7 +396,7 @@ export class Connection implements RoutedConnection, BufferUser {
     }
     output.complete(bytes);
     this.#adopt(checkpoint);
-    if (output.isClosed && !this.#mayOutliveSocket()) this.end('application', 'the application closed it');
+    if (output.isClosed && !this.#mayOutliveSocket()) this.end('application', CLOSED_BY_APPLICATION);
   }
 
   #adopt(checkpoint: Checkpoint): void {

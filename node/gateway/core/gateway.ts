@@ -10,13 +10,10 @@ import { Connection, type ConnectionContext } from './connection.ts';
 import type { ApplicationSocket, GatewayOptions, LinkSocket } from './gateway-io.ts';
 import { EXHAUSTED_MS_MAX, MOVES_PER_TICK_MAX, TICK_GAP_MS_MAX } from './limits.ts';
 import { Link, type LinkListener } from './link.ts';
-import type { Replicas } from './replicas.ts';
 import { type Shard, Shards } from './shards.ts';
 
 export class Gateway implements LinkListener {
   readonly shards: Shards;
-  /** Those of shard 0. */
-  readonly replicas: Replicas;
   /** The shard of each link. A replica that names none counts towards shard 0. */
   readonly links = new Map<Link, Shard>();
   readonly connections = new Set<Connection>();
@@ -29,7 +26,6 @@ export class Gateway implements LinkListener {
 
   constructor(options: GatewayOptions) {
     this.shards = new Shards(options);
-    this.replicas = this.shards.first.replicas;
     this.budget = new BufferBudget(options.bufferBytes);
     const { shards, connections, budget } = this;
     this.#context = { options, shards, connections, orphans: new Set(), budget, stuckMs: 0 };
@@ -61,8 +57,7 @@ export class Gateway implements LinkListener {
 
   addLink(socket: LinkSocket): Link {
     const link = new Link(socket, this);
-    this.links.set(link, this.shards.first);
-    this.replicas.links.add(link);
+    this.#assign(link, this.shards.first);
     return link;
   }
 
@@ -105,8 +100,7 @@ export class Gateway implements LinkListener {
     const shard = this.#shardOf(status);
     if (this.links.get(link) !== shard) {
       this.linkClosed(link);
-      this.links.set(link, shard);
-      shard.replicas.links.add(link);
+      this.#assign(link, shard);
     }
     if (status.isServing) {
       if (shard.identity.includes(status)) this.#learn(shard, status);
@@ -121,6 +115,11 @@ export class Gateway implements LinkListener {
     this.links.delete(link);
     shard.replicas.links.delete(link);
     this.#reviewReplicas(shard);
+  }
+
+  #assign(link: Link, shard: Shard): void {
+    this.links.set(link, shard);
+    shard.replicas.links.add(link);
   }
 
   #shardOf(status: LinkStatus): Shard {

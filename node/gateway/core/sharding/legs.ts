@@ -1,8 +1,8 @@
 /** Moves a connection between the shards, and keeps its legs at those that it is not using. */
-import { CarriedState } from '../carried-state.ts';
+import { leaveStream, newLeg } from '../leg.ts';
 import type { Shard } from '../shards.ts';
 import { ParkedLeg } from './parked-leg.ts';
-import { leaveStream, type Leg, type RoutingParts } from './routed-connection.ts';
+import type { RoutingParts } from './routed-connection.ts';
 
 export class Legs {
   /** The shard that got the last request which can change the watched keys. Only its watches are valid. */
@@ -96,8 +96,7 @@ export class Legs {
   }
 
   #add(shard: Shard): ParkedLeg {
-    const leg: Leg = { shard, state: CarriedState.NONE, stream: undefined, link: undefined };
-    const parked = new ParkedLeg(leg, this.#parts.connection.checkpoint.answered, this.#parts);
+    const parked = new ParkedLeg(newLeg(shard), this.#parts.connection.checkpoint.answered, this.#parts);
     this.#parked.set(shard, parked);
     return parked;
   }

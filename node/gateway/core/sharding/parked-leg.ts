@@ -6,10 +6,10 @@
 import { backoffMs } from '../../../lib/retry/backoff.ts';
 import type { Checkpoint } from '../../../src/gateway-protocol/frames.ts';
 import { CarriedState } from '../carried-state.ts';
+import { isServed, isStranded, leaveStream, type Leg } from '../leg.ts';
 import { RESUME_BACKOFF, SETTLE_MS, STRANDED_MS_MAX, WINDOW_BYTES_MIN } from '../limits.ts';
-import type { Link } from '../link.ts';
 import type { StreamOwner } from '../stream.ts';
-import { isServed, leaveStream, type Leg, type RoutingParts } from './routed-connection.ts';
+import type { RoutingParts } from './routed-connection.ts';
 
 export class ParkedLeg implements StreamOwner {
   readonly leg: Leg;
@@ -74,7 +74,6 @@ export class ParkedLeg implements StreamOwner {
 
   tick(elapsedMs: number): void {
     const { leg } = this;
-    const { usable } = leg.shard.replicas;
     this.#ageMs += elapsedMs;
     this.waitedMs = this.isWaiting ? this.waitedMs + elapsedMs : 0;
     if (leg.stream === undefined) return this.#reopen();
@@ -83,8 +82,7 @@ export class ParkedLeg implements StreamOwner {
       if (leg.stream.windowBytes > WINDOW_BYTES_MIN) leg.stream.reclaimOutputCredit();
     }
     this.#grant();
-    const isStranded = usable.length > 0 && !usable.includes(leg.link as Link);
-    this.#strandedMs = isStranded ? this.#strandedMs + elapsedMs : 0;
+    this.#strandedMs = isStranded(leg) ? this.#strandedMs + elapsedMs : 0;
     if (this.#strandedMs >= STRANDED_MS_MAX) this.move();
   }
 

@@ -1,21 +1,12 @@
 /** What the routing between shards needs from a connection. */
 import type { Checkpoint, Opening } from '../../../src/gateway-protocol/frames.ts';
 import type { BufferBudget } from '../buffer-budget.ts';
-import type { CarriedState } from '../carried-state.ts';
 import type { ConnectionBuffers } from '../connection-buffers.ts';
 import type { CloseReason } from '../gateway-io.ts';
+import type { Leg } from '../leg.ts';
 import type { Link } from '../link.ts';
-import type { Shard, Shards } from '../shards.ts';
+import type { Shards } from '../shards.ts';
 import type { Stream, StreamOwner } from '../stream.ts';
-
-/** What a connection has at one shard. */
-export interface Leg {
-  readonly shard: Shard;
-  state: CarriedState;
-  stream: Stream | undefined;
-  /** The link of the stream, or of the last one. */
-  link: Link | undefined;
-}
 
 export interface RoutedConnection extends StreamOwner {
   readonly checkpoint: Checkpoint;
@@ -39,13 +30,4 @@ export interface RoutingParts {
   readonly buffers: ConnectionBuffers;
   readonly budget: BufferBudget;
   readonly shards: Shards;
-}
-
-export function leaveStream(leg: Leg, frame: 'abandon' | 'close'): void {
-  if (leg.stream !== undefined) leg.link?.leave(leg.stream, frame);
-  leg.stream = undefined;
-}
-
-export function isServed({ shard, stream, link }: Leg): boolean {
-  return stream?.isAttached === true && shard.replicas.usable.includes(link as Link);
 }
