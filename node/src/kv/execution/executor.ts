@@ -62,54 +62,55 @@ export class Executor implements NestedExecutor {
     return begun instanceof PausedRead || begun instanceof PausedWrite ? begun.atOnce() : begun;
   }
 
-  /** Like `execute`, but returns a long command before its first step. */
-  begin(code: number, args: readonly string[], context: Context): Begun {
+  /**
+   * Like `execute`, but returns a long command before its first step. A request of a resumable connection has
+   * a tag. Every replica executes such a request, even if it is a read.
+   */
+  begin(code: number, args: readonly string[], context: Context, tag?: SessionTag): Begun {
     const { state, rules, work, effects, scripts } = this.#store;
     const command = knownCommand(code);
     this.#reach = undefined;
     work.charge(1);
     if (effects.recordsKeys) effects.dropReads();
     const refusal = refuseArguments(command, args, rules);
-    if (refusal !== undefined) return refusal;
-    const isRead = command.access === 'read';
+    if (refusal !== undefined && tag === undefined) return refusal;
+    const isRead = command.access === 'read' && tag === undefined;
     scripts.isReading = isRead;
     if (isRead) return this.#perform(command, args, context, true);
     if (code === INTERNAL.runUpload) {
       const uploaded = state.uploads.take(args[0] as string, decodeUploaded);
-      if (uploaded !== undefined) return this.begin(Number(args[1]), uploaded, context);
+      if (uploaded !== undefined) return this.begin(Number(args[1]), uploaded, context, tag);
+      if (tag !== undefined) return this.#endWrite(UPLOAD_LOST);
     }
+    if (tag !== undefined) return this.#beginRequest(tag, command, args, context, refusal);
     const reply = this.#performWrite(command, args, context, true);
     return reply instanceof PausedWrite ? reply : this.#endWrite(reply as Reply);
   }
 
-  /**
-   * Like `begin`, for a request of a resumable connection. Every replica executes it, even if it is a read.
-   */
+  /** Like `begin`, for a request that is known to have a tag. Its reads never pause. */
   beginInSession(
     tag: SessionTag,
     code: number,
     args: readonly string[],
     context: Context,
   ): Reply | PausedWrite {
+    return this.begin(code, args, context, tag) as Reply | PausedWrite;
+  }
+
+  /** The session keeps a `refusal` of the arguments like any other reply. */
+  #beginRequest(
+    tag: SessionTag,
+    command: Command,
+    args: readonly string[],
+    context: Context,
+    refusal: ErrorReply | undefined,
+  ): Reply | PausedWrite {
     const store = this.#store;
-    this.#reach = undefined;
-    store.work.charge(1);
-    if (store.effects.recordsKeys) store.effects.dropReads();
-    if (code === INTERNAL.runUpload) {
-      const uploaded = store.state.uploads.take(args[0] as string, decodeUploaded);
-      if (uploaded === undefined) return this.#endWrite(UPLOAD_LOST);
-      return this.beginInSession(tag, Number(args[1]), uploaded, context);
-    }
     const session = sessionFor(store, tag);
     if (session instanceof ErrorReply) return this.#endWrite(session);
-    const command = knownCommand(code);
     const request = new SessionRequest(store, session, tag.position, command, args);
     this.#request = request;
-    store.scripts.isReading = false;
-    const reply =
-      request.begin() ??
-      refuseArguments(command, args, store.rules) ??
-      this.#performRequest(command, request, context);
+    const reply = request.begin() ?? refusal ?? this.#performRequest(command, request, context);
     if (!(reply instanceof PausedWrite)) return this.#endWrite(reply as Reply);
     // A paused write has no journal, and those of the read-only scripts between its steps must not be held.
     store.units.commit();

@@ -258,12 +258,8 @@ export class BatchExecutor {
 
   #beginWrite({ sessionTag, code, args, longArgument }: BatchReader): Reply | PausedRead | PausedWrite {
     const store = this.store;
-    const { executor } = store;
     store.longArgument = longArgument;
-    const begun =
-      sessionTag === undefined
-        ? executor.begin(code, args, this.#context)
-        : executor.beginInSession(sessionTag, code, args, this.#context);
+    const begun = store.executor.begin(code, args, this.#context, sessionTag);
     store.longArgument = undefined;
     return begun;
   }
