@@ -16,6 +16,8 @@ export const SLOW_FILES: readonly string[] = [
   'node/src/resp/dispatch/hostile-values.test.ts',
   'node/src/kv/execution/work-bounds.test.ts',
   // Cluster tests.
+  'test/upgrade/same-rules-odd.test.ts',
+  'test/upgrade/same-rules-even.test.ts',
   'test/monitoring/dashboards.test.ts',
   'test/load/real-load.test.ts',
   'test/paxosctl/offline.test.ts',
@@ -23,6 +25,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/paxosctl/migration.test.ts',
   'test/durability/copied-directory.test.ts',
   'test/upgrade/newer-data.test.ts',
+  'test/durability/snapshot-catch-up.test.ts',
   'test/durability/halt.test.ts',
   'test/paxosctl/prepare.test.ts',
   'test/paxosctl/commands.test.ts',

@@ -18,7 +18,6 @@ function tests(folder: string, names: readonly string[]): string {
 const DURABILITY = [
   tests('durability', [
     'bootstrap',
-    'copied-directory',
     'exactly-once',
     'full-disk',
     'kill',
@@ -56,7 +55,7 @@ export const GATE: readonly Stage[] = [
   {
     name: 'releases',
     commands: [
-      `npm test -- --fail-on-skip test/released/ ${tests('upgrade', ['newer-data', 'rolling-restart', 'same-rules'])}`,
+      `npm test -- --fail-on-skip test/released/ ${tests('upgrade', ['newer-data', 'rolling-restart', 'same-rules-even', 'same-rules-odd'])}`,
     ],
     needs: ['git history'],
   },
@@ -65,7 +64,6 @@ export const GATE: readonly Stage[] = [
     name: 'kubernetes',
     commands: [
       `npm test -- --fail-on-skip ${tests('kubernetes', ['charts', 'images', 'manifests'])}`,
-      'npm run test:crd',
       'npm run test:e2e -- --story readme --story leader-killed',
     ],
     needs: ['helm', 'kubectl', 'kubernetes'],

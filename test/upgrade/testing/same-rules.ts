@@ -7,19 +7,19 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { COMMANDS } from '../../node/src/kv/commands/client-commands.ts';
-import { VERSION } from '../../node/src/paxos/cluster-version.ts';
-import * as fc from '../../node/src/testing/fast-check.ts';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
-import { SCRIPTS } from '../redis/lua/scripts.arbitrary.ts';
+import { COMMANDS } from '../../../node/src/kv/commands/client-commands.ts';
+import { VERSION } from '../../../node/src/paxos/cluster-version.ts';
+import * as fc from '../../../node/src/testing/fast-check.ts';
+import { THOROUGH } from '../../../node/src/testing/thorough.ts';
+import { SCRIPTS } from '../../redis/lua/scripts.arbitrary.ts';
 import {
   RELEASED_VERSIONS,
   RELEASES,
   releasesSupporting,
   sourcesMissing,
   writePrograms,
-} from '../testing/releases.ts';
-import { asUser, growth, isKnown, multi, script, setUser } from './testing/log-commands.ts';
+} from '../../testing/releases.ts';
+import { asUser, growth, isKnown, multi, script, setUser } from './log-commands.ts';
 import {
   CALL,
   CHECK,
@@ -29,14 +29,14 @@ import {
   numbered,
   PCALL,
   PREPARATION,
-} from './testing/logs.arbitrary.ts';
-import { COMMAND_CASES } from './testing/rule-cases/commands.ts';
-import { LIMIT_CASES } from './testing/rule-cases/limits.ts';
-import { PAYLOAD_CASES } from './testing/rule-cases/payloads.ts';
-import { assertSome, type RuleCase } from './testing/rule-cases/rule-case.ts';
-import { STRING_CASES } from './testing/rule-cases/strings.ts';
-import { VERSION_4_CASES } from './testing/rule-cases/version-4.ts';
-import { loadSources, type Sources, StateMachines } from './testing/state-machines.ts';
+} from './logs.arbitrary.ts';
+import { COMMAND_CASES } from './rule-cases/commands.ts';
+import { LIMIT_CASES } from './rule-cases/limits.ts';
+import { PAYLOAD_CASES } from './rule-cases/payloads.ts';
+import { assertSome, type RuleCase } from './rule-cases/rule-case.ts';
+import { STRING_CASES } from './rule-cases/strings.ts';
+import { VERSION_4_CASES } from './rule-cases/version-4.ts';
+import { loadSources, type Sources, StateMachines } from './state-machines.ts';
 
 /** The number of random logs for each family and version. */
 const RUNS = Number(process.env['PAXOSKV_TEST_RUNS'] ?? (THOROUGH ? 5 : 1));
@@ -173,23 +173,29 @@ function casesAt(version: number): RuleCase[] {
   return cases.filter(({ since }) => since <= version);
 }
 
-describe('a log is applied as by the releases', { skip: sourcesMissing(...RELEASES) }, () => {
-  let folder = '';
-  before(async () => {
-    folder = mkdtempSync(path.join(tmpdir(), 'paxoskv-rules-'));
-    for (const release of RELEASES) {
-      const root = mkdtempSync(path.join(folder, release.name));
-      writePrograms(release, root);
-      released.push(await loadSources(root, release));
-    }
-    present = await loadSources(path.join(import.meta.dirname, '../..'), { name: 'today', version: VERSION });
-  });
-  after(() => rmSync(folder, { recursive: true, force: true }));
-
-  for (const version of RELEASED_VERSIONS) {
-    const names = releasesSupporting(version).map(({ name }) => name);
-    describe(`${names.join(', ')} at version ${version}`, () => {
-      for (const { name, run } of casesAt(version)) test(name, () => runAt(version, run));
+/** Declares the tests of some released versions. Several files share the versions, to run in parallel. */
+export function describeSameRules(isSelected: (version: number) => boolean): void {
+  describe('a log is applied as by the releases', { skip: sourcesMissing(...RELEASES) }, () => {
+    let folder = '';
+    before(async () => {
+      folder = mkdtempSync(path.join(tmpdir(), 'paxoskv-rules-'));
+      for (const release of RELEASES) {
+        const root = mkdtempSync(path.join(folder, release.name));
+        writePrograms(release, root);
+        released.push(await loadSources(root, release));
+      }
+      present = await loadSources(path.join(import.meta.dirname, '../../..'), {
+        name: 'today',
+        version: VERSION,
+      });
     });
-  }
-});
+    after(() => rmSync(folder, { recursive: true, force: true }));
+
+    for (const version of RELEASED_VERSIONS.filter(isSelected)) {
+      const names = releasesSupporting(version).map(({ name }) => name);
+      describe(`${names.join(', ')} at version ${version}`, () => {
+        for (const { name, run } of casesAt(version)) test(name, () => runAt(version, run));
+      });
+    }
+  });
+}
