@@ -3,21 +3,15 @@
  * byte for byte. The table below lists the intentional differences, which are checked on both servers.
  */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
-import { freePortBase } from '../../node/local/free-ports.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
 import * as fc from '../../node/src/testing/fast-check.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { type RawReply, RespConnection, valueOf } from '../testing/resp-connection.ts';
 import { requestArbitrary, type Words } from '../testing/requests.arbitrary.ts';
 import { isSameApartFromOrderAndClock } from '../testing/same-reply.ts';
 
-const REDIS_SERVER = '/usr/bin/redis-server';
 const RUNS = { numRuns: Number(process.env['PAXOSKV_TEST_RUNS'] ?? 250) };
 
 interface Difference {
@@ -27,6 +21,16 @@ interface Difference {
   readonly ours: string;
   readonly redis: string;
 }
+
+const ABORTED = '*-1\r\n';
+
+const ABSENT_WATCHED_KEY = [['FLUSHALL'], ['FLUSHDB'], ['SWAPDB', '0', '1']].map((words): Difference => ({
+  why: `${words[0]} aborts a transaction that watches a key, even if that key does not exist`,
+  before: [['SET', 'b', '1'], ['WATCH', 'a'], words, ['MULTI'], ['SET', 'c', '1']],
+  request: ['EXEC'],
+  ours: ABORTED,
+  redis: '*1\r\n+OK\r\n',
+}));
 
 /** All cases in which PaxosKV replies differently on purpose. */
 const DIFFERENCES: readonly Difference[] = [
@@ -68,6 +72,7 @@ const DIFFERENCES: readonly Difference[] = [
     ours: ':0\r\n',
     redis: ':1\r\n',
   },
+  ...ABSENT_WATCHED_KEY,
 ];
 
 /** Excludes random requests that would hit one of the differences above. */
@@ -83,7 +88,32 @@ interface Step {
   readonly words: Words;
 }
 
-const historyArbitrary = fc.array(
+function stepsOf({ before, request }: Difference): Step[] {
+  return [...before, request].map((words) => ({ connection: 0, words }));
+}
+
+/** Whether a database was flushed or swapped while the connection of the step at `end` was watching keys. */
+function followsWatchedFlush(steps: readonly Step[], replies: readonly RawReply[], end: number): boolean {
+  const withQueuedFlush = new Set<Step['connection']>();
+  let isWatching = false;
+  let wasFlushed = false;
+  for (const [index, { connection, words }] of steps.slice(0, end).entries()) {
+    const [name = ''] = words;
+    const reply = replies[index] ?? '';
+    const isOk = reply === '+OK\r\n';
+    const isFlush = ['FLUSHALL', 'FLUSHDB', 'SWAPDB'].includes(name);
+    const endsTransaction = name === 'EXEC' ? !reply.startsWith('-ERR') : name === 'DISCARD' && isOk;
+    if (isFlush && reply === '+QUEUED\r\n') withQueuedFlush.add(connection);
+    const runsQueuedFlush = endsTransaction && withQueuedFlush.delete(connection) && /^\*\d/.test(reply);
+    if ((isFlush && isOk) || runsQueuedFlush) wasFlushed = isWatching;
+    if (connection !== steps[end]?.connection) continue;
+    if (name === 'WATCH' && isOk) isWatching = true;
+    else if (endsTransaction || (name === 'UNWATCH' && isOk)) isWatching = wasFlushed = false;
+  }
+  return wasFlushed;
+}
+
+const historyArbitrary: fc.Arbitrary<Step[]> = fc.array(
   fc.record({
     connection: fc.constantFrom(0 as const, 0 as const, 0 as const, 1 as const),
     words: requestArbitrary.filter((words) => !isExcluded(words)),
@@ -134,25 +164,31 @@ test('random requests are answered as by a real Redis, byte for byte', { skip: m
       const [mine, theirs] = await Promise.all([ours.run(steps), redis.run(steps)]);
       for (const [index, { words }] of steps.entries()) {
         const [a, b] = [mine[index], theirs[index]];
+        // See `ABSENT_WATCHED_KEY`. Only Redis has run the transaction, so the data differs from here on.
+        if (
+          words[0] === 'EXEC' &&
+          a === ABORTED &&
+          /^\*\d/.test(b ?? '') &&
+          followsWatchedFlush(steps, theirs, index)
+        )
+          return;
         assert.ok(
           areSame(words, a, b),
           `${JSON.stringify(words)}: ${JSON.stringify(a)}, Redis ${JSON.stringify(b)}`,
         );
       }
     }),
-    RUNS,
+    { ...RUNS, examples: ABSENT_WATCHED_KEY.map((difference): [Step[]] => [stepsOf(difference)]) },
   );
 });
 
 test('where we differ from Redis on purpose, both do what the table says', { skip: missing() }, async (t) => {
   const [ours, redis] = await openBoth(t);
-  for (const { why, before, request, ...expected } of DIFFERENCES) {
+  for (const expected of DIFFERENCES) {
     await Promise.all([ours.forget(), redis.forget()]);
-    const steps = [...before, request].map((words) => ({ connection: 0 as const, words }));
-    assert.equal((await ours.run(steps)).at(-1), expected.ours, why);
-    assert.equal((await redis.run(steps)).at(-1), expected.redis, why);
-    // Otherwise a SELECT would affect the next case.
-    await redis.run([{ connection: 0, words: ['SELECT', '0'] }]);
+    const steps = stepsOf(expected);
+    assert.equal((await ours.run(steps)).at(-1), expected.ours, expected.why);
+    assert.equal((await redis.run(steps)).at(-1), expected.redis, expected.why);
   }
 });
 
@@ -167,35 +203,6 @@ async function openBoth(t: TestContext): Promise<[Peer, Peer]> {
   return [await Peer.open(t, cluster.address(0).redisPort), await Peer.open(t, redisPort)];
 }
 
-/** Starts a Redis without persistence, and returns its port. */
-async function startRedis(t: TestContext): Promise<number> {
-  const port = await freePortBase(1);
-  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-redis-'));
-  const server = spawn(
-    REDIS_SERVER,
-    ['--port', `${port}`, '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no', '--dir', directory],
-    { stdio: 'ignore' },
-  );
-  const ended = once(server, 'close');
-  const killIt = (): boolean => server.kill('SIGKILL');
-  process.once('exit', killIt);
-  t.after(async () => {
-    killIt();
-    await ended;
-    process.off('exit', killIt);
-    rmSync(directory, { recursive: true, force: true });
-  });
-  await eventually('redis-server listens', async () => {
-    try {
-      (await RespConnection.open(port)).close();
-      return true;
-    } catch {
-      return undefined;
-    }
-  });
-  return port;
-}
-
 function missing(): string | false {
-  return existsSync(REDIS_SERVER) ? false : `${REDIS_SERVER} is not installed`;
+  return existsSync(REDIS) ? false : `${REDIS} is not installed`;
 }
