@@ -117,6 +117,32 @@ function assertSameState(left: Caller, right: Caller): void {
   assert.ok(snapshotOf(left.store).equals(snapshotOf(right.store)), 'the snapshots are equal');
 }
 
+/** Calls `fail` on both stores, before and during a snapshot. Nothing may tell them apart afterwards. */
+function assertNoTrace(
+  tried: Caller,
+  twin: Caller,
+  after: readonly Words[],
+  fail: (caller: Caller) => void,
+): void {
+  const [first, second] = [tried, twin].map((caller) => {
+    const heard = listen(caller);
+    fail(caller);
+    let replies: Reply[] | undefined;
+    const snapshot = snapshotOf(caller.store, () => {
+      if (replies !== undefined) return;
+      fail(caller);
+      replies = apply(caller, script(after)).replies;
+    });
+    return {
+      heard: heard.map((event) => event.map(contentOf)),
+      replies,
+      snapshot: snapshot.toString('latin1'),
+    };
+  });
+  assert.deepEqual(first, second);
+  assertSameState(tried, twin);
+}
+
 for (const [title, family] of Object.entries(FAMILIES)) {
   const commands = fc.array(fc.oneof({ arbitrary: family.requests, weight: 4 }, GENERAL), {
     maxLength: 30,
@@ -138,31 +164,14 @@ for (const [title, family] of Object.entries(FAMILIES)) {
       (before, kept, undone, after) => {
         // Version 3 undoes the script alone, and keeps the rest of its transaction.
         const [tried, twin] = [filled(before, 3), filled(before, 3)];
-        const [first, second] = [tried, twin].map((caller) => {
-          const heard = listen(caller);
-          const runAway = (): void => {
-            const { replies } = apply(
-              caller,
-              script(kept ?? []),
-              script(caller === tried ? undone : [], 'runs away'),
-            );
-            assert.match((replies[1] as ErrorReply).message, /has changed nothing/);
-          };
-          runAway();
-          let replies: Reply[] | undefined;
-          const snapshot = snapshotOf(caller.store, () => {
-            if (replies !== undefined) return;
-            runAway();
-            replies = apply(caller, script(after)).replies;
-          });
-          return {
-            heard: heard.map((event) => event.map(contentOf)),
-            replies,
-            snapshot: snapshot.toString('latin1'),
-          };
+        assertNoTrace(tried, twin, after, (caller) => {
+          const { replies } = apply(
+            caller,
+            script(kept ?? []),
+            script(caller === tried ? undone : [], 'runs away'),
+          );
+          assert.match((replies[1] as ErrorReply).message, /has changed nothing/);
         });
-        assert.deepEqual(first, second);
-        assertSameState(tried, twin);
       },
     );
     fc.assert(property, RUNS);
@@ -186,28 +195,11 @@ for (const [title, family] of Object.entries(FAMILIES)) {
       (before, direct, scripted, ending, after) => {
         const [tried, twin] = [filled(before), filled(before)];
         const known = direct.filter(([name = '']) => commandByName(name.toUpperCase()) !== undefined);
-        const [first, second] = [tried, twin].map((caller) => {
-          const heard = listen(caller);
-          const fail = (): void => {
-            const changes = caller === tried ? [...known.map(upperCased), script(scripted)] : [];
-            const { replies } = apply(caller, ...changes, ending);
-            assert.match((replies as Reply as ErrorReply).message, /transaction was rolled back/);
-          };
-          fail();
-          let replies: Reply[] | undefined;
-          const snapshot = snapshotOf(caller.store, () => {
-            if (replies !== undefined) return;
-            fail();
-            replies = apply(caller, script(after)).replies;
-          });
-          return {
-            heard: heard.map((event) => event.map(contentOf)),
-            replies,
-            snapshot: snapshot.toString('latin1'),
-          };
+        assertNoTrace(tried, twin, after, (caller) => {
+          const changes = caller === tried ? [...known.map(upperCased), script(scripted)] : [];
+          const { replies } = apply(caller, ...changes, ending);
+          assert.match((replies as Reply as ErrorReply).message, /transaction was rolled back/);
         });
-        assert.deepEqual(first, second);
-        assertSameState(tried, twin);
       },
     );
     fc.assert(property, RUNS);

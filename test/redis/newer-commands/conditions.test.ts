@@ -5,19 +5,15 @@ import { runServer } from '../../../node/src/resp/testing/running-server.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import * as fc from '../../../node/src/testing/fast-check.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
-import { compareWith, needs, type Request, startReference } from './testing/comparison.ts';
+import { compareWith, needs, type Request, requestsIn, startReference } from './testing/comparison.ts';
 
 const LATER = '4000000000000';
 /** The digest of `old`. */
 const OLD_DIGEST = '0f3ca07a8cc8bf40';
 
-function requests(text: string): string[] {
-  return text.split(/\s*[;\n]\s*/);
-}
-
 /** Sends each request to an absent key, to two strings and to a list, and looks at the result. */
 function onEachKey(text: string): string[] {
-  return requests(text).flatMap((request) =>
+  return requestsIn(text).flatMap((request) =>
     ['DEL k', `SET k old PXAT ${LATER}`, 'SET k odd', 'RPUSH k old'].flatMap((preparation) => [
       'DEL k',
       preparation,
@@ -62,7 +58,7 @@ compareWith(
 compareWith(
   'Redis 8',
   'the keys of MSETEX',
-  requests(`MSETEX 0 a 1; MSETEX x a 1; MSETEX 2 a 1 b; MSETEX 2147483647 a 1; MSETEX 2147483648 a 1
+  requestsIn(`MSETEX 0 a 1; MSETEX x a 1; MSETEX 2 a 1 b; MSETEX 2147483647 a 1; MSETEX 2147483648 a 1
     COMMAND GETKEYSANDFLAGS MSETEX 2 a 1 b 2 NX; COMMAND GETKEYSANDFLAGS DELEX a`),
 );
 
@@ -71,7 +67,7 @@ const WRITE_ONLY_USER = 'ACL SETUSER writer on nopass +@all %W~*; AUTH writer an
 compareWith(
   'Redis 8',
   'conditions need no read permission',
-  requests(`${WRITE_ONLY_USER}; SET a 1 IFNE 1; SET a 2 IFEQ 1; SET a 3 IFEQ 2 GET; SET a old IFDNE ${OLD_DIGEST}
+  requestsIn(`${WRITE_ONLY_USER}; SET a 1 IFNE 1; SET a 2 IFEQ 1; SET a 3 IFEQ 2 GET; SET a old IFDNE ${OLD_DIGEST}
     DIGEST a; DELEX a IFEQ 1; DELEX a IFDEQ ${OLD_DIGEST}; COMMAND GETKEYSANDFLAGS SET a 1 IFEQ 2
     COMMAND GETKEYSANDFLAGS DELEX a IFEQ 1`),
 );
@@ -79,13 +75,13 @@ compareWith(
 compareWith(
   'Valkey',
   'conditions need no read permission',
-  requests(`${WRITE_ONLY_USER}; SET a 1; SET a 2 IFEQ 1; DELIFEQ a 2; COMMAND GETKEYSANDFLAGS DELIFEQ a 1`),
+  requestsIn(`${WRITE_ONLY_USER}; SET a 1; SET a 2 IFEQ 1; DELIFEQ a 2; COMMAND GETKEYSANDFLAGS DELIFEQ a 1`),
 );
 
 compareWith('Redis 8', 'conditions in transactions and scripts', [
-  ...requests(`MULTI; MSETEX 2 a 1 b 2; SET a 2 IFEQ 1; SET a 3 IFEQ 1; DELEX b IF 1; DELEX b IFNE 1
+  ...requestsIn(`MULTI; MSETEX 2 a 1 b 2; SET a 2 IFEQ 1; SET a 3 IFEQ 1; DELEX b IF 1; DELEX b IFNE 1
     BITOP DIFF c a; BITOP ONE c a b; EXEC; WATCH a; SET a 3 IFEQ 1; DELEX a IFEQ 1; MULTI; GET a; EXEC`),
-  ...requests('SET a 3 IFEQ 2; SET a 4 IFEQ 2; MSETEX 1 b 1 NX; DELEX b IFEQ 1; BITOP ANDOR c a a').map(
+  ...requestsIn('SET a 3 IFEQ 2; SET a 4 IFEQ 2; MSETEX 1 b 1 NX; DELEX b IFEQ 1; BITOP ANDOR c a a').map(
     (request) => ['EVAL', 'return redis.call(unpack(ARGV))', '0', ...request.split(' ')],
   ),
 ]);
@@ -98,7 +94,7 @@ compareWith('Redis 8', 'the operators of BITOP', [
   ]),
   'RPUSH list 1',
   ...['DIFF', 'diff1', 'ANDOR', 'ONE'].flatMap((operation) =>
-    requests(`a; a b; b a; a b c; b c a; a a; a b a a; no a; a no; no no; a list; list; long longer b
+    requestsIn(`a; a b; b a; a b c; b c a; a a; a b a a; no a; a no; no no; a list; list; long longer b
       longer a long`).flatMap((keys) => [`BITOP ${operation} result ${keys}`, 'GET result']),
   ),
 ]);
@@ -123,7 +119,7 @@ const HASHED_LENGTHS = [
 
 compareWith('Redis 8', 'DIGEST', [
   ...HASHED_LENGTHS.flatMap((length) => [['SET', 'k', bytes(length, length)], 'DIGEST k']),
-  ...requests('SETRANGE k 9000000 end; DIGEST k; SET k 12345; DIGEST k'),
+  ...requestsIn('SETRANGE k 9000000 end; DIGEST k; SET k 12345; DIGEST k'),
 ]);
 
 const NOTIFYING = {
@@ -144,7 +140,7 @@ for (const reference of ['Redis 8', 'Valkey'] as const) {
         await listener.ask('PSUBSCRIBE', '*');
         const messages: string[] = [];
         listener.takesPush = (raw) => messages.push(raw) > 0;
-        for (const request of requests(`${NOTIFYING[reference]}; PUBLISH end end`))
+        for (const request of requestsIn(`${NOTIFYING[reference]}; PUBLISH end end`))
           await writer.ask(...request.split(' '));
         await eventually('the last message arrives', () => messages.find((raw) => raw.endsWith('\nend\r\n')));
         writer.close();

@@ -4,7 +4,7 @@ import { StoreReplica } from '../../../node/src/replica/testing/store-replica.ts
 import { runServer } from '../../../node/src/resp/testing/running-server.ts';
 import { PushClient } from '../../testing/push-client.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
-import { compareWith, needs, type Request, startReference } from './testing/comparison.ts';
+import { compareWith, needs, type Request, requestsIn, startReference } from './testing/comparison.ts';
 
 const LATER = Date.UTC(2100, 0, 1);
 
@@ -18,7 +18,7 @@ const INSPECT = ['h', 'n'].flatMap((key) => [
   `HPEXPIRETIME ${key} FIELDS 4 a b c fields`,
 ]);
 
-const IN_BOTH = lines(`
+const IN_BOTH = requestsIn(`
   HSETEX h FIELDS 2 a 1 b 3; HSETEX h FIELDS 1 a 1; HSETEX h keepttl fields 2 b 3 c 4; HSETEX n FIELDS 1 a 1
   HSETEX h PXAT ${LATER + 1} FIELDS 3 b 3 fields 4 b 5; HSETEX n EXAT ${LATER / 1000} FIELDS 1 a 1
   HSETEX h PXAT ${LATER} FIELDS 1 b 2; HSETEX h PXAT 70368744177663 FIELDS 1 a 1
@@ -37,7 +37,7 @@ const IN_BOTH = lines(`
   HGETDEL s FIELDS 1 a; HGETDEL h FIELDS 1
 `);
 
-const IN_REDIS = lines(`
+const IN_REDIS = requestsIn(`
   HSETEX h FIELDS 1 a 7 PXAT ${LATER} FXX; HGETEX h FIELDS 1 b PERSIST; HGETEX h FIELDS 1 a PXAT ${LATER}
   HSETEX h FNX FXX FIELDS 1 a 1; HSETEX h EX 5 PX 6 FIELDS 1 a 1; HSETEX h EX 5 KEEPTTL FIELDS 1 a 1
   HSETEX h PERSIST FIELDS 1 a 1; HSETEX h EX -1 FIELDS 1 a 1; HSETEX h EX FIELDS 1 a 1
@@ -53,16 +53,12 @@ const IN_REDIS = lines(`
   COMMAND GETKEYSANDFLAGS HGETDEL h FIELDS 1 a
 `);
 
-const IN_VALKEY = lines(`
+const IN_VALKEY = requestsIn(`
   HSETEX h NX FIELDS 1 c 1; HSETEX n NX NX FIELDS 1 c 1; HSETEX h XX FIELDS 1 c 1; HSETEX n XX FIELDS 1 c 1
   HSETEX n NX FXX FIELDS 1 a 1; HSETEX h XX FNX FIELDS 1 c 1; HSETEX h NX XX FIELDS 1 a 1
   HSETEX s NX FIELDS 1 a 1; HSETEX h FNX FNX FIELDS 1 c 1; HSETEX h KEEPTTL KEEPTTL FIELDS 1 b 1
   HSETEX h PXAT 1 PXAT ${LATER} FIELDS 1 a 1; HGETEX h PERSIST PERSIST FIELDS 1 b
 `);
-
-function lines(text: string): string[] {
-  return text.trim().split(/\s*[;\n]\s*/);
-}
 
 /** Runs each request on a small and on a large hash, and inspects the outcome. */
 function onFreshHashes(requests: readonly string[]): string[] {

@@ -5,27 +5,23 @@ import { StoreReplica } from '../../../node/src/replica/testing/store-replica.ts
 import { runServer } from '../../../node/src/resp/testing/running-server.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { connectTo } from '../../testing/redis-contents.ts';
-import { compareWith, needs, startReference } from './testing/comparison.ts';
+import { compareWith, needs, requestsIn, startReference } from './testing/comparison.ts';
 
 const POLICIES = ['', 'KEEPREF ', 'DELREF ', 'ACKED '];
 const STATE = ['XRANGE s - +', 'XPENDING s g', 'XPENDING s h', 'XINFO GROUPS s'];
-
-function lines(text: string): string[] {
-  return text.trim().split(/\s*[;\n]\s*/);
-}
 
 /** Entry 3 is deleted but pending. Both groups have acknowledged 1, 4 and 6, and `h` has not read 8. */
 const FILL = [
   'DEL s',
   ...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((id) => `XADD s ${id} f v`),
-  ...lines(`
+  ...requestsIn(`
     XGROUP CREATE s g 0; XGROUP CREATE s h 0; XREADGROUP GROUP g a COUNT 8 STREAMS s >
     XREADGROUP GROUP h b COUNT 7 STREAMS s >; XACK s g 1 4 6 7; XACK s h 1 2 4 6; XDEL s 3`),
 ];
 
 /** Runs each request with each policy in place of `%`, and reads on afterwards. */
 function withEachPolicy(requests: string): string[] {
-  const trials = lines(requests).flatMap((request) =>
+  const trials = requestsIn(requests).flatMap((request) =>
     POLICIES.flatMap((policy) => [
       'COPY filled s REPLACE',
       request.replace('% ', policy),
@@ -57,7 +53,7 @@ compareWith(
 compareWith(
   'Redis 8',
   'deletion policies without groups, and with a group that is ahead of the stream',
-  lines(`
+  requestsIn(`
     XADD s ACKED MAXLEN 0 1 f v; XLEN s; XADD s DELREF MINID 9 2 f v; XLEN s; XADD s 3 f v
     XDELEX s ACKED IDS 2 3 4; XGROUP CREATE s g 5; XADD s ACKED MAXLEN 0 5 f v; XLEN s
     XADD s ACKED MAXLEN 0 6 f v; XLEN s; XADD none NOMKSTREAM ACKED * f v; XTRIM none MAXLEN 0 ACKED
@@ -66,7 +62,7 @@ compareWith(
 
 compareWith('Redis 8', 'errors of the deletion policies', [
   ...FILL,
-  ...lines(`
+  ...requestsIn(`
     XDELEX none IDS 2 x y; XDELEX none a b c; XACKDEL none g IDS 1 x; XACKDEL s none IDS 1 x
     XACKDEL s none a b c; SET text v; XDELEX text a b c; XACKDEL text g a b c
     XDELEX s IDS 1; XACKDEL s g IDS 1

@@ -7,11 +7,7 @@ import { eventually } from '../../../node/src/testing/eventually.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { connectTo } from '../../testing/redis-contents.ts';
 import type { RawReply } from '../../testing/resp-connection.ts';
-import { compareWith, needs, startReference } from './testing/comparison.ts';
-
-function requests(text: string): string[] {
-  return text.split(/\s*[;\n]\s*/);
-}
+import { compareWith, needs, requestsIn, startReference } from './testing/comparison.ts';
 
 /** Returns the replies that three clients get during and after a pause of writes. */
 async function pauseWrites(t: TestContext, port: number): Promise<RawReply[]> {
@@ -25,7 +21,7 @@ async function pauseWrites(t: TestContext, port: number): Promise<RawReply[]> {
   await eventually('two clients are held', async () =>
     (await admin.ask('INFO', 'clients'))?.includes('blocked_clients:2'),
   );
-  const during = requests('GET a; MULTI; EXISTS a; EXEC; PING; CLIENT UNPAUSE');
+  const during = requestsIn('GET a; MULTI; EXISTS a; EXEC; PING; CLIENT UNPAUSE');
   replies.push(...(await admin.pipeline(during.map((line) => line.split(' ')))));
   return [...replies, ...(await Promise.all(held))];
 }
@@ -54,7 +50,7 @@ for (const reference of ['Redis 8', 'Valkey'] as const) {
   compareWith(
     reference,
     'the arguments of CONFIG SET timeout',
-    requests('300; -1; x; 1.5; 2147483647; 2147483648; 0').flatMap((seconds) => [
+    requestsIn('300; -1; x; 1.5; 2147483647; 2147483648; 0').flatMap((seconds) => [
       `CONFIG SET timeout ${seconds}`,
       'CONFIG GET timeout',
     ]),
@@ -62,7 +58,7 @@ for (const reference of ['Redis 8', 'Valkey'] as const) {
   compareWith(
     reference,
     'the arguments of CLIENT PAUSE, REPLICAOF and SAVE',
-    requests(`CLIENT PAUSE 0; CLIENT PAUSE 0 write; CLIENT PAUSE 1 ALL; CLIENT PAUSE; CLIENT PAUSE -1
+    requestsIn(`CLIENT PAUSE 0; CLIENT PAUSE 0 write; CLIENT PAUSE 1 ALL; CLIENT PAUSE; CLIENT PAUSE -1
       CLIENT PAUSE x; CLIENT PAUSE 0 READ; CLIENT PAUSE 9223372036854775807; CLIENT UNPAUSE; CLIENT UNPAUSE now
       REPLICAOF NO ONE; slaveof no one; REPLICAOF NO; SAVE; SAVE now; LASTSAVE now`),
   );

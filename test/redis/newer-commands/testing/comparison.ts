@@ -13,6 +13,11 @@ export type Reference = keyof typeof VARIABLES;
 /** A text is split at its spaces. */
 export type Request = string | readonly string[];
 
+/** Splits a text at its semicolons and line breaks. */
+export function requestsIn(text: string): string[] {
+  return text.trim().split(/\s*[;\n]\s*/);
+}
+
 /** The options of a test that needs this server. */
 export function needs(reference: Reference): { readonly skip: string | false } {
   const variable = VARIABLES[reference];
