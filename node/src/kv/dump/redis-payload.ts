@@ -9,6 +9,7 @@
 import { ByteCursor, MalformedData } from '../../redis/rdb/byte-cursor.ts';
 import { Checksum, CRC_64_BYTES, PAYLOAD_FOOTER_BYTES } from '../../redis/rdb/checksum.ts';
 import { Allocation, isRead } from '../../redis/rdb/decoder.ts';
+import { RDB_VERSION } from '../../redis/rdb/versions.ts';
 import { type ErrorReply, limitError } from '../../redis/reply.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
@@ -22,9 +23,6 @@ import { decodeRows } from './redis-rows.ts';
 import type { Row } from './row-format.ts';
 import { ROW_FORMATS } from './value-rows.ts';
 
-/** The RDB versions of Redis 8.8 and of Valkey 9. */
-const REDIS_VERSION_MAX = 14;
-const VALKEY_VERSION = 80;
 /** Redis writes far shorter scores, and parsing is slow. */
 const SCORE_BYTES_MAX = 255;
 /** Decoding, hashing or storing this many bytes is one step. */
@@ -42,7 +40,7 @@ type Decoded = ValueType | Row | Allocation | undefined;
 export function hasRedisVersion(payload: string): boolean {
   if (payload.length < PAYLOAD_FOOTER_BYTES) return false;
   const version = Buffer.from(payload.slice(-PAYLOAD_FOOTER_BYTES), 'latin1').readUInt16LE();
-  return version <= REDIS_VERSION_MAX || version === VALKEY_VERSION;
+  return version <= RDB_VERSION.redis88 || version === RDB_VERSION.valkey9;
 }
 
 /** The cost to declare for a payload. A long one runs in steps, which charge the rest. */

@@ -6,10 +6,11 @@ export const RDB_VERSION = {
   redis7: 10,
   redis72: 11,
   redis74: 12,
+  redis88: 14,
   valkey9: 80,
 } as const;
 
-/** The servers differ only in how they encode the expiry times of hash fields. */
+/** The servers differ only in their versions above 11, and in how they encode expiring hash fields. */
 export const RDB_TARGETS = ['redis', 'valkey'] as const;
 
 export type RdbTarget = (typeof RDB_TARGETS)[number];

@@ -80,6 +80,26 @@ describe('DUMP', () => {
     assert.equal(versionAfter('XGROUP CREATECONSUMER k g idle'), 11);
   });
 
+  it('raises the RDB version of a stream whose lengths would crash older servers', () => {
+    for (const [format, name, value, version] of [
+      ['redis', 1, 125, 9],
+      ['redis', 16_377, 16_379, 9],
+      ['redis', 1, 16_378, 14],
+      ['redis', 16_378, 1, 14],
+      ['redis', 1, 2_097_146, 14],
+      ['valkey', 1, 16_378, 80],
+    ] as const) {
+      const client = new Caller();
+      client.store.state.definitions.set('setting', 'dump-format', format);
+      client.words('XADD', 'k', '1-1', 'f'.repeat(name), 'v'.repeat(value));
+      client.call('XADD k 2-1 f v');
+      const payload = client.call('DUMP k') as string;
+      assert.equal(payload.charCodeAt(payload.length - 10), version, `${format} ${name} ${value}`);
+      client.words('RESTORE', 'copy', '0', payload);
+      assert.equal(client.call('XLEN copy'), 2);
+    }
+  });
+
   it('returns the same bytes for the same work on a replica that has loaded a snapshot', () => {
     const client = filled(700);
     // Deletions leave pages partly empty, whereas a snapshot fills them.

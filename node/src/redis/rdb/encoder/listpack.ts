@@ -8,12 +8,20 @@ export type ListpackItem = Integer | Text;
 /** The header and the end marker. */
 const FIXED_BYTES = 7;
 
-/** Yields the listpack as an RDB string. */
-export function* encodeListpack(items: readonly ListpackItem[]): Pieces {
+/**
+ * Older servers, such as Redis 7.0, store these item sizes in one more byte than Redis 8.8 and Valkey 9.1
+ * do. Each of them crashes on the other form, and no encoding suits both. This file writes the newer form.
+ */
+const BOUNDARY_SIZES: ReadonlySet<number> = new Set([2 ** 14 - 1, 2 ** 21 - 1, 2 ** 28 - 1]);
+
+/** Yields the listpack as an RDB string. Returns whether an item has one of the `BOUNDARY_SIZES`. */
+export function* encodeListpack(items: readonly ListpackItem[]): Pieces<boolean> {
   let bytes = FIXED_BYTES;
+  let hasBoundarySize = false;
   for (const item of items) {
     const itemBytes = headOf(item).length + bodyOf(item).length;
     bytes += itemBytes + backLength(itemBytes).length;
+    hasBoundarySize ||= BOUNDARY_SIZES.has(itemBytes);
     yield '';
   }
   yield encodeLength(bytes) + littleEndian(bytes, 4) + littleEndian(Math.min(items.length, UNCOUNTED), 2);
@@ -22,6 +30,7 @@ export function* encodeListpack(items: readonly ListpackItem[]): Pieces {
     yield* framed(head, body, backLength(head.length + body.length));
   }
   yield String.fromCharCode(END_OF_SEQUENCE);
+  return hasBoundarySize;
 }
 
 function isInteger(item: ListpackItem): item is Integer {

@@ -30,7 +30,8 @@ export function* chooseLayout({
   return hasOnlyGrown && groups.length === 0 ? 1 : SINCE.counters;
 }
 
-export function* encodeStream(stream: SourceStream, layout: StreamLayout): Pieces {
+/** Returns whether a field or a value has a boundary size: see `listpack.ts`. */
+export function* encodeStream(stream: SourceStream, layout: StreamLayout): Pieces<boolean> {
   let blocks = 0;
   let firstId: string | undefined;
   for (const block of blocksOf(stream)) {
@@ -39,12 +40,14 @@ export function* encodeStream(stream: SourceStream, layout: StreamLayout): Piece
     yield* block.map(() => '');
   }
   yield encodeLength(blocks);
-  for (const block of blocksOf(stream)) yield* encodeBlock(block);
+  let hasBoundarySize = false;
+  for (const block of blocksOf(stream)) if (yield* encodeBlock(block)) hasBoundarySize = true;
   yield encodeLength(stream.length) + encodeId(stream.lastId);
   if (layout >= SINCE.counters)
     yield encodeId(firstId ?? ZERO_ID) + encodeId(stream.highestDeletedId) + encodeLength(stream.added);
   yield encodeLength(stream.groups.length);
   for (const group of stream.groups.all()) yield* encodeGroup(group, layout);
+  return hasBoundarySize;
 }
 
 /** A long entry has a block of its own. */
@@ -63,7 +66,7 @@ function* blocksOf(stream: SourceStream): Generator<SourceEntry[]> {
   if (block.length > 0) yield block;
 }
 
-function* encodeBlock(entries: readonly SourceEntry[]): Pieces {
+function* encodeBlock(entries: readonly SourceEntry[]): Pieces<boolean> {
   const first = entries[0] as SourceEntry;
   const [firstMs, firstNumber] = halvesOf(first.id);
   const firstFields = first.fields();
@@ -81,7 +84,7 @@ function* encodeBlock(entries: readonly SourceEntry[]): Pieces {
     items.push(items.length - start);
   }
   yield* encodeString(first.id);
-  yield* encodeListpack(items);
+  return yield* encodeListpack(items);
 }
 
 function hasNames(fields: readonly Text[], names: readonly Text[]): boolean {

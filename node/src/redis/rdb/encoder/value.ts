@@ -29,25 +29,35 @@ const EXPIRING_HASH_ENCODINGS: Readonly<Record<RdbTarget, Encoding>> = {
   valkey: { code: 22, version: RDB_VERSION.valkey9 },
 };
 
+/** These versions make older servers reject a stream on which they would crash: see `listpack.ts`. */
+const BOUNDARY_SIZE_VERSIONS: Readonly<Record<RdbTarget, number>> = {
+  redis: RDB_VERSION.redis88,
+  valkey: RDB_VERSION.valkey9,
+};
+
 /** Yields the type, the key if one is given, and the value. Returns the RDB version that they need. */
 export function* encodeValue(value: SourceValue, target: RdbTarget, key?: string): Pieces<number> {
-  let encoding: Encoding;
-  let content: Pieces;
   if (value.type === 'stream') {
     const layout = yield* chooseLayout(value);
-    encoding = STREAM_ENCODINGS[layout];
-    content = encodeStream(value, layout);
-  } else if (value.type === 'hash' && value.firstDeadlineMs !== 0) {
-    encoding = EXPIRING_HASH_ENCODINGS[target];
-    content = encodeHash(value, target);
-  } else {
-    encoding = { code: PLAIN_CODES[value.type], version: RDB_VERSION.oldest };
-    content = value.type === 'string' ? encodeString(value.text) : encodeCollection(value);
+    const { code, version } = STREAM_ENCODINGS[layout];
+    yield* encodeHead(code, key);
+    const hasBoundarySize = yield* encodeStream(value, layout);
+    return hasBoundarySize ? BOUNDARY_SIZE_VERSIONS[target] : version;
   }
-  yield String.fromCharCode(encoding.code);
+  if (value.type === 'hash' && value.firstDeadlineMs !== 0) {
+    const { code, version } = EXPIRING_HASH_ENCODINGS[target];
+    yield* encodeHead(code, key);
+    yield* encodeHash(value, target);
+    return version;
+  }
+  yield* encodeHead(PLAIN_CODES[value.type], key);
+  yield* value.type === 'string' ? encodeString(value.text) : encodeCollection(value);
+  return RDB_VERSION.oldest;
+}
+
+function* encodeHead(code: number, key: string | undefined): Pieces {
+  yield String.fromCharCode(code);
   if (key !== undefined) yield* encodeString(key);
-  yield* content;
-  return encoding.version;
 }
 
 /** Returns the RDB version that function libraries need. */
