@@ -48,7 +48,7 @@ import { allocateCommands } from './wal-record.ts';
 
 const BATCH_VERSION = 1;
 const BATCH_HEADER_BYTES = 26;
-export const BUNDLE_HEADER_BYTES = 20;
+const BUNDLE_HEADER_BYTES = 20;
 const INITIAL_BYTES = 64 * 1024;
 /** A writer keeps a buffer up to this size, which fits a full bundle plus a last command of the same size. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;

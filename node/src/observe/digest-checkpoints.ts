@@ -15,7 +15,7 @@ import { DigestHistory } from '../kv/state/digest-history.ts';
  * The intervals in slots, which are powers of two. With a scrape every 30 s, they cover rates of up to about
  * 1, 70 and 4,400 slots per second. The last is more than a cluster can choose.
  */
-export const CHECKPOINT_INTERVALS: readonly number[] = [64, 4_096, 262_144];
+const CHECKPOINT_INTERVALS: readonly number[] = [64, 4_096, 262_144];
 
 /** The shortest interval divides all others, so it is the only one that is checked for every slot. */
 const SHORTEST = CHECKPOINT_INTERVALS[0] as number;

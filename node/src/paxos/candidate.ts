@@ -59,7 +59,7 @@ interface Promised {
  * accepted a value that no quorum of the older configurations reports, from a leader that knew the
  * configuration to be chosen (invariant ExtendedToRecovered).
  */
-export function configurationsAhead(
+function configurationsAhead(
   preparing: Preparing,
   configurations: ConfigurationHistory,
   chosen: Slot,

@@ -9,7 +9,7 @@ import type { Slot } from './ballot.ts';
 import { type Entry, valueBytes } from './entry.ts';
 
 /** A follower that falls further behind than this many bytes of values catches up from the log on disk. */
-export const RETAINED_BYTES_MAX = 16 * 1024 * 1024;
+const RETAINED_BYTES_MAX = 16 * 1024 * 1024;
 /** The same limit as a count. It matters for tiny batches, where the overhead of an entry dominates. */
 const RETAINED_ENTRIES_MAX = 16_384;
 

@@ -11,7 +11,7 @@
  */
 export const LINE_BYTES_MAX = 33 * 1024 * 1024;
 /** The limit for lengths and element counts. It is slightly below the length of V8's longest string. */
-export const LENGTH_MAX = 500 * 1024 * 1024;
+const LENGTH_MAX = 500 * 1024 * 1024;
 
 const CR = 13;
 const LF = 10;

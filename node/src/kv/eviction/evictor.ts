@@ -48,7 +48,7 @@ const ARGUMENT_BYTES_PER_KEY = 56;
 /** The number of keys that one `kv.evict` pays for. */
 export const BACKLOG_KEYS_MAX = 2_500;
 /** Expired keys go first, this many in each step. */
-export const EXPIRED_PER_STEP = 16;
+const EXPIRED_PER_STEP = 16;
 
 /**
  * A step frees this share of the limit beyond the excess. Drawing a sample takes time in proportion to the

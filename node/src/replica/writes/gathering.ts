@@ -14,7 +14,7 @@ const WRITES_MIN = 8;
 /** The wait ends without this share of the writes, so that an occasional writer holds nobody up. */
 const MISSING_SHARE = 1 / 32;
 /** This is the time that dozens of clients in the same data centre need to write again. */
-export const GATHERING_MS_MAX = 4;
+const GATHERING_MS_MAX = 4;
 
 /** The rate of writes is measured over periods of this many rounds. */
 const PERIOD_ROUNDS = 16;

@@ -25,7 +25,7 @@ import { segmentNumber } from '../segments/segment.ts';
 import { syncDirectory } from '../../../lib/sync-directory.ts';
 
 /** A directory with this file is a copy, whatever its marks say. Operators may create it, too. */
-export const COPIED_NAME = 'copied';
+const COPIED_NAME = 'copied';
 /** No replica starts in a directory with this file, because its original has been seen running. */
 export const DUPLICATE_NAME = 'duplicate';
 const MARK_NAME = /^mark-(\d+)-(\d+)$/;
