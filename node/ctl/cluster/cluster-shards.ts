@@ -3,7 +3,9 @@ import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import type { KnownShard, SlotRange } from '../../lib/sharding/ownership.ts';
+import { splitInProgress } from '../../src/replication-plan/growth.ts';
 import type { Connections } from '../client/connections.ts';
+import { isSameEndpoint } from '../client/endpoint.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 import { type Survey, survey } from './cluster-status.ts';
 
@@ -84,10 +86,20 @@ export async function requireSameShards(
   );
 }
 
+/** The endpoints may belong to several shards, as the default ones do in a small local cluster. */
+export function withoutOtherShards(connections: Connections, status: ShardState): Connections {
+  const { shard, shards = [] } = status.ownership ?? {};
+  const others = [...shards.filter((each) => each.shard !== shard), splitInProgress(status)];
+  const foreign = connections.withEndpoints(others.flatMap((each) => each?.endpoints ?? [])).endpoints;
+  const own = connections.endpoints.filter((each) => !foreign.some((other) => isSameEndpoint(each, other)));
+  return own.length > 0 ? connections.withEndpoints(own) : connections;
+}
+
 async function findShards(given: Connections, signal: AbortSignal): Promise<ReachedShard[]> {
   const first = replicationOf(await survey(given, signal));
   if (first === undefined || first.ownership === null) return [];
-  const places = new Map(first.target === null ? [[first.ownership.shard, given]] : []);
+  const own = withoutOtherShards(given, first);
+  const places = new Map(first.target === null ? [[first.ownership.shard, own]] : []);
   const learn = ({ ownership }: ShardState): void => {
     for (const { shard, endpoints } of ownership?.shards ?? [])
       if (!places.has(shard)) places.set(shard, given.withEndpoints(endpoints));
@@ -96,7 +108,7 @@ async function findShards(given: Connections, signal: AbortSignal): Promise<Reac
   learn(first);
   const shards: ReachedShard[] = [];
   for (const [shard, connections] of places) {
-    const state = connections === given ? first : replicationOf(await survey(connections, signal));
+    const state = connections === own ? first : replicationOf(await survey(connections, signal));
     requireShard(state, { shard, lineage: first.lineage });
     if (state.ownership === null || state.target !== null || state.handover?.phase === 'given')
       throw new CommandFailure(

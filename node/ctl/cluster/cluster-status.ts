@@ -6,6 +6,7 @@ import {
   parseReplicaStatus,
   type ReplicaStatus,
 } from '../../lib/admin-api/replica-status.ts';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { Connections } from '../client/connections.ts';
 import { type Endpoint, endpointOf, isSameEndpoint } from '../client/endpoint.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
@@ -28,6 +29,7 @@ export interface Unreached {
 }
 
 export interface Survey {
+  /** If the endpoints belong to several shards, these are the replicas of the first one that responds. */
   readonly reached: readonly Reached[];
   /** The statuses by endpoint. A replica may have several endpoints. */
   readonly answers: ReadonlyMap<Endpoint, ReplicaStatus>;
@@ -85,7 +87,18 @@ async function collect(
     next = unaskedMembers([...reached.values()].filter(namesOthers), asked);
   }
   if (reached.size === 0) throw noReplicaAnswers(failures);
-  return buildSurvey([...reached.values()], answers, failures);
+  const statuses = asked.flatMap((endpoint) => answers.get(endpoint) ?? []);
+  return buildSurvey(ofFirstShard([...reached.values()], statuses), answers, failures);
+}
+
+/** The ballots of different shards cannot be compared. `statuses` are in the order of the endpoints. */
+function ofFirstShard(reached: readonly Reached[], statuses: readonly ReplicaStatus[]): Reached[] {
+  const first = statuses.map(shardOfReplica).find((shard) => shard !== undefined);
+  return reached.filter(({ status }) => (shardOfReplica(status) ?? first) === first);
+}
+
+function shardOfReplica({ replication }: ReplicaStatus): number | undefined {
+  return replication && shardOf(replication);
 }
 
 /** Throws `CommandFailure` if the replica does not return a status. */

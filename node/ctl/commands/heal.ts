@@ -56,7 +56,7 @@ export const HEAL: Command = {
 async function takeStep(invocation: Invocation): Promise<string> {
   const { connections, signal } = invocation;
   const { leader, reached, unreached, answers } = await survey(connections, signal);
-  const clusters = new Set(reached.flatMap(({ status }) => status.cluster ?? []));
+  const clusters = new Set([...answers.values()].flatMap(({ cluster }) => cluster ?? []));
   if (clusters.size > 1)
     return `the replicas belong to ${clusters.size} clusters, so nothing is changed: check --endpoints and paxosctl status`;
   if (leader === undefined) {

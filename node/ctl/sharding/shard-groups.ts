@@ -6,8 +6,7 @@ import type { ShardStart } from '../../lib/sharding/ownership.ts';
 import { type ShardStatus, splitInProgress } from '../../src/replication-plan/growth.ts';
 import { splittingStep } from '../../src/replication-plan/next-split-step.ts';
 import type { Connections } from '../client/connections.ts';
-import { isSameEndpoint } from '../client/endpoint.ts';
-import { requireShard } from '../cluster/cluster-shards.ts';
+import { requireShard, withoutOtherShards } from '../cluster/cluster-shards.ts';
 import { attempt, throughElection } from '../replication/attempt.ts';
 import { ClusterLink } from '../replication/cluster-link.ts';
 import { ReplicationClient } from '../replication/replication-client.ts';
@@ -37,7 +36,7 @@ export async function* eachShard(
   const first = await readGroup(given, signal);
   const { lineage, ownership: known, target } = first.status;
   if (known === null) throw refused('the cluster is not sharded', 'run paxosctl shards enable first');
-  const places = new Map(target === null ? [[known.shard, withoutOtherShards(first)]] : []);
+  const places = new Map(target === null ? [[known.shard, withoutOtherShards(given, first.status)]] : []);
   const learn = ({ shards }: typeof known): void => {
     for (const { shard, endpoints } of shards)
       if (!places.has(shard) && endpoints.length > 0) places.set(shard, given.withEndpoints(endpoints));
@@ -58,15 +57,6 @@ export async function* eachShard(
     learn(ownership);
     yield { connections, status: { ...status, ownership } };
   }
-}
-
-/** The endpoints may belong to several shards, as the default ones do in a small local cluster. */
-function withoutOtherShards({ connections, status }: Group): Connections {
-  const { shard, shards = [] } = status.ownership ?? {};
-  const others = [...shards.filter((each) => each.shard !== shard), splitInProgress(status)];
-  const foreign = connections.withEndpoints(others.flatMap((each) => each?.endpoints ?? [])).endpoints;
-  const own = connections.endpoints.filter((each) => !foreign.some((other) => isSameEndpoint(each, other)));
-  return own.length > 0 ? connections.withEndpoints(own) : connections;
 }
 
 /** Returns the shards by their numbers. Throws `CommandFailure` unless all of them are available. */
