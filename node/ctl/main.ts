@@ -1,4 +1,5 @@
 /** The program `paxosctl`. */
+import { setMaxListeners } from 'node:events';
 import { refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
 import { parseArguments } from '../lib/cli/program-arguments.ts';
 import { PAXOSCTL } from './cli/paxosctl.ts';
@@ -8,6 +9,8 @@ import { Output } from '../lib/cli/output.ts';
 import { PROCESS_STREAMS, reportFailure } from '../lib/cli/process-output.ts';
 
 const interrupted = new AbortController();
+// Each request in flight adds a listener.
+setMaxListeners(0, interrupted.signal);
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted.abort());
 
 process.exitCode = await run(process.argv.slice(2));

@@ -5,7 +5,7 @@ import { DIGEST_HEADER } from '../../lib/admin-api/log-headers.ts';
 import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import { statusOf, survey } from '../cluster/cluster-status.ts';
+import { statusOf, survey, followersFirst } from '../cluster/cluster-status.ts';
 import type { Connections } from '../client/connections.ts';
 import { type ContentAnswer, contentDigestAt } from '../cluster/content-check.ts';
 import type { Endpoint } from '../client/endpoint.ts';
@@ -45,12 +45,8 @@ export async function findReplicas(
   const remains = known !== undefined && reached.some(({ status }) => status.cluster === known);
   const cluster = remains ? known : (leader ?? reached.find(({ status }) => status.ready))?.status.cluster;
   if (cluster === undefined) throw refused('no reachable replica is ready', 'paxosctl status shows why');
-  return reached
+  return followersFirst(reached, leader)
     .filter(({ status }) => status.cluster === cluster)
-    .toSorted(
-      (a, b) =>
-        Number(b.status.ready) - Number(a.status.ready) || Number(a === leader) - Number(b === leader),
-    )
     .map(({ endpoint }) => new ReplicaReader(connections, endpoint, cluster, signal)) as [ReplicaReader];
 }
 

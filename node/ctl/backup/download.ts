@@ -14,12 +14,7 @@ import { Progress } from '../../lib/cli/progress.ts';
 import { readBody } from '../../lib/admin-api/response-body.ts';
 import { stalenessNotes } from '../offline/replicated-data.ts';
 import { type Reached, type Survey, survey } from '../cluster/cluster-status.ts';
-
-/**
- * A replica streams a backup continuously. It is considered dead if it sends nothing for this multiple of
- * `--timeout`.
- */
-const SILENT_TIMEOUTS = 6;
+import { chunksUntilSilence } from './backup-stream.ts';
 
 export interface Download extends SnapshotSummary {
   readonly file: string;
@@ -135,21 +130,15 @@ async function receive(
   const estimatedBytes = Number(response.headers['paxoskv-estimated-bytes'] ?? 0);
   const progress = new Progress(output.streams, 'backup');
   const verifier = new SnapshotVerifier();
-  const silenceMs = SILENT_TIMEOUTS * connections.timeoutMs;
-  const watch = (): NodeJS.Timeout =>
-    setTimeout(() => response.destroy(new Error(`no data received for ${silenceMs} ms`)), silenceMs);
   const pace = new WritePace();
-  let silence = watch();
   let bytes = 0;
   try {
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      clearTimeout(silence);
+    for await (const chunk of chunksUntilSilence(response, connections.transferSilenceMs)) {
       verifier.verify(chunk);
       bytes += chunk.length;
       const beganMs = performance.now();
       await target.write(chunk);
       pace.wrote(chunk.length, performance.now() - beganMs);
-      silence = watch();
       progress.show(
         estimatedBytes === 0 ? undefined : Math.min(0.99, bytes / estimatedBytes),
         bytesText(bytes),
@@ -160,7 +149,6 @@ async function receive(
     await target.discard();
     throw failureOf(error as NodeJS.ErrnoException, endpoint, bytes, pace);
   } finally {
-    clearTimeout(silence);
     progress.end();
   }
 }

@@ -23,6 +23,8 @@ export const ENDPOINTS_VARIABLE = 'PAXOSCTL_ENDPOINTS';
 const PLAINTEXT_VARIABLE = 'PAXOSCTL_TLS_ALLOW_PLAINTEXT';
 /** The admin ports of the cluster that `npm start` runs. */
 export const LOCAL_ENDPOINTS = '127.0.0.1:9379,127.0.0.1:9380,127.0.0.1:9381';
+/** A replica streams its data continuously, so it is considered dead after this multiple of `--timeout`. */
+const SILENT_TIMEOUTS = 6;
 
 /** The environment variable of each option. */
 export const CONNECTION_VARIABLES: Readonly<Record<string, string>> = {
@@ -132,6 +134,11 @@ export class Connections {
       parseEndpoints('the address of a shard', address.replace(/^https?:\/\//, ''), scheme),
     );
     return new Connections({ like: this, endpoints }, {});
+  }
+
+  /** The longest silence during the transfer of a backup or an RDB file. */
+  get transferSilenceMs(): number {
+    return SILENT_TIMEOUTS * this.timeoutMs;
   }
 
   /** Returns the secret with one character per byte. */

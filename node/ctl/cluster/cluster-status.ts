@@ -53,6 +53,13 @@ export async function surveyDistant(connections: Connections, signal?: AbortSign
   return await collect(connections, isDirect, signal);
 }
 
+/** Orders the replicas for a long read. Ready followers come first, because they have less load. */
+export function followersFirst(reached: readonly Reached[], leader: Reached | undefined): Reached[] {
+  return reached.toSorted(
+    (a, b) => Number(b.status.ready) - Number(a.status.ready) || Number(a === leader) - Number(b === leader),
+  );
+}
+
 function isDirect({ endpoint, status }: Reached): boolean {
   return status.members.some(
     ({ id, addresses }) =>

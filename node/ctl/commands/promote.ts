@@ -1,5 +1,4 @@
 /** `paxosctl promote` makes a standby the primary after the loss of the old one. */
-import { setMaxListeners } from 'node:events';
 import { type ReplicationStatus, termText } from '../../lib/admin-api/replication.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
@@ -48,8 +47,6 @@ export const PROMOTE: Command = {
         '--primary-is-stopped is missing: if the old primary still runs, both clusters will accept writes',
         'stop the old primary and pass --primary-is-stopped, or use paxosctl switchover',
       );
-    // Each request in flight adds a listener.
-    setMaxListeners(0, signal);
     const term = line.text('term');
     if (term !== undefined && !/^\d+\.\d+$/.test(term))
       throw new InvalidInput('--term', term, 'must be two numbers with a dot between them, such as 0.2');
@@ -146,13 +143,13 @@ async function promote(
 
 function report(output: Output, { cluster, promotion }: ReplicationStatus, promoted: boolean): ExitCode {
   const completeThrough = promotion === null ? null : timeText(promotion.completeThroughMs);
-  if (output.json) output.value({ cluster, promoted, completeThrough });
-  else {
-    const kept =
-      promotion === null
-        ? ''
-        : ` Its promotion at ${timeText(promotion.atMs)} kept every write that was acknowledged before ${completeThrough}.`;
-    output.print(`Cluster ${cluster} is ${promoted ? 'now' : 'already'} the primary.${kept}\n`);
-  }
+  const kept =
+    promotion === null
+      ? ''
+      : ` Its promotion at ${timeText(promotion.atMs)} kept every write that was acknowledged before ${completeThrough}.`;
+  output.result(
+    { cluster, promoted, completeThrough },
+    `Cluster ${cluster} is ${promoted ? 'now' : 'already'} the primary.${kept}`,
+  );
   return EXIT.ok;
 }

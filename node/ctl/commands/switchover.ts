@@ -55,8 +55,10 @@ async function switchOver(options: SwitchoverOptions, output: Output): Promise<v
   requireUnsharded(primary);
   const [from, to] = [primary.cluster, standby.cluster];
   if (primary.following?.primary === to && (await options.target.status()).role === 'primary') {
-    if (output.json) output.value({ primary: to, standby: from, switched: false, pauseMs: null });
-    else output.print(`Cluster ${to} is already the primary, and cluster ${from} is its standby.\n`);
+    output.result(
+      { primary: to, standby: from, switched: false, pauseMs: null },
+      `Cluster ${to} is already the primary, and cluster ${from} is its standby.`,
+    );
     return;
   }
   const switchover = new Switchover(options);
@@ -84,8 +86,10 @@ async function switchOver(options: SwitchoverOptions, output: Output): Promise<v
     );
   const { pauseMs = null } = switchover;
   const paused = pauseMs === null ? '' : ` Writes paused for at most ${pauseMs} ms.`;
-  if (output.json) output.value({ primary: to, standby: from, switched: true, pauseMs });
-  else output.print(`Cluster ${to} is now the primary, and cluster ${from} is its standby.${paused}\n`);
+  output.result(
+    { primary: to, standby: from, switched: true, pauseMs },
+    `Cluster ${to} is now the primary, and cluster ${from} is its standby.${paused}`,
+  );
   if (!(await switchover.isFollowedBack()))
     output.warn('the new standby does not follow yet; check that paxosctl follow runs for it');
 }
@@ -101,8 +105,10 @@ async function cancel(options: SwitchoverOptions, output: Output): Promise<void>
       'switch over in the other direction',
     );
   const what = handover === undefined ? 'No switchover is in progress' : 'The switchover is cancelled';
-  if (output.json) output.value({ primary: primary.cluster, cancelled: handover !== undefined });
-  else output.print(`${what}. Cluster ${primary.cluster} is the primary.\n`);
+  output.result(
+    { primary: primary.cluster, cancelled: handover !== undefined },
+    `${what}. Cluster ${primary.cluster} is the primary.`,
+  );
 }
 
 function unfinished({ cluster, role, handover }: ReplicationStatus): Handover | undefined {

@@ -13,9 +13,6 @@ import { RedisConnection, WRONG_PASSWORD } from '../redis/redis-connection.ts';
 import { PASSWORD_HINT, TRANSIENT } from '../redis/redis-session.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
 
-/** A replica sends continuously. It is considered dead after a silence of this multiple of `--timeout`. */
-const SILENT_TIMEOUTS = 6;
-
 interface Transfer {
   readonly socket: Socket;
   readonly input: ByteInput;
@@ -62,7 +59,7 @@ async function begin(
   let transfer: Transfer | undefined;
   try {
     if (reply instanceof ErrorReply) return failureOf(address, reply.message);
-    socket.setTimeout(SILENT_TIMEOUTS * connections.timeoutMs).write(encodeCommands([['SYNC']]));
+    socket.setTimeout(connections.transferSilenceMs).write(encodeCommands([['SYNC']]));
     const input = new ByteInput(chunksOf(socket, address, signal));
     let line = '';
     while (line === '') {

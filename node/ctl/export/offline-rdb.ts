@@ -7,8 +7,8 @@ import { qualifiedKey } from '../../src/kv/keyspace/qualified-key.ts';
 import { itemsOfView } from '../../src/kv/rdb-items.ts';
 import { type FileItem, FileSurvey, FileWriter } from '../../src/redis/rdb/encoder/file.ts';
 import type { RdbTarget } from '../../src/redis/rdb/versions.ts';
-import { SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
 import type { PastState } from '../archive/point-in-time.ts';
+import { readBackupHeader } from '../backup/backup-stream.ts';
 import { backupItems } from './backup-items.ts';
 import { type Batches, ownedItems, type Part } from './shard-parts.ts';
 
@@ -37,13 +37,8 @@ export function rdbOfArchives(
 
 /** Reads only the beginning of the file. Throws `CommandFailure`. */
 export async function stateOfBackup(file: string): Promise<Part['state']> {
-  const verifier = new SnapshotVerifier();
   try {
-    for await (const chunk of createReadStream(file)) {
-      verifier.verify(chunk as Buffer);
-      if (verifier.header !== undefined) break;
-    }
-    return (verifier.header ?? verifier.finish().header).applier.replication;
+    return (await readBackupHeader(createReadStream(file))).applier.replication;
   } catch (error) {
     throw explained(file, error);
   }

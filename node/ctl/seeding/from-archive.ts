@@ -4,9 +4,10 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { Corruption } from '../../lib/errors.ts';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
-import { SnapshotVerifier, SnapshotWriter } from '../../src/snapshot/format/snapshot.ts';
+import { SnapshotWriter } from '../../src/snapshot/format/snapshot.ts';
 import type { Destination } from '../archive/destination.ts';
 import { archiveFor, type PastState, startsFor, stateAt } from '../archive/point-in-time.ts';
+import { readBackupHeader } from '../backup/backup-stream.ts';
 import { requirePrimary } from './require-primary.ts';
 import { requireMemory } from './room.ts';
 import { type Seeded, type SeedTarget, writeStandby } from './write-standby.ts';
@@ -55,12 +56,7 @@ async function headerOf(
   cluster: string,
   { slot }: ArchivedBackup,
 ): Promise<SnapshotHeader> {
-  const verifier = new SnapshotVerifier();
-  for await (const chunk of chunks) {
-    verifier.verify(chunk);
-    if (verifier.header !== undefined) break;
-  }
-  const header = verifier.header ?? verifier.finish().header;
+  const header = await readBackupHeader(chunks);
   if (header.cluster === cluster && header.applier.applied === slot) return header;
   throw new Corruption(`it holds slot ${header.applier.applied} of cluster ${header.cluster}`);
 }

@@ -16,10 +16,11 @@ import { bytesText } from '../../lib/cli/output.ts';
 import { Corruption } from '../../lib/errors.ts';
 import { memoryBudget } from '../../lib/memory/budget.ts';
 import { backoffMs, type BackoffPolicy } from '../../lib/retry/backoff.ts';
+import { chunksUntilSilence } from '../backup/backup-stream.ts';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { isRefusal, problemOf, Refusal } from '../client/problem.ts';
-import { type Reached, surveyDistant } from '../cluster/cluster-status.ts';
+import { type Reached, surveyDistant, followersFirst } from '../cluster/cluster-status.ts';
 import { peerFailure } from '../replication/peer-options.ts';
 import { requirePrimary } from './require-primary.ts';
 import { requireMemory } from './room.ts';
@@ -28,8 +29,6 @@ import { type Seeded, type SeedTarget, writeStandby } from './write-standby.ts';
 /** The pauses add up to more than a minute, which outlasts an election, a restart or a burst of writes. */
 const ATTEMPTS_MAX = 12;
 const BACKOFF: BackoffPolicy = { initialMs: 250, maxMs: 15_000, jitter: 'none' };
-/** A replica streams a backup continuously. It is considered dead after this multiple of `--timeout`. */
-const SILENT_TIMEOUTS = 6;
 /** A replica forgets a request to retain its log after an hour, or when it restarts. */
 const RETAIN_INTERVAL_MS = 10_000;
 /** The source of a split reaches its lowest pace in the fourth attempt. */
@@ -93,11 +92,7 @@ async function findPrimary(connections: Connections, signal: AbortSignal): Promi
   try {
     const { reached, leader } = await surveyDistant(connections, signal);
     const endpoints = [...new Set([...connections.endpoints, ...reached.map(({ endpoint }) => endpoint)])];
-    const replicas = reached.toSorted(
-      (a, b) =>
-        Number(b.status.ready) - Number(a.status.ready) || Number(a === leader) - Number(b === leader),
-    );
-    return { connections, endpoints, replicas };
+    return { connections, endpoints, replicas: followersFirst(reached, leader) };
   } catch (error) {
     throw error instanceof CommandFailure ? peerFailure(error) : error;
   }
@@ -135,7 +130,7 @@ async function copy(primary: Primary, endpoint: Endpoint, target: SeedTarget): P
   const isCurrent = slot >= Number(end.headers['paxoskv-slot']);
   const source = {
     name: endpoint,
-    chunks: chunksOf(response, endpoint, SILENT_TIMEOUTS * connections.timeoutMs),
+    chunks: chunksOf(response, endpoint, connections.transferSilenceMs),
     estimatedBytes: Number(response.headers['paxoskv-estimated-bytes']),
     completeThroughMs: Math.floor(Number((isCurrent ? end : response).headers['paxoskv-time'])),
     peerEndpoints: primary.endpoints,
@@ -156,19 +151,10 @@ async function* chunksOf(
   endpoint: Endpoint,
   silenceMs: number,
 ): AsyncGenerator<Buffer> {
-  const watch = (): NodeJS.Timeout =>
-    setTimeout(() => response.destroy(new Error(`no data received for ${silenceMs} ms`)), silenceMs);
-  let silence = watch();
   try {
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      clearTimeout(silence);
-      yield chunk;
-      silence = watch();
-    }
+    yield* chunksUntilSilence(response, silenceMs);
   } catch (cause) {
     throw aborted(endpoint, cause as Error);
-  } finally {
-    clearTimeout(silence);
   }
 }
 
