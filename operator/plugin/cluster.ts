@@ -23,8 +23,8 @@ export function clusterName(field: string, text: string): string {
 }
 
 export async function findCluster(kubectl: Kubectl, name: string): Promise<PaxosCluster | undefined> {
-  const text = await kubectl.run(['get', RESOURCE, name, '--ignore-not-found', '--output=json']);
-  return text.trim() === '' ? undefined : withDefaults(JSON.parse(text) as PaxosCluster);
+  const cluster = await kubectl.find<PaxosCluster>(RESOURCE, name);
+  return cluster && withDefaults(cluster);
 }
 
 export async function listClusters(kubectl: Kubectl, selector: string): Promise<PaxosCluster[]> {

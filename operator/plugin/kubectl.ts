@@ -102,6 +102,12 @@ export class Kubectl {
     return JSON.parse(await this.run([...args, '--output=json'], input)) as Value;
   }
 
+  /** Returns undefined if the object does not exist. */
+  async find<Item>(kind: string, name: string): Promise<Item | undefined> {
+    const output = await this.run(['get', kind, name, '--ignore-not-found', '--output=json']);
+    return output.trim() === '' ? undefined : (JSON.parse(output) as Item);
+  }
+
   async list<Item>(kinds: string, ...options: string[]): Promise<Item[]> {
     return (await this.json<{ items: Item[] }>(['get', kinds, ...options])).items;
   }

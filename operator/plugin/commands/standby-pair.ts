@@ -3,14 +3,21 @@ import { EXIT } from '../../../node/lib/cli/exit-code.ts';
 import { refused } from '../../../node/lib/cli/failure.ts';
 import { base64, CLUSTER_SECRET_KEY } from '../../src/desired/cluster-secret.ts';
 import { accessSecretName } from '../../src/desired/standby/access.ts';
+import type { Live } from '../../src/kube/kube-object.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
 import { asFailure } from '../kubectl.ts';
 import { mayRead, ownSite, PEER_OPTIONS, peerSite, type Site } from '../pair.ts';
 import { readSecret } from '../secrets.ts';
 
+/** The uid of the copied Secret. It identifies a cluster across rotations, and when it is seeded again. */
+const COPY_OF_ANNOTATION = 'paxoskv.dev/copy-of';
+/** The reader's `spec.standby.source.endpoints` at the time of the copy. */
+const ENDPOINTS_ANNOTATION = 'paxoskv.dev/source-endpoints';
+
 interface Copy {
   readonly reader: Site;
   readonly name: string;
+  readonly annotations: Readonly<Record<string, string>>;
   readonly data: object;
 }
 
@@ -31,8 +38,19 @@ export const STANDBY_PAIR: Command = {
         `neither ${own.title} nor ${peer.title} is set up to read the other`,
         'set spec.standby.access in one, and name its endpoints in spec.standby.source of the other',
       );
-    for (const copy of copies) await write(copy);
-    const secrets = copies.map(({ reader, name }) => ({ cluster: reader.title, name }));
+    const secrets: { cluster: string; name: string }[] = [];
+    for (const copy of copies) {
+      const { reader, name } = copy;
+      if (await isForOtherStandby(copy)) {
+        invocation.output.note(
+          `The Secret ${name} of ${reader.title} was not changed, because it has the credentials of another standby. To replace them, delete that Secret and repeat the command.`,
+        );
+        continue;
+      }
+      await write(copy);
+      secrets.push({ cluster: reader.title, name });
+    }
+    if (secrets.length === 0) throw refused('no Secret was written');
     invocation.output.result(
       { secrets },
       secrets.map(({ cluster, name }) => `wrote the Secret ${name} for ${cluster}`).join('\n'),
@@ -42,7 +60,7 @@ export const STANDBY_PAIR: Command = {
 };
 
 async function copyFor(reader: Site, { kubectl, cluster, title }: Site): Promise<Copy | undefined> {
-  const name = reader.cluster.spec.standby?.source?.secretName;
+  const { secretName: name, endpoints = [] } = reader.cluster.spec.standby?.source ?? {};
   const ofAccess = accessSecretName(cluster);
   // Pairing a further standby must not replace the credentials that the primary has for its first one.
   if (name === undefined || ofAccess === undefined || !mayRead(reader.cluster, cluster)) return undefined;
@@ -58,14 +76,32 @@ async function copyFor(reader: Site, { kubectl, cluster, title }: Site): Promise
     [CLUSTER_SECRET_KEY]: await valueOf(ofAccess, CLUSTER_SECRET_KEY),
     'ca.crt': await valueOf(ofTls, 'ca.crt'),
   };
-  return { reader, name, data };
+  const { metadata } = await kubectl.json<Live>(['get', 'secret', ofAccess]);
+  const annotations = { [COPY_OF_ANNOTATION]: metadata.uid, [ENDPOINTS_ANNOTATION]: endpoints.join() };
+  return { reader, name, annotations, data };
+}
+
+/** The specs do not always show which standby a primary reads. The one that was paired first then stays. */
+async function isForOtherStandby({ reader, name, annotations }: Copy): Promise<boolean> {
+  const { role = 'Standby' } = reader.cluster.status.standby ?? {};
+  if (role === 'Standby') return false;
+  const before = (await reader.kubectl.find<Live>('secret', name))?.metadata.annotations ?? {};
+  return (
+    before[ENDPOINTS_ANNOTATION] === annotations[ENDPOINTS_ANNOTATION] &&
+    before[COPY_OF_ANNOTATION] !== annotations[COPY_OF_ANNOTATION]
+  );
 }
 
 /** The API server refuses to overwrite a value that somebody else has written. */
-async function write({ reader, name, data }: Copy): Promise<void> {
+async function write({ reader, name, annotations, data }: Copy): Promise<void> {
   const apply = ['apply', '--server-side', '--field-manager=kubectl-paxoskv', '--filename=-'];
   try {
-    await reader.kubectl.run(apply, { apiVersion: 'v1', kind: 'Secret', metadata: { name }, data });
+    await reader.kubectl.run(apply, {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name, annotations },
+      data,
+    });
   } catch (error) {
     if (!/Apply failed with \d+ conflict/.test(asFailure(error).message)) throw error;
     throw refused(
