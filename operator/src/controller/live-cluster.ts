@@ -24,6 +24,7 @@ import type { KubeApi } from '../kube/kube-api.ts';
 import type { KubeObject } from '../kube/kube-object.ts';
 import { openRequest } from '../plan/backup-status.ts';
 import type { Action, Decision, PlannedEvent } from '../plan/decision.ts';
+import { isSuspended } from '../plan/hibernation.ts';
 import type { MemorySettings, Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
 import { isNotPrimary } from '../plan/standby/standby-status.ts';
 import { holdMemoryLimit, isLimitLowered } from '../plan/steps/memory-limit.ts';
@@ -362,8 +363,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const { users: before = [], ...rest } = status;
     if (isNotPrimary(status) || isSplitTarget(observed.reports)) return rest;
     const isUnused = cluster.spec.users === undefined && before.length === 0;
-    if (isUnused || cluster.spec.paused || cluster.spec.hibernated === true || observed.deleting)
-      return status;
+    if (isUnused || isSuspended(cluster.spec) || observed.deleting) return status;
     const leader = this.#endpoint(status.leader ?? '', objects, credentials);
     const users = await applyUsers({ ...cluster, ...credentials }, before, async (wanted) => {
       if (leader === undefined) throw new ReplicaFailure('not-leader', 'the cluster has no leader');
@@ -382,7 +382,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const { objects, credentials, observed } = await this.#lastObservation();
     const { spec } = this.#clusterOf(objects);
     const report = observed.reports.get(status.leader ?? '');
-    if (report === undefined || spec.paused || spec.hibernated === true || observed.deleting) return status;
+    if (report === undefined || isSuspended(spec) || observed.deleting) return status;
     const { settings: before, ...rest } = status;
     if (isNotPrimary(status) || isSplitTarget(observed.reports)) return rest;
     const settings = await applySettings(spec, report.managedSettings, async (wanted) => {

@@ -50,7 +50,9 @@ function decideForReplicas(observed: Observed): Decision {
   const takesNoStep = isReadOnly || shouldHibernate(observed);
   const plan = takesNoStep ? { step: undefined, waiting: [] } : planOf(state);
   const status = statusOf(state, plan, conditionsOf(state, plan));
-  const actions = takesNoStep ? [] : actionsOf(state, plan, requestActions(state, status.standby));
+  // During hibernation, these actions remove what is left of the requests that it has ended.
+  const requested = isReadOnly ? [] : requestActions(state, status.standby);
+  const actions = takesNoStep ? requested : actionsOf(state, plan, requested);
   const podCount =
     restore(observed, state.clusterId) === undefined ? podCountOf(observed, state.clusterId, state.view) : 0;
   const events = observed.deleting ? [] : eventsOf(observed, plan, status);

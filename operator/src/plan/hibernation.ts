@@ -36,6 +36,14 @@ export function isHibernationReason(reason: string): boolean {
   return Object.hasOwn(MESSAGES, reason);
 }
 
+/** Whether the spec tells the operator to begin no new work. */
+export function isSuspended({
+  paused,
+  hibernated,
+}: Pick<Observed['spec'], 'paused' | 'hibernated'>): boolean {
+  return paused || hibernated === true;
+}
+
 /**
  * A recovery must finish first, because it relies on the age and absence of pods. A restore must also finish
  * first, because no volume has the data until then.

@@ -8,7 +8,7 @@ import { statusMessage } from '../../resource/status/backup.ts';
 import type { RoleRequest, StandbyStatus } from '../../resource/status/standby.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Action } from '../decision.ts';
-import type { ObservedStandby, RecordedStandby } from '../observed.ts';
+import type { Observed, ObservedStandby, RecordedStandby } from '../observed.ts';
 
 type Switchover = NonNullable<StandbyStatus['switchover']>;
 type Outcome = Omit<RoleRequest, 'request'>;
@@ -20,7 +20,12 @@ const REQUEST = /^([\da-f]{32})\/((\d+\.\d+)-[\da-f]+)$/;
 
 const running = (message: string): Outcome => ({ phase: 'Running', message: statusMessage(message) });
 const failed = (message: string): Outcome => ({ phase: 'Failed', message: statusMessage(message) });
+const requesting = (to: string): Outcome => running(`requesting a switchover to ${to}`);
 const WITHDRAWN = 'the annotation was removed';
+/** The operator cannot rule out that the request took effect after its last observation. */
+const INTERRUPTED = failed(
+  'the cluster was paused or hibernated before the outcome was known: resume it, check status.standby.role, and repeat the request if necessary',
+);
 
 /** The random part keeps old annotations invalid even if the status is lost. */
 export function newToken(term: string, randomDigits: string): string {
@@ -36,8 +41,7 @@ export function parseRequest(value: string): { standbyId: string; token: string;
 export function newSwitchover(request: string, own: ReplicationStatus, standby: ObservedStandby): Switchover {
   const { standbyId } = parseRequest(request);
   const obstacle = switchoverObstacle(standbyId, own, standby);
-  const outcome =
-    obstacle === undefined ? running(`requesting a switchover to ${standbyId}`) : failed(obstacle);
+  const outcome = obstacle === undefined ? requesting(standbyId) : failed(obstacle);
   return { request, number: (own.handover?.number ?? 0) + 1, ...outcome };
 }
 
@@ -66,9 +70,7 @@ export function switchoverOutcome(
   if (role === 'fenced' || !requestedIn.startsWith(`${term.promotions}.`))
     return failed('a forced promotion has ended the switchover');
   if (handover === null || handover.number < number)
-    return standby.switchoverRequest === undefined
-      ? failed(WITHDRAWN)
-      : running(`requesting a switchover to ${to}`);
+    return standby.switchoverRequest === undefined ? failed(WITHDRAWN) : requesting(to);
   if (handover.number > number || handover.to !== to)
     return failed('another switchover has superseded the request: see status.standby.role');
   switch (handover.phase) {
@@ -121,6 +123,25 @@ export function promotionOutcome(
       ? `${pod.name} is checking that the primary is stopped`
       : `${pod.name}: ${pod.trouble}`,
   );
+}
+
+/**
+ * Ends the requests of a paused or hibernated cluster that the operator would carry out when it is resumed.
+ * A switchover that is in the log is left to the replicators, which abort it if it is old and still open, and
+ * must finish it once writes are paused. The pod of a promotion cannot be deleted during a pause.
+ */
+export function interruptRequests(status: RecordedStandby, { spec, standby }: Observed): RecordedStandby {
+  const { switchover, promotion } = status;
+  const endsSwitchover =
+    switchover !== undefined &&
+    switchover.message === requesting(parseRequest(switchover.request).standbyId).message;
+  const endsPromotion =
+    promotion?.phase === 'Running' && !(spec.paused && standby?.promotionPod?.request === promotion.request);
+  return {
+    ...status,
+    ...(endsSwitchover && { switchover: { ...switchover, ...INTERRUPTED } }),
+    ...(endsPromotion && { promotion: { ...promotion, ...INTERRUPTED } }),
+  };
 }
 
 /** These actions do not wait for other steps: a promotion must work during a rolling update, too. */

@@ -88,6 +88,17 @@ class Site {
     return [...actions, ...eventsAfter(observed)];
   }
 
+  /** Reconciles twice while no leader responds, resumes the cluster, and returns the actions. */
+  suspend(change: Partial<Observed['spec']>): string[] {
+    return [1, 2].flatMap(() => {
+      const { spec, status } = this.observed;
+      const stopped = { ...this.observed, spec: { ...spec, ...change }, reports: new Map() };
+      const { standby = assert.fail() } = statusAfter(stopped);
+      this.observed = { ...this.observed, status: { ...status, standby } };
+      return decide(stopped).actions.map(({ kind }) => kind);
+    });
+  }
+
   assertIdle(): void {
     for (let times = 0; times < 3; times += 1) assert.deepEqual(this.reconcile(), [], 'a request acts once');
   }
@@ -172,6 +183,43 @@ test('a request to a hibernated cluster fails, and does not act when the cluster
     assert.match((site.status.promotion ?? site.status.switchover)?.message ?? '', /hibernated/);
     site.assertIdle();
   }
+});
+
+test('an accepted request that has not begun ends when the cluster is hibernated or paused', () => {
+  for (const change of [{ hibernated: true }, { paused: true }])
+    for (const [own, field, id] of [
+      [PRIMARY, 'switchoverRequest', OTHER_CLUSTER],
+      [standbyWith(0), 'promotionRequest', CLUSTER],
+    ] as const) {
+      const site = new Site(own);
+      site.reconcile({ [field]: `${id}/${site.status.token}` });
+      const { observed } = site;
+      const withLeader = { ...observed, spec: { ...observed.spec, ...change } };
+      assert.match(eventsAfter(withLeader).join(), /Warning (Promotion|Switchover)Failed/);
+      assert.deepEqual(decide(withLeader).actions, []);
+      assert.deepEqual(site.suspend(change), []);
+      site.assertIdle();
+    }
+});
+
+test('hibernation deletes the pod of a pending promotion, and a pause leaves it running', () => {
+  const site = new Site(standbyWith(0));
+  const request = `${CLUSTER}/${site.status.token}`;
+  site.reconcile({ promotionRequest: request });
+  site.reconcile({ promotionPod: { ...POD, request, trouble: 'a Secret is missing' } });
+  assert.deepEqual([site.suspend({ paused: true }), site.status.promotion?.phase], [[], 'Running']);
+  assert.deepEqual(site.suspend({ hibernated: true }), ['deletePod']);
+  assert.deepEqual(site.reconcile({ promotionPod: undefined }), []);
+  assert.equal(site.status.promotion?.phase, 'Failed');
+});
+
+test('a switchover that is in the log reports its real outcome after hibernation', () => {
+  const site = new Site(PRIMARY);
+  site.reconcile({ switchoverRequest: `${OTHER_CLUSTER}/${site.status.token}` });
+  site.reconcile({}, { role: 'giving', handover: { ...OPEN, phase: 'given' } });
+  assert.deepEqual(site.suspend({ hibernated: true }), []);
+  site.reconcile({}, { ...standbyWith(0), handover: { ...OPEN, phase: 'completed' } });
+  assert.equal(site.status.switchover?.phase, 'Completed');
 });
 
 test('a forced promotion is tried once for each request', () => {

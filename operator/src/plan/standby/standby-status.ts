@@ -4,8 +4,10 @@ import { PROMOTE_ANNOTATION, SWITCHOVER_ANNOTATION } from '../../resource/annota
 import { ROLE_NAMES, type RoleRequest } from '../../resource/status/standby.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition, PlannedEvent } from '../decision.ts';
+import { isSuspended } from '../hibernation.ts';
 import type { Observed, ObservedStandby, RecordedStandby, RecordedStatus } from '../observed.ts';
 import {
+  interruptRequests,
   newPromotion,
   newSwitchover,
   newToken,
@@ -26,6 +28,15 @@ type Requests = Pick<RecordedStandby, 'token' | 'switchover' | 'promotion' | 'ig
 
 /** Returns undefined for a cluster that has never had anything to do with a standby. */
 export function standbyStatusOf(
+  state: ClusterState,
+  conditions: readonly Condition[],
+): RecordedStandby | undefined {
+  const { observed } = state;
+  const status = reportedStatusOf(state, conditions);
+  return status !== undefined && isSuspended(observed.spec) ? interruptRequests(status, observed) : status;
+}
+
+function reportedStatusOf(
   { observed, view }: ClusterState,
   conditions: readonly Condition[],
 ): RecordedStandby | undefined {
@@ -105,10 +116,6 @@ function requestsOf(
     ...(promotion && { promotion }),
     ...(ignoredRequest !== undefined && { ignoredRequest }),
   };
-}
-
-function isSuspended({ paused, hibernated }: Observed['spec']): boolean {
-  return paused || hibernated === true;
 }
 
 /** A hibernated cluster has no leader, so this uses only the recorded status. */
