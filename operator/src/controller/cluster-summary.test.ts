@@ -54,3 +54,12 @@ test('an archiver that reports a failure is up, and one that should not run is n
   });
   assert.deepEqual(found, [true, false, false, undefined, undefined]);
 });
+
+test('the problem of another shard does not count for shard 0', () => {
+  const conditions = [
+    { ...condition('Available', 'False'), reason: 'ShardUnavailable' },
+    { ...condition('Degraded', 'True'), reason: 'ShardDegraded' },
+  ];
+  const { Available, Degraded } = clusterSummary(resource({ status: { conditions } })).conditions;
+  assert.deepEqual([Available, Degraded], [true, false]);
+});

@@ -4,6 +4,7 @@ import {
   CONDITION_TYPES,
   type ConditionType,
   isShardReason,
+  normalStatus,
   NOT_PRIMARY,
 } from '../resource/status/conditions.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
@@ -41,7 +42,7 @@ export function clusterSummary(resource: LooseObject): ClusterSummary {
   const applicable = (status.conditions ?? []).filter(({ reason }) => reason !== NOT_PRIMARY);
   // Each shard has its own series, so an alert fires once, and names the shard that has the problem.
   const statuses = new Map(
-    applicable.map((each) => [each.type, isShardReason(each.reason) ? 'True' : each.status]),
+    applicable.map((each) => [each.type, isShardReason(each.reason) ? normalStatus(each.type) : each.status]),
   );
   const conditions = Object.fromEntries(
     CONDITION_TYPES.map((type) => {

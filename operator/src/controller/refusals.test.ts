@@ -23,3 +23,10 @@ test('a long message is cut between characters', () => {
     }
   }
 });
+
+test('a degraded shard does not hide a refusal', () => {
+  const degraded = { ...CONDITION, type: 'Degraded', status: 'True', reason: 'ShardDegraded' } as const;
+  const refusal = { kind: 'Secret', name: 'a', message: 'over quota' };
+  const { conditions } = withRefusals({ ...STATUS, conditions: [degraded] }, [refusal], OBSERVED);
+  assert.equal(conditions[0]?.reason, 'ApplyRefused');
+});

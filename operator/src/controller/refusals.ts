@@ -5,6 +5,7 @@
  */
 import { type Action, isShardAction } from '../plan/decision.ts';
 import { type Observed, ordinalOf, type RecordedCondition, type RecordedStatus } from '../plan/observed.ts';
+import { isShardReason } from '../resource/status/conditions.ts';
 
 /**
  * A replica refused an action or did not answer in time, or a PodDisruptionBudget does not allow an eviction.
@@ -54,8 +55,8 @@ export function isHeldBack(
 }
 
 /**
- * Adds refusals to the conditions Progressing and Degraded, unless the cluster is degraded for another
- * reason.
+ * Adds refusals to the conditions Progressing and Degraded, unless the cluster's own replicas are degraded
+ * for another reason.
  */
 export function withRefusals(
   status: RecordedStatus,
@@ -65,8 +66,8 @@ export function withRefusals(
   if (refusals.length === 0) return status;
   const message = refusals.map(textOf).join('; ');
   const conditions = status.conditions.map((condition): RecordedCondition => {
-    const isAffected =
-      condition.type === 'Progressing' || (condition.type === 'Degraded' && condition.status !== 'True');
+    const hasOwnReason = condition.status === 'True' && !isShardReason(condition.reason);
+    const isAffected = condition.type === 'Progressing' || (condition.type === 'Degraded' && !hasOwnReason);
     if (!isAffected) return condition;
     const last = observed.status.conditions.find(({ type }) => type === condition.type);
     const sinceMs = last?.status === 'True' ? last.sinceMs : observed.nowMs;

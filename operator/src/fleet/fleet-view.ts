@@ -2,7 +2,12 @@
  * The state of all clusters from the informers' caches, for the console. Clusters with problems come first.
  */
 import type { LooseObject } from '../controller/cluster-objects.ts';
-import { type ConditionType, isShardReason, NOT_PRIMARY } from '../resource/status/conditions.ts';
+import {
+  type ConditionType,
+  isShardReason,
+  normalStatus,
+  NOT_PRIMARY,
+} from '../resource/status/conditions.ts';
 
 export type Health = 'serves' | 'impaired' | 'down' | 'unknown' | 'hibernated';
 
@@ -45,14 +50,6 @@ export interface Fleet {
   readonly heardMsAgo: number;
 }
 
-/** These conditions are shown when they are True. All others are shown when they are not True. */
-const SHOWN_WHEN_TRUE: ReadonlySet<string> = new Set<ConditionType>([
-  'Stalled',
-  'Degraded',
-  'Progressing',
-  'Paused',
-  'Hibernated',
-]);
 /** These are shown only if they are False. They are Unknown with older replicas, or repeat `Available`. */
 const SHOWN_WHEN_FALSE: ReadonlySet<string> = new Set<ConditionType>([
   'Writable',
@@ -148,7 +145,8 @@ function summaryOf(cluster: LooseObject): ClusterSummary {
 
 function isShown({ type, status, reason }: ShownCondition): boolean {
   if (reason === NOT_PRIMARY) return false;
-  return SHOWN_WHEN_FALSE.has(type) ? status === 'False' : (status === 'True') === SHOWN_WHEN_TRUE.has(type);
+  if (normalStatus(type) === 'False') return status === 'True';
+  return SHOWN_WHEN_FALSE.has(type) ? status === 'False' : status !== 'True';
 }
 
 function usageOf(status: Readonly<Record<string, unknown>>): string[] {

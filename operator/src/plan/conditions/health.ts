@@ -3,6 +3,7 @@
  * understand, and as the column REASON.
  */
 import assert from 'node:assert/strict';
+import { SHARD_REASONS } from '../../resource/status/conditions.ts';
 import type { Condition } from '../decision.ts';
 import type { Observed, RecordedCondition, RecordedStatus } from '../observed.ts';
 import { SHARDS_BLOCKED } from '../sharding/shard-steps.ts';
@@ -27,10 +28,14 @@ export const PROGRESS_DEADLINE_MS = 600_000;
 export function withHealth(status: RecordedStatus, observed: Observed): RecordedStatus {
   if (observed.deleting) return status;
   const others = status.conditions.filter(({ type }) => type !== 'Ready' && type !== 'Stalled');
-  const troubles = others.filter(({ type, status: is }) =>
+  // `ShardsReady` reports the same as these two, with a more precise reason.
+  const causes = others.filter(
+    ({ reason }) => reason !== SHARD_REASONS.Degraded && reason !== SHARD_REASONS.Progressing,
+  );
+  const troubles = causes.filter(({ type, status: is }) =>
     type === 'Degraded' ? is === 'True' : (type === 'SpecValid' || type === 'SecretsReady') && is === 'False',
   );
-  const shards = others.find(({ type, status: is }) => type === 'ShardsReady' && is === 'False');
+  const shards = causes.find(({ type, status: is }) => type === 'ShardsReady' && is === 'False');
   const lasting =
     troubles.find((trouble) => lasts(trouble, observed)) ??
     (shards?.reason === SHARDS_BLOCKED ? shards : undefined);
@@ -43,11 +48,11 @@ export function withHealth(status: RecordedStatus, observed: Observed): Recorded
           message: 'no persistent failure was detected',
         }
       : { ...lasting, type: 'Stalled', status: 'True' };
-  const ready = readiness(others, lasting ?? unfinished(others, observed) ?? troubles[0] ?? shards);
+  const ready = readiness(causes, lasting ?? unfinished(causes, observed) ?? troubles[0] ?? shards);
   return {
     ...status,
     conditions: [...others, dated(ready, observed), dated(stalled, observed)],
-    summary: summaryOf(others, observed),
+    summary: summaryOf(causes, observed),
   };
 }
 

@@ -327,3 +327,47 @@ test('the status names a hot shard until its writes stop', () => {
   });
   assert.deepEqual(texts, ['2/2', '2/2 (demo-s1 is hot)', '2/2']);
 });
+
+test('the cluster is degraded while any shard is, which does not stall it', () => {
+  const world = new ShardWorld(2).settle();
+  world.statuses.set(1, statusAfter(VOTER_DOWN));
+  world.reconcile();
+  assert.match(conditionText(world, 'Degraded'), /^True ShardDegraded: demo-s1: voters that are/);
+  assert.match(conditionText(world, 'Stalled'), /^False/);
+  const { status } = world;
+  assert.equal(status.summary?.reason, 'ShardNotReady');
+  world.nowMs += 5_000;
+  world.reconcile();
+  assert.deepEqual(world.status, status, 'a lasting fault causes no further writes');
+  world.reconcile({ pods: VOTER_DOWN.pods, reports: VOTER_DOWN.reports });
+  assert.match(conditionText(world, 'Degraded'), /^True VoterMissing/);
+  world.statuses.clear();
+  assert.match(conditionText(world.settle(), 'Degraded'), /^False AllVotersThere/);
+});
+
+test('the cluster is degraded if a shard is deleted, or a person must unblock the shards', () => {
+  const world = new ShardWorld(2).settle();
+  world.resources.delete(1);
+  world.reconcile();
+  assert.match(conditionText(world, 'Degraded'), /^True ShardDegraded: demo-s1: .* does not exist/);
+  world.desired = 1;
+  world.reconcile();
+  assert.match(conditionText(world, 'Degraded'), /^True ShardDegraded: the data has 2 shards/);
+});
+
+test('the cluster is progressing during a split, and until every shard is updated', () => {
+  const world = splitUntil('seeded');
+  world.reconcile();
+  assert.match(conditionText(world, 'Progressing'), /^True ShardProgressing: moving the hash slots/);
+  assert.match(conditionText(world, 'Degraded'), /^False/);
+  assert.equal(world.status.summary?.reason, 'Splitting');
+  assert.match(conditionText(world.settle(), 'Progressing'), /^False AsAskedFor/);
+  for (const [observed, isCurrent] of [
+    [healthy(), false],
+    [OUTDATED, true],
+  ] as const) {
+    world.changes.set(1, { resource: { uid: 'demo-s1', status: statusAfter(observed), isCurrent } });
+    world.reconcile();
+    assert.match(conditionText(world, 'Progressing'), /^True ShardProgressing: demo-s1: /);
+  }
+});

@@ -4,6 +4,7 @@
  */
 import { withHealth } from '../conditions/health.ts';
 import { type Decision, isIntent, type Step } from '../decision.ts';
+import { isSuspended } from '../hibernation.ts';
 import type { Observed, ObservedShard, RecordedShards, RecordedStatus } from '../observed.ts';
 import { dated } from '../status.ts';
 import { createMissing, discardFailed, joinShards, keptOrigins } from './shard-resources.ts';
@@ -22,8 +23,7 @@ export function withShards(decision: Decision, observed: Observed): Decision {
   const own = withHealth(decision.status, observed);
   const survey = surveyShards(observed.shards, { ...own, ...(before && { shards: before }) });
   if (survey.desired === 0 && survey.owners.length === 0) return decision;
-  const isSuspended = observed.spec.paused || observed.spec.hibernated === true;
-  const step = isSuspended ? undefined : nextShardStep(survey, observed.nowMs);
+  const step = isSuspended(observed.spec) ? undefined : nextShardStep(survey, observed.nowMs);
   const shards = shardsStatusOf(survey, observed);
   const { split } = shards;
   const needed = [
@@ -31,7 +31,7 @@ export function withShards(decision: Decision, observed: Observed): Decision {
     ...survey.candidates.filter(({ shard }) => split?.phase === 'HandingOver' && shard === split.target),
   ];
   const conditions = [
-    ...decision.status.conditions.map((each) => wholeCondition(each, needed)),
+    ...decision.status.conditions.map((each) => wholeCondition(each, needed, step)),
     shardsReady(survey, shards, step),
   ].map((each) => dated(each, observed));
   // They come last, so that a refusal does not hold up the repair of shard 0.

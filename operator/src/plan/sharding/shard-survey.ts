@@ -17,6 +17,7 @@ import type {
 
 export const NO_RESOURCE = 'its PaxosCluster does not exist';
 export const NOT_JOINED = 'it has not joined the other shards yet';
+export const NOT_CURRENT = 'it does not have the current spec yet';
 
 /** A shard whose quorum has responded. */
 export type Responding = ObservedShard & { readonly replication: ReplicationStatus };
@@ -106,7 +107,7 @@ export function whyNotReady(shard: ObservedShard): string | undefined {
   if (conditionOf(shard, 'Ready')?.status !== 'True')
     return summary === undefined ? 'it is starting' : `${summary.reason}: ${summary.message}`;
   if (replication?.ownership?.needsJoin === true) return NOT_JOINED;
-  return resource.isCurrent ? undefined : 'it does not have the current spec yet';
+  return resource.isCurrent ? undefined : NOT_CURRENT;
 }
 
 export function hasShardedData(reports: Observed['reports']): boolean {

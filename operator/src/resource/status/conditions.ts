@@ -59,14 +59,29 @@ export const CONDITION_TYPES = [
 /** Only a cluster with shards has `ShardsReady`, which says that all of them exist and are ready. */
 export type ConditionType = (typeof CONDITION_TYPES)[number] | 'ShardsReady';
 
+const NORMALLY_FALSE: ReadonlySet<string> = new Set<ConditionType>([
+  'Stalled',
+  'Degraded',
+  'Progressing',
+  'Paused',
+  'Hibernated',
+]);
+
+/** The status of a condition in a cluster that serves and matches its spec. */
+export function normalStatus(type: string): 'True' | 'False' {
+  return NORMALLY_FALSE.has(type) ? 'False' : 'True';
+}
+
 /** The reason of `Writable` on a standby, where refused writes are not a fault. */
 export const NOT_PRIMARY = 'NotPrimary';
 
-/** The reasons of the conditions that hold for the replicas of shard 0, but not for the whole cluster. */
+/** The reasons of conditions that are normal for the replicas of shard 0, but not for the whole cluster. */
 export const SHARD_REASONS: Readonly<Partial<Record<ConditionType, string>>> = {
   Available: 'ShardUnavailable',
   Writable: 'ShardNotWritable',
   BackupsReady: 'ShardBackupsNotReady',
+  Degraded: 'ShardDegraded',
+  Progressing: 'ShardProgressing',
 };
 
 export function isShardReason(reason: string | undefined): boolean {
