@@ -1,5 +1,6 @@
 /** The replicators of a new shard, which copy the log of its source and log the steps of the split. */
 import type { V1Deployment } from '@kubernetes/client-node';
+import { notBelow } from '../../resource/spec/resources.ts';
 import { adminEndpoints, archivePodSpec } from '../archive/archive-pod.ts';
 import { ARCHIVER_PORT } from '../archive/archiver.ts';
 import { givenOptions } from '../archive/location.ts';
@@ -34,7 +35,10 @@ export function moverDeployment(input: DesiredStateInput): Owned<V1Deployment> |
       ...container,
       args: [...container.args, ...options],
       // A ResourceQuota may require limits, which the replicas then have too.
-      resources: { ...resources, requests: REQUESTS },
+      resources: {
+        ...resources,
+        requests: { cpu: requestOf('cpu', input), memory: requestOf('memory', input) },
+      },
     },
     access: splitSourceAccess(input, shardOf.split),
     mounts: adminClientMounts(input),
@@ -45,4 +49,10 @@ export function moverDeployment(input: DesiredStateInput): Owned<V1Deployment> |
     },
   });
   return followDeployment(input, pod, MOVERS);
+}
+
+/** Kubernetes refuses a request above the limit. */
+function requestOf(name: keyof typeof REQUESTS, { spec }: DesiredStateInput): string {
+  const limit = spec.resources.limits?.[name];
+  return limit === undefined || notBelow(limit, REQUESTS[name]) ? REQUESTS[name] : limit;
 }

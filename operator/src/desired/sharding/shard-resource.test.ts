@@ -143,3 +143,16 @@ test('external clients reach only the Redis port of the gateways, under a name o
   assert.ok(gatewayHosts(input).includes('192.0.2.1'));
   assert.ok(surplusObjects(inputExample(SPEC)).some(({ name }) => name === 'demo-gateway-external'));
 });
+
+test('the movers request no more than their limits, or Kubernetes would refuse them', () => {
+  for (const [limits, requests] of [
+    [{ memory: '1Gi' }, { cpu: '50m', memory: '256Mi' }],
+    [
+      { cpu: '40m', memory: '256M' },
+      { cpu: '40m', memory: '256M' },
+    ],
+  ]) {
+    const [mover] = specOf(moverDeployment(shardOf({ resources: { limits } }))).template.spec.containers;
+    assert.deepEqual(mover.resources, { limits, requests });
+  }
+});

@@ -63,6 +63,6 @@ function notAbove(name: keyof Amounts): Rule<{ readonly requests?: Amounts; read
   };
 }
 
-function notBelow(amount: string, other: string): boolean {
+export function notBelow(amount: string, other: string): boolean {
   return (parseQuantity(amount) ?? 0n) >= (parseQuantity(other) ?? 0n);
 }
