@@ -21,12 +21,6 @@ import { ordersName } from '../desired/names.ts';
 import { API_VERSION, KIND, PLURAL } from '../resource/release.ts';
 
 export const PAXOS_CLUSTER: Kind = { apiVersion: API_VERSION, kind: KIND, plural: PLURAL, namespaced: true };
-export const NAMESPACE: Kind = {
-  apiVersion: 'v1',
-  kind: 'Namespace',
-  plural: 'namespaces',
-  namespaced: false,
-};
 export const CERTIFICATE: Kind = {
   apiVersion: 'cert-manager.io/v1',
   kind: 'Certificate',

@@ -8,15 +8,13 @@ import { GENERATION_ANNOTATION } from '../desired/owned-object.ts';
 import type { TlsObstacle } from '../desired/tls-transition.ts';
 import { DAEMON_SET, NETWORK_POLICY, SECRET } from '../kube/builtin-kinds.ts';
 import type { Observed, ObservedGateways } from '../plan/observed.ts';
+import { whyVersionTooLow } from '../plan/version-obstacle.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { CachedObjects, LooseObject } from './cluster-objects.ts';
 import type { GatewayCertificates } from './gateway-certificates.ts';
 import { templateSpec } from './pod-specs.ts';
 import { dataOf } from './secret-data.ts';
 import { rootName } from '../desired/sharding/shard-labels.ts';
-
-/** The first cluster version with resumable connections. Its images are the first with the gateway. */
-const CLUSTER_VERSION_MIN = 5;
 
 type Obstacle = ObservedGateways['obstacle'];
 
@@ -131,12 +129,6 @@ function versionObstacle({ status: { clusterId } }: PaxosCluster, reports: Obser
   const members = [...reports.values()].filter(({ cluster, ready }) => ready && cluster === clusterId);
   if (members.length === 0) return NO_REPLICAS;
   const version = Math.max(...members.map(({ clusterVersion = 1 }) => clusterVersion));
-  if (version >= CLUSTER_VERSION_MIN) return undefined;
-  return {
-    status: 'False',
-    reason: 'GatewayNeedsUpgrade',
-    message:
-      `gateways need cluster version ${CLUSTER_VERSION_MIN}, but the cluster has version ${version}: upgrade ` +
-      'spec.image to release 0.4.0 or later, and remove spec.engine.maxClusterVersion',
-  };
+  const message = whyVersionTooLow('gateways', version);
+  return message === undefined ? undefined : { status: 'False', reason: 'GatewayNeedsUpgrade', message };
 }

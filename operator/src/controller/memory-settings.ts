@@ -4,6 +4,7 @@ import { wholeUnits } from '../resource/quantity.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 import { CONTAINER, isReady } from './read-objects.ts';
+import { templateSpec } from './pod-specs.ts';
 
 type Resources = PaxosClusterSpec['resources'];
 
@@ -29,7 +30,7 @@ export function withTemplateMemory(
   spec: PaxosClusterSpec,
   statefulSet: LooseObject | undefined,
 ): PaxosClusterSpec {
-  const kept = replicaResources(templateSpec(statefulSet));
+  const kept = replicaResources(statefulSet && templateSpec(statefulSet));
   const amounts = (kind: keyof Resources): Resources => {
     const { memory: _, ...others } = spec.resources[kind] ?? {};
     const memory = kept[kind]?.memory;
@@ -37,10 +38,6 @@ export function withTemplateMemory(
     return Object.keys(all).length === 0 ? {} : { [kind]: all };
   };
   return { ...spec, resources: { ...amounts('requests'), ...amounts('limits') } };
-}
-
-function templateSpec(statefulSet: LooseObject | undefined): unknown {
-  return (statefulSet?.['spec'] as { template?: { spec?: unknown } } | undefined)?.template?.spec;
 }
 
 function replicaResources(podSpec: unknown): Resources {

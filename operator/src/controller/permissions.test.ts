@@ -12,19 +12,13 @@ import {
   PERSISTENT_VOLUME_CLAIM,
   POD,
   SECRET,
+  NAMESPACE as NAMESPACE_KIND,
 } from '../kube/builtin-kinds.ts';
 import { EventRecorder } from '../kube/event-recorder.ts';
 import { KubeApi } from '../kube/kube-api.ts';
 import { LeaderElection } from '../kube/leader-election.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
-import {
-  CERTIFICATE,
-  NAMESPACE as NAMESPACE_KIND,
-  OWNED_KINDS,
-  PAXOS_CLUSTER,
-  POD_MONITOR,
-  SERVICE_MONITOR,
-} from './cluster-objects.ts';
+import { CERTIFICATE, OWNED_KINDS, PAXOS_CLUSTER, POD_MONITOR, SERVICE_MONITOR } from './cluster-objects.ts';
 import { PaxosClusterController } from './paxos-cluster-controller.ts';
 import { CLUSTER_PERMISSIONS, LEASE_PERMISSIONS, REPLACEMENT_PERMISSIONS } from './permissions.ts';
 

@@ -8,6 +8,7 @@ import {
   DEPLOYMENT,
   EVENT,
   LEASE,
+  NAMESPACE,
   NETWORK_POLICY,
   NODE,
   PERSISTENT_VOLUME,
@@ -20,7 +21,7 @@ import {
   STATEFUL_SET,
 } from '../kube/builtin-kinds.ts';
 import type { Kind } from '../kube/kind.ts';
-import { CERTIFICATE, NAMESPACE, PAXOS_CLUSTER, POD_MONITOR, SERVICE_MONITOR } from './cluster-objects.ts';
+import { CERTIFICATE, PAXOS_CLUSTER, POD_MONITOR, SERVICE_MONITOR } from './cluster-objects.ts';
 
 export type Verb = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'delete';
 

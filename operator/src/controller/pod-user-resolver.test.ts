@@ -3,8 +3,9 @@ import { suite, test } from 'node:test';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { Refused } from '../../testing/refused.ts';
 import { IMAGE_USER, type PodUser } from '../desired/pod-user.ts';
+import { NAMESPACE } from '../kube/builtin-kinds.ts';
 import { KubeApi } from '../kube/kube-api.ts';
-import { type ClusterObjects, type LooseObject, NAMESPACE } from './cluster-objects.ts';
+import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 import { PodUserResolver } from './pod-user-resolver.ts';
 
 const ASSIGNED = { runAsUser: 1_000, fsGroup: 2_000 };

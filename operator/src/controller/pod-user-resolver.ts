@@ -3,10 +3,11 @@
  * restart all pods. A new cluster gets a user that the namespace allows.
  */
 import { assignedUser, IMAGE_USER, type PodUser } from '../desired/pod-user.ts';
+import { NAMESPACE } from '../kube/builtin-kinds.ts';
 import { isRefusal } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import { keyOf, type ObjectName } from '../kube/kube-object.ts';
-import { type ClusterObjects, type LooseObject, NAMESPACE } from './cluster-objects.ts';
+import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
 interface Secured {
   readonly securityContext?: Partial<PodUser>;

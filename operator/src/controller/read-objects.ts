@@ -15,7 +15,7 @@ import {
   type TemplateStorage,
 } from '../plan/observed.ts';
 import { parseQuantity } from '../resource/quantity.ts';
-import { statusMessage } from '../resource/status/backup.ts';
+import { statusMessage } from '../resource/status/message.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 import { effectiveRevision } from './serving-label-adoption.ts';
 

@@ -3,10 +3,9 @@ import { test } from 'node:test';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { POD } from '../kube/builtin-kinds.ts';
-import { KubeApi } from '../kube/kube-api.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
 import { PAXOS_CLUSTER } from './cluster-objects.ts';
-import { PaxosClusterController } from './paxos-cluster-controller.ts';
+import { startOperator } from './testing/controlled-cluster.ts';
 
 test('the status says so when the pod of a user has the name that a restore needs', async (t) => {
   const server = new FakeApiServer({ kinds: [PAXOS_CLUSTER] });
@@ -19,17 +18,8 @@ test('the status says so when the pod of a user has the name that a restore need
   const spec = { bootstrap: { recovery: { source: { volume: { claimName: 'archive' } } } } };
   const { apiVersion, kind } = PAXOS_CLUSTER;
   server.create(PAXOS_CLUSTER, { apiVersion, kind, metadata, spec } as never);
-  const controller = new PaxosClusterController({
-    api: new KubeApi({ transport: server.transport(), fieldManager: 'paxoskv-operator' }),
-    mayAct: () => true,
-    namespaces: [],
-    operator: undefined,
-    documentation: 'docs',
-    observer: () => {},
-    reporter: 'paxoskv.dev/operator',
-  });
+  const controller = await startOperator(server);
   t.after(() => controller.stop());
-  await controller.start();
   const stalled = await eventually('the cluster is stalled', () => {
     const { status } = server.get(PAXOS_CLUSTER, metadata) as { status?: PaxosClusterStatus };
     return status?.conditions?.find((each) => each.type === 'Stalled' && each.status === 'True');

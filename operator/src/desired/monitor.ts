@@ -30,36 +30,33 @@ export function shardRelabelings(cluster: Pick<DesiredStateInput, 'metadata' | '
   }));
 }
 
-/** Undefined if the spec asks for none, or if its kind does not exist. */
+type MonitorKind = 'ServiceMonitor' | 'PodMonitor';
+
+/** Undefined if the spec asks for no monitor, or if its kind does not exist. */
+export function monitorKind({ spec, served }: DesiredStateInput): MonitorKind | undefined {
+  const { monitor: kind } = spec.monitoring;
+  if (kind === 'None') return undefined;
+  return (kind === 'PodMonitor' ? served.podMonitor : served.serviceMonitor) ? kind : undefined;
+}
+
+export function monitorSpec(kind: MonitorKind, matchLabels: object, scraped: object): object {
+  return {
+    selector: { matchLabels },
+    [kind === 'PodMonitor' ? 'podMetricsEndpoints' : 'endpoints']: [scraped],
+  };
+}
+
 export function monitor(input: DesiredStateInput): OwnedObject | undefined {
-  const { spec, served } = input;
-  switch (spec.monitoring.monitor) {
-    case 'None':
-      return undefined;
-    case 'ServiceMonitor':
-      return served.serviceMonitor ? serviceMonitor(input) : undefined;
-    case 'PodMonitor':
-      return served.podMonitor ? podMonitor(input) : undefined;
-  }
-}
-
-function serviceMonitor(input: DesiredStateInput): OwnedObject {
-  const selector = { matchLabels: { ...podSelector(input.metadata.name), ...PEER_SERVICE_LABEL } };
-  return monitorOf(input, 'ServiceMonitor', { selector, endpoints: [endpoint(input)] });
-}
-
-function podMonitor(input: DesiredStateInput): OwnedObject {
-  const selector = { matchLabels: podSelector(input.metadata.name) };
-  return monitorOf(input, 'PodMonitor', { selector, podMetricsEndpoints: [endpoint(input)] });
-}
-
-function monitorOf(input: DesiredStateInput, kind: string, spec: object): OwnedObject {
-  const { labels } = input.spec.monitoring;
+  const kind = monitorKind(input);
+  if (kind === undefined) return undefined;
+  const { name } = input.metadata;
+  const { labels = {} } = input.spec.monitoring;
+  const matchLabels = { ...podSelector(name), ...(kind === 'ServiceMonitor' && PEER_SERVICE_LABEL) };
   return {
     apiVersion: 'monitoring.coreos.com/v1',
     kind,
-    metadata: ownedMetadata(input, input.metadata.name, labels === undefined ? {} : { labels }),
-    spec: { ...spec, podTargetLabels: SERIES_LABELS },
+    metadata: ownedMetadata(input, name, { labels }),
+    spec: { ...monitorSpec(kind, matchLabels, endpoint(input)), podTargetLabels: SERIES_LABELS },
   };
 }
 

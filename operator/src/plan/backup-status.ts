@@ -2,7 +2,8 @@
  * `status.backup`, and the events of its changes. The archiver's report changes every few seconds, so the
  * status follows it in coarse steps: an idle cluster costs the API server one write in five minutes.
  */
-import { type BackupStatus, REQUEST_CHARACTERS_MAX, statusMessage } from '../resource/status/backup.ts';
+import { type BackupStatus, REQUEST_CHARACTERS_MAX } from '../resource/status/backup.ts';
+import { statusMessage } from '../resource/status/message.ts';
 import { ownBackupOf } from '../resource/status/shards.ts';
 import type { PlannedEvent } from './decision.ts';
 import type { ArchiverReport, Observed, ObservedArchiver, RecordedStatus } from './observed.ts';

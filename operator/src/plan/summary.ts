@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { type ConditionType, isShardReason } from '../resource/status/conditions.ts';
-import { statusMessage } from '../resource/status/backup.ts';
+import { statusMessage } from '../resource/status/message.ts';
 import { refusesWrites } from './conditions/writable.ts';
 import type { Condition } from './decision.ts';
 import { isHibernationReason } from './hibernation.ts';

@@ -6,7 +6,7 @@ import type { V1Deployment, V1NetworkPolicy, V1Secret, V1Service } from '@kubern
 import type { BackupSpec } from '../../resource/spec/backup.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { archivePodSelector } from '../labels.ts';
-import { clusterRelabelings, shardRelabelings } from '../monitor.ts';
+import { clusterRelabelings, monitorKind, monitorSpec, shardRelabelings } from '../monitor.ts';
 import { adminClientMounts, secretMount } from '../mounts.ts';
 import { archiverName } from '../names.ts';
 import { adminPeers } from '../network-policy.ts';
@@ -158,21 +158,20 @@ function policy(input: DesiredStateInput): Owned<V1NetworkPolicy> {
 
 /** The monitor has the same kind as the replicas' monitor, and adds the same cluster label to its series. */
 function monitoring(input: DesiredStateInput): OwnedObject[] {
-  const { monitor, labels, interval } = input.spec.monitoring;
-  const selector = selectorOf(input);
+  const kind = monitorKind(input);
+  if (kind === undefined) return [];
+  const { labels, interval } = input.spec.monitoring;
   const relabelings = [...clusterRelabelings(input.metadata.name), ...shardRelabelings(input)];
-  const endpoints = [{ port: PORT_NAME, path: '/metrics', interval, relabelings }];
-  if (monitor === 'PodMonitor' && input.served.podMonitor)
-    return [{ ...objectOf(input, monitor, labels), spec: { selector, podMetricsEndpoints: endpoints } }];
-  if (monitor !== 'ServiceMonitor' || !input.served.serviceMonitor) return [];
-  return [{ ...objectOf(input, monitor, labels), spec: { selector, endpoints } }];
+  const endpoint = { port: PORT_NAME, path: '/metrics', interval, relabelings };
+  return [
+    { ...objectOf(input, kind, labels), spec: monitorSpec(kind, selectorOf(input).matchLabels, endpoint) },
+  ];
 }
 
 /** A ServiceMonitor needs it, and so do the movers of a split, which wait until the new shard is archived. */
 function services(input: DesiredStateInput): Owned<V1Service>[] {
-  const { spec, served } = input;
-  const isMonitored = spec.monitoring.monitor === 'ServiceMonitor' && served.serviceMonitor;
-  if (!isMonitored && spec.shardOf?.split === undefined) return [];
+  const { spec } = input;
+  if (monitorKind(input) !== 'ServiceMonitor' && spec.shardOf?.split === undefined) return [];
   const ports = [
     { name: PORT_NAME, port: ARCHIVER_PORT, targetPort: PORT_NAME, protocol: 'TCP', appProtocol: 'http' },
   ];

@@ -6,7 +6,7 @@ import { serviceFor } from '../client-service.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { gatewayPodSelector } from '../labels.ts';
 import { managedTlsSecret } from '../managed-tls-secrets.ts';
-import { clusterRelabelings } from '../monitor.ts';
+import { clusterRelabelings, monitorKind, monitorSpec } from '../monitor.ts';
 import {
   certManagerSecretName,
   gatewayAuthorityName,
@@ -128,15 +128,13 @@ function binding(input: DesiredStateInput): Owned<V1Secret> | undefined {
 
 /** A monitor of their own puts the gateways into another job than the replicas, which the alerts rely on. */
 function monitor(input: DesiredStateInput): OwnedObject | undefined {
-  const { metadata, spec, served } = input;
-  const { monitor: kind, labels = {}, interval } = spec.monitoring;
-  const selector = { matchLabels: gatewayPodSelector(metadata.name) };
-  const endpoints = [
-    { port: 'admin', path: '/metrics', interval, relabelings: clusterRelabelings(metadata.name) },
-  ];
-  if (kind === 'PodMonitor' && served.podMonitor)
-    return { ...gatewayHeader(input, kind, { labels }), spec: { selector, podMetricsEndpoints: endpoints } };
-  if (kind === 'ServiceMonitor' && served.serviceMonitor)
-    return { ...gatewayHeader(input, kind, { labels }), spec: { selector, endpoints } };
-  return undefined;
+  const kind = monitorKind(input);
+  if (kind === undefined) return undefined;
+  const { name } = input.metadata;
+  const { labels = {}, interval } = input.spec.monitoring;
+  const endpoint = { port: 'admin', path: '/metrics', interval, relabelings: clusterRelabelings(name) };
+  return {
+    ...gatewayHeader(input, kind, { labels }),
+    spec: monitorSpec(kind, gatewayPodSelector(name), endpoint),
+  };
 }

@@ -2,7 +2,7 @@
 import { hotShards } from '../../../../node/lib/sharding/hot-shard.ts';
 import { reachableCounts, withRanges } from '../../../../node/lib/sharding/layout.ts';
 import { rangeText } from '../../../../node/lib/sharding/ownership.ts';
-import { statusMessage } from '../../resource/status/backup.ts';
+import { statusMessage } from '../../resource/status/message.ts';
 import type { ShardStatus, SplitStatus } from '../../resource/status/shards.ts';
 import type { Condition, PlannedEvent, Step } from '../decision.ts';
 import type { Observed, ObservedShard, RecordedShards } from '../observed.ts';

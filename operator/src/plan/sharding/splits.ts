@@ -4,6 +4,7 @@ import { rangeText } from '../../../../node/lib/sharding/ownership.ts';
 import type { SplitStatus } from '../../resource/status/shards.ts';
 import type { Action, Step } from '../decision.ts';
 import type { ObservedShard } from '../observed.ts';
+import { whyVersionTooLow } from '../version-obstacle.ts';
 import { blocked, logAt, splitting } from './shard-steps.ts';
 import {
   conditionOf,
@@ -14,8 +15,6 @@ import {
   whyNotReady,
 } from './shard-survey.ts';
 
-/** The first cluster version with shards. */
-const CLUSTER_VERSION_MIN = 5;
 /** An open split retains the source's log and holds up updates, so a failing target gets only this time. */
 export const TARGET_START_MS_MAX = 900_000;
 /** Each attempt costs the source a backup, so attempts begin at least this far apart. */
@@ -39,12 +38,8 @@ export function switchSharding({ all, owners, candidates, desired, split }: Shar
     return blocked(
       `${other.name} is a shard, but the data of ${first.name} is not sharded: restore the volumes of ${first.name} or a backup`,
     );
-  if (version < CLUSTER_VERSION_MIN)
-    return {
-      reason: 'ShardsNeedUpgrade',
-      message: `shards need cluster version ${CLUSTER_VERSION_MIN}, but the cluster has version ${version}: upgrade spec.image to release 0.4.0 or later, and remove spec.engine.maxClusterVersion`,
-      actions: [],
-    };
+  const message = whyVersionTooLow('shards', version);
+  if (message !== undefined) return { reason: 'ShardsNeedUpgrade', message, actions: [] };
   const actions = [logAt(first, { step: 'enable', endpoints: first.endpoints })];
   return { reason: 'EnablingShards', message: `making ${first.name} shard 0`, actions };
 }

@@ -1,5 +1,6 @@
 /** `status.backup` of a sharded cluster, which can be restored only as far as all its shards can. */
-import { type BackupStatus, statusMessage } from '../../resource/status/backup.ts';
+import type { BackupStatus } from '../../resource/status/backup.ts';
+import { statusMessage } from '../../resource/status/message.ts';
 import type { ShardStatus } from '../../resource/status/shards.ts';
 
 export type ShardBackup = BackupStatus & Pick<ShardStatus, 'name' | 'splitAt'>;

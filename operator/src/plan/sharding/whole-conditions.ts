@@ -1,5 +1,5 @@
 /** Extends the conditions in `SHARD_REASONS` from shard 0 to the whole cluster. */
-import { statusMessage } from '../../resource/status/backup.ts';
+import { statusMessage } from '../../resource/status/message.ts';
 import { type ConditionType, normalStatus, SHARD_REASONS } from '../../resource/status/conditions.ts';
 import type { Condition, Step } from '../decision.ts';
 import type { ObservedShard } from '../observed.ts';

@@ -4,17 +4,16 @@
  * on requests that the stored status shows as running. So no annotation can act twice.
  */
 import { type ReplicationStatus, termText } from '../../../../node/lib/admin-api/replication.ts';
-import { statusMessage } from '../../resource/status/backup.ts';
+import { statusMessage } from '../../resource/status/message.ts';
 import type { RoleRequest, StandbyStatus } from '../../resource/status/standby.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Action } from '../decision.ts';
 import type { Observed, ObservedStandby, RecordedStandby } from '../observed.ts';
+import { whyVersionTooLow } from '../version-obstacle.ts';
 
 type Switchover = NonNullable<StandbyStatus['switchover']>;
 type Outcome = Omit<RoleRequest, 'request'>;
 
-/** The first cluster version with standby clusters. */
-const CLUSTER_VERSION_MIN = 5;
 const TOKEN_DIGITS = 8;
 const REQUEST = /^([\da-f]{32})\/((\d+\.\d+)-[\da-f]+)$/;
 
@@ -57,8 +56,7 @@ function switchoverObstacle(
   if (own.handover?.phase === 'open') return `a switchover to ${own.handover.to} is already in progress`;
   if (endpoints.length === 0)
     return 'the primary must be able to reach the standby: set spec.standby.source.endpoints';
-  if (own.version >= CLUSTER_VERSION_MIN) return undefined;
-  return `a switchover needs cluster version ${CLUSTER_VERSION_MIN}, but the cluster has version ${own.version}: upgrade spec.image, and remove spec.engine.maxClusterVersion`;
+  return whyVersionTooLow('switchovers', own.version);
 }
 
 export function switchoverOutcome(

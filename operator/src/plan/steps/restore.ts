@@ -3,7 +3,8 @@
  * replica runs, a dedicated pod fills the first volume. The status records its success before the replicas
  * start, and the source is never read again. A standby is seeded in the same way.
  */
-import { MESSAGE_CHARACTERS_MAX, type RestoreStatus, statusMessage } from '../../resource/status/backup.ts';
+import type { RestoreStatus } from '../../resource/status/backup.ts';
+import { MESSAGE_CHARACTERS_MAX, statusMessage } from '../../resource/status/message.ts';
 import type { PlannedEvent, Step } from '../decision.ts';
 import type { Observed, RestorePod } from '../observed.ts';
 import { hasData } from '../sharding/shard-survey.ts';

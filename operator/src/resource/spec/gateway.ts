@@ -1,18 +1,10 @@
 /** The gateways, which run on the nodes of applications. */
-import {
-  choice,
-  defaulted,
-  integer,
-  optional,
-  record,
-  type Rule,
-  type ValueOf,
-} from '../schema/description.ts';
-import { objectName, ownAnnotations, ownLabels, selectorLabels } from '../schema/names.ts';
+import { defaulted, integer, optional, record, type Rule, type ValueOf } from '../schema/description.ts';
+import { objectName, selectorLabels } from '../schema/names.ts';
 import { POD } from './pod.ts';
 import { RESOURCES } from './resources.ts';
 import { TOLERATIONS } from './scheduling.ts';
-import { EXPOSURE_FIELDS, EXPOSURE_RULES, hostText, PORT } from './service.ts';
+import { EXPOSURE_FIELDS, EXPOSURE_RULES, hostText, METADATA_FIELDS, PORT, SERVICE_TYPE } from './service.ts';
 import type { TLS } from './tls.ts';
 
 /** A stopping gateway may wait this long too, which delays the shutdown of its node. */
@@ -21,19 +13,13 @@ const QUORUM_TIMEOUT_SECONDS_MAX = 600;
 const EXTERNAL_SERVICE = record(
   'Creates the Service <name>-gateway-external, through which Redis clients outside Kubernetes reach the gateways, and so all shards.',
   {
-    type: defaulted(
-      choice('The type of the Service.', ['ClusterIP', 'NodePort', 'LoadBalancer']),
-      'LoadBalancer',
-    ),
+    type: defaulted(SERVICE_TYPE, 'LoadBalancer'),
     host: optional(
       hostText(
         "The DNS name or IP address that clients use. It is added to the gateways' certificate, if the operator or cert-manager issues that.",
       ),
     ),
-    labels: optional(ownLabels('Labels of the Service.')),
-    annotations: optional(
-      ownAnnotations('Annotations of the Service, for example for load balancers and DNS.'),
-    ),
+    ...METADATA_FIELDS,
     nodePorts: optional(
       record('The node port. By default, Kubernetes assigns it.', {
         redis: optional(integer('The node port for Redis clients.', PORT)),

@@ -64,6 +64,15 @@ function onlyWith(types: readonly string[], field: string): Rule<{ readonly type
   };
 }
 
+export const SERVICE_TYPE = choice('The type of the Service.', ['ClusterIP', 'NodePort', 'LoadBalancer']);
+
+export const METADATA_FIELDS = {
+  labels: optional(ownLabels('Labels of the Service.')),
+  annotations: optional(
+    ownAnnotations('Annotations of the Service, for example for load balancers and DNS.'),
+  ),
+};
+
 /** How a Service is reached from outside Kubernetes. */
 export const EXPOSURE_FIELDS = {
   externalTrafficPolicy: optional(
@@ -90,14 +99,8 @@ export const EXPOSURE_RULES = [
 export const SERVICE = record(
   'The Service for clients. It routes to all ready replicas, each of which accepts any request.',
   {
-    type: defaulted(
-      choice('The type of the Service.', ['ClusterIP', 'NodePort', 'LoadBalancer']),
-      'ClusterIP',
-    ),
-    labels: optional(ownLabels('Labels of the Service.')),
-    annotations: optional(
-      ownAnnotations('Annotations of the Service, for example for load balancers and DNS.'),
-    ),
+    type: defaulted(SERVICE_TYPE, 'ClusterIP'),
+    ...METADATA_FIELDS,
     nodePorts: optional(
       record('The node ports. By default, Kubernetes assigns them.', {
         redis: optional(integer('The node port for Redis clients.', PORT)),

@@ -1,7 +1,6 @@
 /** The other cluster of a primary and its standby. The roles are never part of the spec. */
 import {
   boolean,
-  choice,
   defaulted,
   integer,
   list,
@@ -12,12 +11,12 @@ import {
   text,
   type ValueOf,
 } from '../schema/description.ts';
-import { objectName, ownAnnotations, ownLabels } from '../schema/names.ts';
+import { objectName } from '../schema/names.ts';
 import { archiveLocation } from './archive-location.ts';
 import { clusterIdText } from './backup.ts';
 import { policyPeers } from './network-policy.ts';
 import { RESOURCES } from './resources.ts';
-import { EXPOSURE_FIELDS, EXPOSURE_RULES, hostText, PORT } from './service.ts';
+import { EXPOSURE_FIELDS, EXPOSURE_RULES, hostText, METADATA_FIELDS, PORT, SERVICE_TYPE } from './service.ts';
 
 /** One for each replica of the largest cluster. */
 const ADDRESSES_MAX = 7;
@@ -122,14 +121,8 @@ const ACCESS = record(
       record(
         'Settings of the Service <name>-replication.',
         {
-          type: defaulted(
-            choice('The type of the Service.', ['ClusterIP', 'NodePort', 'LoadBalancer']),
-            'ClusterIP',
-          ),
-          labels: optional(ownLabels('Labels of the Service.')),
-          annotations: optional(
-            ownAnnotations('Annotations of the Service, for example for load balancers and DNS.'),
-          ),
+          type: defaulted(SERVICE_TYPE, 'ClusterIP'),
+          ...METADATA_FIELDS,
           nodePorts: optional(
             record('The node ports. By default, Kubernetes assigns them.', {
               admin: optional(integer('The node port for the replicator.', PORT)),

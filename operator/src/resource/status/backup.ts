@@ -9,17 +9,10 @@ import {
   time,
   type ValueOf,
 } from '../schema/description.ts';
+import { MESSAGE } from './message.ts';
 
 export const REQUEST_CHARACTERS_MAX = 64;
-export const MESSAGE_CHARACTERS_MAX = 1_024;
 const AMOUNT = { min: 0, max: Number.MAX_SAFE_INTEGER };
-
-const MESSAGE = text('A human-readable message.', { charactersMax: MESSAGE_CHARACTERS_MAX });
-
-/** One line that fits into a `message`, from the output of a program. */
-export function statusMessage(output: string): string {
-  return output.trim().replaceAll(/\s+/g, ' ').slice(0, MESSAGE_CHARACTERS_MAX).toWellFormed();
-}
 
 export const BACKUP_STATUS = record('The archive, as the archiver last reported it.', {
   destination: optional(

@@ -1,5 +1,5 @@
 /** The last failure of each pod. */
-import { integer, list, record, required, text, time, type ValueOf } from '../schema/description.ts';
+import { integer, list, record, required, text, time } from '../schema/description.ts';
 
 const PODS_MAX = 64;
 const name = (meaning: string) => required(text(meaning, { charactersMax: 253 }));
@@ -16,5 +16,3 @@ export const POD_FAILURES = list('The last container failure, if any, of each ex
   itemsMax: PODS_MAX,
   keys: ['pod'],
 });
-
-export type PodFailureStatus = ValueOf<typeof POD_FAILURE>;

@@ -14,11 +14,11 @@ import {
 } from '../schema/description.ts';
 import { SHARD_NUMBER } from '../spec/shards.ts';
 import { BACKUP_STATUS, type BackupStatus } from './backup.ts';
+import { MESSAGE } from './message.ts';
 
 const COUNT = { min: 0, max: SHARDS_MAX };
 const AMOUNT = { min: 0, max: Number.MAX_SAFE_INTEGER };
 const NAME = { charactersMax: 253 };
-const MESSAGE = { charactersMax: 1_024 };
 const RANGE = { charactersMax: 16 };
 
 const MEMBER = record('One shard.', {
@@ -33,7 +33,7 @@ const MEMBER = record('One shard.', {
   changesPerSecond: optional(integer('The recent rate of changes, unless it is 0 or unknown.', AMOUNT)),
   hot: optional(boolean('True if the shard gets far more writes than the others.')),
   splitAt: optional(time('When the split that created the shard was seen to be complete.')),
-  problem: optional(text('Why the shard is not ready, or a warning about it.', MESSAGE)),
+  problem: optional({ ...MESSAGE, meaning: 'Why the shard is not ready, or a warning about it.' }),
 });
 
 const SPLIT = record('The split in progress.', {
@@ -47,7 +47,7 @@ const SPLIT = record('The split in progress.', {
       'HandingOver',
     ]),
   ),
-  message: required(text('A human-readable message.', MESSAGE)),
+  message: required(MESSAGE),
 });
 
 export const SHARDS_STATUS = record(
@@ -70,7 +70,7 @@ export const SHARDS_STATUS = record(
     ),
     updating: optional(integer('The shard whose turn it is to restart outdated pods.', SHARD_NUMBER)),
     split: optional(SPLIT),
-    lastFailure: optional(text('Why the last split was aborted, until a split succeeds.', MESSAGE)),
+    lastFailure: optional({ ...MESSAGE, meaning: 'Why the last split was aborted, until a split succeeds.' }),
     members: required(list('The shards that own hash slots.', MEMBER, { itemsMax: SHARDS_MAX })),
     ownBackup: optional({ ...BACKUP_STATUS, meaning: 'The archive of shard 0 alone.' }),
     countedAt: required(

@@ -9,9 +9,9 @@ import {
   time,
   type ValueOf,
 } from '../schema/description.ts';
+import { MESSAGE } from './message.ts';
 
 const AMOUNT = { min: 0, max: Number.MAX_SAFE_INTEGER };
-const MESSAGE = text('A human-readable message.', { charactersMax: 1_024 });
 
 export const ROLE_NAMES = {
   primary: 'Primary',
