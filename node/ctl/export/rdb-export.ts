@@ -44,8 +44,9 @@ const SERVERS: Readonly<Record<number, string>> = {
   [RDB_VERSION.redis7]: 'Redis 7.0 or newer, or Valkey',
   [RDB_VERSION.redis72]: 'Redis 7.2 or newer, or Valkey',
   [RDB_VERSION.redis74]: 'Redis 7.4 or newer (for Valkey, use --target valkey)',
+  [RDB_VERSION.redis88]: 'Redis 8.8 or newer (for Valkey, use --target valkey)',
   [RDB_VERSION.valkey9]: 'Valkey 9.0 or newer',
-};
+} satisfies Record<(typeof RDB_VERSION)[keyof typeof RDB_VERSION], string>;
 
 export async function exportRdb(invocation: Invocation, file: string): Promise<ExitCode> {
   const { line, output, signal } = invocation;
