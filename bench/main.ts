@@ -144,7 +144,7 @@ async function report(figures: Figures): Promise<void> {
     describeGateway(measurements),
     describeScenarios(scenarioFigures),
     standby === undefined ? '' : describeStandby(standby),
-    scaling === undefined ? '' : describeScaling(scaling),
+    describeScaling(scaling ?? []),
   ];
   console.log(`\n${reports.filter((text) => text !== '').join('\n\n')}\n`);
 

@@ -22,7 +22,9 @@ export const SCALING_MIN: ReadonlyMap<number, number> = new Map([
 ]);
 const SHARE_OF_CONTROL_MIN = 0.9;
 
+/** Returns an empty string if nothing was measured. */
 export function describeScaling(figures: readonly ScalingFigures[]): string {
+  if (figures.length === 0) return '';
   return textOf([
     [
       'load',
