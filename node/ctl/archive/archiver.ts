@@ -3,13 +3,13 @@
  * independent, and each is retried after a failure.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import { backoffMs, type BackoffPolicy } from '../../lib/retry/backoff.ts';
 import type { ArchiveStatus, ArchiveTask, RunningBackup } from '../../lib/admin-api/archive-status.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Schedule } from '../../lib/schedule/schedule.ts';
 import type { Connections } from '../client/connections.ts';
-import { shardNumberOf } from '../cluster/cluster-shards.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected } from '../../lib/cli/failure.ts';
 import { bytesText } from '../../lib/cli/output.ts';
@@ -203,7 +203,7 @@ export class Archiver {
     const replicas = await findReplicas(connect(), known, abort);
     if (replicas[0].cluster === known) return replicas;
     const { replication } = await replicas[0].status();
-    await this.#beginCluster(replicas[0].cluster, shardNumberOf(replication) ?? 0);
+    await this.#beginCluster(replicas[0].cluster, shardOf(replication) ?? 0);
     return [];
   }
 

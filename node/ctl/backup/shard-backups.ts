@@ -1,8 +1,9 @@
 /** Backs up the shards of a cluster, one after the other. */
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { checkOutputFile } from '../../lib/cli/output-file.ts';
 import type { Invocation } from '../cli/command.ts';
-import { namedShards, requireShard, shardNumberOf, type ShardState } from '../cluster/cluster-shards.ts';
+import { namedShards, requireShard, type ShardState } from '../cluster/cluster-shards.ts';
 import { survey } from '../cluster/cluster-status.ts';
 import { type Download, downloadBackup } from './download.ts';
 
@@ -19,7 +20,7 @@ export async function downloadAllShards(
   own: ShardState,
   file: string,
 ): Promise<Download[]> {
-  requireShard(own, { shard: shardNumberOf(own) ?? 0, lineage: own.lineage });
+  requireShard(own, { shard: shardOf(own) ?? 0, lineage: own.lineage });
   const downloads: Download[] = [];
   // A target must be read after its source, so that it has taken every range that the source has dropped.
   const namedBy = new Map([[0, own]]);
@@ -28,7 +29,7 @@ export async function downloadAllShards(
       const informant = namedBy.get(shard);
       if (informant === undefined) continue;
       checkOutputFile(shardFile(file, shard));
-      const from = shard === shardNumberOf(own) ? invocation : atShard(invocation, informant, shard);
+      const from = shard === shardOf(own) ? invocation : atShard(invocation, informant, shard);
       const download = await downloadFrom(from, shardFile(file, shard));
       downloads.push(download);
       const state = download.header.applier.replication;
@@ -54,7 +55,7 @@ export async function downloadSibling(
   shard: number,
   file: string,
 ): Promise<Download> {
-  requireShard(own, { shard: shardNumberOf(own) ?? 0, lineage: own.lineage });
+  requireShard(own, { shard: shardOf(own) ?? 0, lineage: own.lineage });
   const download = await downloadFrom(atShard(invocation, own, shard), file);
   try {
     requireShard(download.header.applier.replication, { shard, lineage: own.lineage });

@@ -1,5 +1,6 @@
 /** Finds all shards of a cluster from the endpoints of any one of them. */
-import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import type { Handover, ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import type { KnownShard, SlotRange } from '../../lib/sharding/ownership.ts';
@@ -22,15 +23,15 @@ export function replicationOf({ reached }: Survey): ReplicationStatus | undefine
   return reached.toSorted((a, b) => b.status.applied - a.status.applied)[0]?.status.replication;
 }
 
-/** The shard that a group is or will become. It is undefined if the cluster is not sharded. */
-export function shardNumberOf(state: ShardState | undefined): number | undefined {
-  return (state?.target ?? state?.ownership)?.shard;
+/** The split whose range has been given and not yet dropped. Its keys may be in both shards. */
+export function givenSplit(state: ShardState | undefined): Handover['split'] {
+  return state?.handover?.phase === 'given' ? state.handover.split : null;
 }
 
 /** The shards that may own hash slots, as far as one of them knows. */
-export function namedShards({ ownership, handover }: ShardState): Omit<KnownShard, 'firstSlot'>[] {
-  const given = handover?.phase === 'given' ? handover.split : null;
-  return [...(ownership?.shards ?? []), ...(given === null ? [] : [given])];
+export function namedShards(state: ShardState): Omit<KnownShard, 'firstSlot'>[] {
+  const given = givenSplit(state);
+  return [...(state.ownership?.shards ?? []), ...(given === null ? [] : [given])];
 }
 
 /** Throws `CommandFailure` unless the state is that of the given shard, and the shard has joined. */
@@ -43,7 +44,7 @@ export function requireShard(
       `shard ${shard} was restored or recovered, and has not joined the others yet`,
       'run paxosctl shards join',
     );
-  if (shardNumberOf(state) !== shard || state?.lineage !== lineage)
+  if (shardOf(state) !== shard || state?.lineage !== lineage)
     throw refused(`another cluster was found in the place of shard ${shard}`);
 }
 

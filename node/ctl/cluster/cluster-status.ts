@@ -100,12 +100,8 @@ async function collect(
 
 /** The ballots of different shards cannot be compared. `statuses` are in the order of the endpoints. */
 function ofFirstShard(reached: readonly Reached[], statuses: readonly ReplicaStatus[]): Reached[] {
-  const first = statuses.map(shardOfReplica).find((shard) => shard !== undefined);
-  return reached.filter(({ status }) => (shardOfReplica(status) ?? first) === first);
-}
-
-function shardOfReplica({ replication }: ReplicaStatus): number | undefined {
-  return replication && shardOf(replication);
+  const first = statuses.map(({ replication }) => shardOf(replication)).find((shard) => shard !== undefined);
+  return reached.filter(({ status }) => (shardOf(status.replication) ?? first) === first);
 }
 
 /** Throws `CommandFailure` if the replica does not return a status. */

@@ -1,8 +1,9 @@
 /** Describes the place of one shard in its cluster. */
 import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { Output } from '../../lib/cli/output.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
-import { replicationOf, shardNumberOf } from './cluster-shards.ts';
+import { replicationOf } from './cluster-shards.ts';
 import type { Survey } from './cluster-status.ts';
 
 export function shardNotes({ ownership, target, handover }: ReplicationStatus): string[] {
@@ -30,6 +31,6 @@ export function warnOfOtherShards(found: Survey, output: Output): void {
   const status = replicationOf(found);
   if ((status?.ownership?.shards.length ?? 0) < 2) return;
   output.warn(
-    `this covers only shard ${shardNumberOf(status)}: repeat the command with the --endpoints of each other shard`,
+    `this covers only shard ${shardOf(status)}: repeat the command with the --endpoints of each other shard`,
   );
 }

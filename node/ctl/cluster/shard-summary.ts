@@ -1,10 +1,11 @@
 /** The table of all shards that `paxosctl status` prints below the replicas of one. */
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { tableOf } from '../../lib/cli/output.ts';
 import { withRanges } from '../../lib/sharding/layout.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
 import type { Invocation } from '../cli/command.ts';
-import { replicationOf, requireShard, shardNumberOf } from './cluster-shards.ts';
+import { replicationOf, requireShard } from './cluster-shards.ts';
 import { type Survey, survey } from './cluster-status.ts';
 
 const COLUMNS = ['shard', 'slots', 'ready', 'keys', 'endpoints'].map((field) => ({ field }));
@@ -14,7 +15,7 @@ export async function showShards({ connections, output, signal }: Invocation, fo
   const own = replicationOf(found);
   if (own === undefined || own.ownership?.needsJoin !== false || own.ownership.shards.length < 2) return;
   const inspect = async (shard: number, endpoints: readonly string[]): Promise<Survey | undefined> => {
-    if (shard === shardNumberOf(own)) return found;
+    if (shard === shardOf(own)) return found;
     try {
       const other = await survey(connections.withEndpoints(endpoints), signal);
       requireShard(replicationOf(other), { shard, lineage: own.lineage });

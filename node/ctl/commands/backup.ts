@@ -1,4 +1,5 @@
 /** `paxosctl backup FILE`: writes all data of a running cluster to a file, or to one file for each shard. */
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { checkOutputFile, printSummary, STANDARD_STREAM } from '../../lib/cli/output-file.ts';
@@ -7,7 +8,7 @@ import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
 import { type Download, downloadBackup, finishDownloads } from '../backup/download.ts';
 import { downloadAllShards, downloadSibling } from '../backup/shard-backups.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { replicationOf, shardNumberOf } from '../cluster/cluster-shards.ts';
+import { replicationOf } from '../cluster/cluster-shards.ts';
 import { survey } from '../cluster/cluster-status.ts';
 
 export const BACKUP: Command = {
@@ -50,7 +51,7 @@ async function download(invocation: Invocation, file: string): Promise<Download[
   const chosen = line.has('shard') ? line.integer('shard', 0, SHARDS_MAX - 1) : undefined;
   const found = await survey(connections, signal);
   const own = replicationOf(found);
-  const shard = shardNumberOf(own);
+  const shard = shardOf(own);
   if (chosen === shard || chosen === (shard ?? 0)) return [await downloadBackup(invocation, found, file)];
   if (own === undefined || shard === undefined) throw refused('the cluster is not sharded', 'omit --shard');
   if (chosen !== undefined) return [await downloadSibling(invocation, own, chosen, file)];
@@ -64,6 +65,6 @@ async function download(invocation: Invocation, file: string): Promise<Download[
 
 function rowOf({ file, replica, header: { cluster, applier, store }, bytes }: Download) {
   const { revision, keys } = store;
-  const shard = shardNumberOf(applier.replication);
+  const shard = shardOf(applier.replication);
   return { file, replica, cluster, shard, slot: applier.applied, revision, keys, bytes };
 }

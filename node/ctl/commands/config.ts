@@ -1,6 +1,7 @@
 /** `paxosctl config get`, `set` and `unset`: the settings of the cluster. */
 import type { HttpRequest } from '../../lib/admin-api/http-client.ts';
 import { ResponseFields } from '../../lib/admin-api/response-fields.ts';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { OptionSpec } from '../../lib/cli/command-line.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
@@ -9,7 +10,7 @@ import { settingName } from '../../src/kv/state/settings.ts';
 import { Glob } from '../../src/redis/glob.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { sendToLeader } from '../client/admin-call.ts';
-import { replicationOf, shardNumberOf, visitShards } from '../cluster/cluster-shards.ts';
+import { replicationOf, visitShards } from '../cluster/cluster-shards.ts';
 import { survey } from '../cluster/cluster-status.ts';
 
 type SettingRow = Readonly<Record<'name' | 'value' | 'source', string>>;
@@ -97,7 +98,7 @@ async function change(
 /** In a sharded cluster, it asks every shard and returns the settings of shard 0. */
 async function ask(invocation: Invocation, request: Omit<HttpRequest, 'path'>): Promise<SettingRow[]> {
   const { connections, signal, output } = invocation;
-  if (shardNumberOf(replicationOf(await survey(connections, signal))) === undefined)
+  if (shardOf(replicationOf(await survey(connections, signal))) === undefined)
     return await askGroup(invocation, request);
   const answers = new Map<number, SettingRow[]>();
   await visitShards(connections, signal, async (each) => {

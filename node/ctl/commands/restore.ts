@@ -4,6 +4,7 @@
  */
 import { statSync } from 'node:fs';
 import path from 'node:path';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { Corruption, InvalidInput } from '../../lib/errors.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
@@ -11,7 +12,6 @@ import { DiskFiles } from '../../src/storage/files/disk-files.ts';
 import { timeText } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
-import { shardNumberOf } from '../cluster/cluster-shards.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
@@ -92,7 +92,7 @@ export const RESTORE: Command = {
     const { state, origin, time, omissions, whole } = await read().finally(() => progress.end());
     requireChosenShard(state.applier.replication, chosen);
     const replication = restoredState(state.applier.state.replication);
-    const shard = shardNumberOf(replication);
+    const shard = shardOf(replication);
     const cluster = newClusterId();
     const members = addresses.map(newVoter);
     const configuration = bootstrapConfiguration(state.active, members);

@@ -1,5 +1,6 @@
 /** `paxosctl shards join`: lets restored or recovered shards serve as one cluster again. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { InvalidInput } from '../../lib/errors.ts';
@@ -8,7 +9,6 @@ import { rangeText } from '../../lib/sharding/ownership.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { Connections } from '../client/connections.ts';
 import { parseEndpoints } from '../client/endpoint.ts';
-import { shardNumberOf } from '../cluster/cluster-shards.ts';
 import { ClusterLink } from '../replication/cluster-link.ts';
 import { ReplicationClient } from '../replication/replication-client.ts';
 import { advanceJoin, type Joined } from '../sharding/join-shards.ts';
@@ -77,7 +77,7 @@ function clientsOf({ line, connections, signal }: Invocation): ReplicationClient
 
 function resultRows({ groups, discard }: Joined) {
   return groups.map(({ endpoints, status }, index) => ({
-    shard: shardNumberOf(status),
+    shard: shardOf(status),
     slots: status.target === null && status.ownership !== null ? rangeText(status.ownership.slots) : null,
     state: status.target === null ? 'serving' : discard.includes(index) ? 'unused' : 'following',
     cluster: status.cluster,

@@ -3,7 +3,7 @@ import { refused } from '../../lib/cli/failure.ts';
 import { containsSlot, type SlotRange } from '../../lib/sharding/ownership.ts';
 import { keySlot } from '../../src/redis/key-slot.ts';
 import type { FileItem } from '../../src/redis/rdb/encoder/file.ts';
-import type { ShardState } from '../cluster/cluster-shards.ts';
+import { givenSplit, type ShardState } from '../cluster/cluster-shards.ts';
 
 export type Batches = AsyncIterable<Iterable<FileItem>> | Iterable<Iterable<FileItem>>;
 
@@ -31,9 +31,8 @@ export async function* ownedItems(
       continue;
     }
     if (state.target !== null && !isLast) continue;
-    const { ownership, handover } = state;
-    const given = handover?.phase === 'given' ? handover.split : null;
-    const held = { first: ownership.slots.first, last: (given ?? ownership).slots.last };
+    const { ownership } = state;
+    const held = { first: ownership.slots.first, last: (givenSplit(state) ?? ownership).slots.last };
     const isOwned = (item: FileItem): boolean => {
       if (item === undefined || 'library' in item) return isLast;
       if (item.database !== 0) return ownership.shard === 0;

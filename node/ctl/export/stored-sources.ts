@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { STANDARD_STREAM } from '../../lib/cli/output-file.ts';
 import type { Progress } from '../../lib/cli/progress.ts';
@@ -15,7 +16,7 @@ import { requireAllShards, type ShardSource, shardSources } from '../archive/sha
 import { finishDownloads } from '../backup/download.ts';
 import { downloadAllShards, shardFile } from '../backup/shard-backups.ts';
 import type { Invocation } from '../cli/command.ts';
-import { namedShards, shardNumberOf, type ShardState } from '../cluster/cluster-shards.ts';
+import { namedShards, type ShardState } from '../cluster/cluster-shards.ts';
 import { stalenessNotes } from '../offline/replicated-data.ts';
 import { skipRulesOf } from '../offline/skip-rules.ts';
 import { rdbOfArchives, rdbOfBackups, stateOfBackup } from './offline-rdb.ts';
@@ -34,7 +35,7 @@ export async function backupSource(
   target: RdbTarget,
 ): Promise<RdbSource> {
   if (existsSync(file)) {
-    const shard = shardNumberOf(await stateOfBackup(file));
+    const shard = shardOf(await stateOfBackup(file));
     if (shard !== undefined)
       output.warn(`${file} has only shard ${shard}: to export all shards, omit the suffix .shard-${shard}`);
     return { chunks: rdbOfBackups([file], target), origin: file };
@@ -43,7 +44,7 @@ export async function backupSource(
   for (const shard of shards) {
     const name = shardFile(file, shard);
     const state = existsSync(name) ? await stateOfBackup(name) : undefined;
-    if (state === undefined || shardNumberOf(state) !== shard)
+    if (state === undefined || shardOf(state) !== shard)
       throw refused(
         `${name} is missing, or is not a backup of shard ${shard}`,
         'copy all files of the backup',

@@ -1,4 +1,4 @@
-/** Finds the steps of replication in a log record, for `paxosctl log`. */
+/** Finds the steps of replication in log records, for `paxosctl log` and the archiver. */
 import { BatchReader } from '../../src/codec/command-batch.ts';
 import type { LogRecord } from '../../src/codec/wal-record.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';

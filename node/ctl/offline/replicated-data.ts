@@ -1,9 +1,9 @@
 /** How restore and recover treat the data of a cluster that has taken part in replication. */
 import { isInProgress } from '../../lib/admin-api/replication.ts';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import { recoveredState } from '../../src/replication/seeds.ts';
 import type { ReplicationState, SavedReplication } from '../../src/replication/state.ts';
 import { timeText } from '../archive/catalog.ts';
-import { shardNumberOf } from '../cluster/cluster-shards.ts';
 
 const DROPPED =
   "the data differs from the primary's, because paxosctl recover dropped commands. Promote this standby, or seed a new one";
@@ -16,7 +16,7 @@ export function stateAfterRecovery(
   state: SavedReplication | undefined,
   droppedAtMs: number | undefined,
 ): SavedReplication | undefined {
-  if (shardNumberOf(state) !== undefined) return recoveredState(state);
+  if (shardOf(state) !== undefined) return recoveredState(state);
   // The survivors may have missed the step with which the cluster gave its data away.
   const mayHaveGiven = state?.role === 'primary' && isInProgress(state.handover);
   const recovered = recoveredState(mayHaveGiven ? { ...state, role: 'giving' } : state);
@@ -40,7 +40,7 @@ export function recoveryNotes(
     ];
   if (after.ownership !== null)
     return [
-      `The new cluster is shard ${shardNumberOf(after)}, and may have forgotten a split. It serves database 0 only after paxosctl shards join.`,
+      `The new cluster is shard ${shardOf(after)}, and may have forgotten a split. It serves database 0 only after paxosctl shards join.`,
     ];
   if (after.following === null) {
     return [

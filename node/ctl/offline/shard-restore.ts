@@ -1,10 +1,11 @@
 /** The options and checks of `paxosctl restore` for one shard of a cluster. */
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
 import { type RestoredShards, restoredShardsText } from '../../lib/sharding/restored-shards.ts';
-import { shardNumberOf, type ShardState } from '../cluster/cluster-shards.ts';
+import type { ShardState } from '../cluster/cluster-shards.ts';
 
 export const SHARD_RESTORE_OPTIONS: readonly OptionSpec[] = [
   { name: 'shard', value: 'N', help: 'restore this shard of a sharded cluster; begin with 0' },
@@ -25,7 +26,7 @@ export function chosenShard(line: CommandLine): number | undefined {
 
 /** Throws `CommandFailure`. A cluster without shards counts as shard 0. */
 export function requireChosenShard(state: ShardState | undefined, chosen: number | undefined): void {
-  const shard = shardNumberOf(state);
+  const shard = shardOf(state);
   if (chosen === undefined && shard !== undefined)
     throw refused(
       `the data is only shard ${shard} of a sharded cluster`,

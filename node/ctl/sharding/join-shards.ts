@@ -1,11 +1,11 @@
 /** Joins restored or recovered shards, unless a shard that was left out may own some of their hash slots. */
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { CALLERS_ROUTE, parseShardCallers } from '../../lib/admin-api/shard-callers.ts';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import { type CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { type AbsentTarget, absentTarget } from '../../lib/sharding/absent-target.ts';
 import { isRestored, type JoinStep, planJoin } from '../../lib/sharding/join-plan.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
-import { shardNumberOf } from '../cluster/cluster-shards.ts';
 import { jsonOf } from '../replication/cluster-link.ts';
 import type { ReplicationClient } from '../replication/replication-client.ts';
 
@@ -73,7 +73,7 @@ export async function advanceJoin(
 
 /** If a forgotten shard is down, only a person can know that it exists. */
 function requireShardCount(statuses: readonly ReplicationStatus[], count: number | undefined): void {
-  const named = new Set(statuses.map(shardNumberOf)).size;
+  const named = new Set(statuses.map(shardOf)).size;
   if (count !== undefined && count !== named)
     throw refused(`--shards is ${count}, but the groups represent ${named}`, NAME_ALL);
   if (count === undefined && statuses.some(({ ownership }) => ownership?.needsJoin === true))
@@ -109,7 +109,7 @@ async function checkCallers(
   const isCopy = named.every((each) => isRestored(each) || each.lineage !== status.lineage);
   if (isCopy || results.some(({ isComplete }) => isComplete)) return undefined;
   return refused(
-    `shard ${shardNumberOf(status)} has only just started, and may not have heard from all other shards`,
+    `shard ${shardOf(status)} has only just started, and may not have heard from all other shards`,
     'repeat the command with a longer --wait',
   );
 }

@@ -50,9 +50,11 @@ export interface ShardsOverview {
   readonly shards: readonly ShardView[];
 }
 
-/** Returns the number that a cluster has as a shard, or will have after its split. */
-export function shardOf({ target, ownership }: ReplicationStatus): number | undefined {
-  return (target ?? ownership)?.shard;
+/** Returns the shard that a group is or will become, or undefined if the cluster is not sharded. */
+export function shardOf(
+  state: Pick<ReplicationStatus, 'ownership' | 'target'> | undefined,
+): number | undefined {
+  return (state?.target ?? state?.ownership)?.shard;
 }
 
 /** Returns the member to which requests should be sent, even if the shard has no leader. */

@@ -1,6 +1,6 @@
 /** Finds the archives of all shards of a cluster, for one point in time. */
 import { rangeText } from '../../../lib/sharding/ownership.ts';
-import type { ShardState } from '../../cluster/cluster-shards.ts';
+import { givenSplit, type ShardState } from '../../cluster/cluster-shards.ts';
 import { timeText } from '../catalog.ts';
 import type { Warn } from '../cluster-archive.ts';
 import type { Destination } from '../destination.ts';
@@ -73,7 +73,7 @@ export function requireAllShards(
 ): void {
   const missing = state?.ownership?.shards.find(({ shard }) => shard >= count);
   if (missing !== undefined) throw missingFromArchive(missing.shard, time);
-  const given = state?.handover?.phase === 'given' ? state.handover.split : null;
+  const given = givenSplit(state);
   if (given !== null && given.shard >= count)
     warn(
       `the hash slots ${rangeText(given.slots)} were moving to shard ${given.shard} at ${time}. The archive has no ` +
