@@ -7,7 +7,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../../node/src/testing/eventually.ts';
-import { archiveDirectory, RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
+import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { consoleTells } from '../testing/console-tells.ts';
 import { execute, writeAllTypes } from '../testing/keys-of-all-types.ts';
 import { jsonOf, paxosctlAt, succeeded } from '../testing/paxosctl.ts';
@@ -15,6 +15,7 @@ import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 
 const program = path.join(import.meta.dirname, '../testing/flipping-replica.ts');
 
@@ -111,7 +112,7 @@ test('the scheduled check of an idle cluster shows a flipped byte in the metrics
 test('the archiver discards the backup of a replica with a flipped byte, and takes it from another', async (t) => {
   const cluster = await clusterWithVictim(t);
   await writeAllTypes(cluster);
-  const directory = archiveDirectory();
+  const directory = scratchDirectory();
   const archiver = await RunningArchiver.start(t, cluster, ['--to', directory]);
   const { backups } = await archiver.until('there is a backup', (status) => status.backups.length === 1);
   const { rows } = await verify(cluster);
@@ -147,14 +148,14 @@ test(
   { skip: sourcesMissing(release) },
   async (t) => {
     const cluster = await RealCluster.start(t, 1, {
-      program: writePrograms(release, archiveDirectory()).replica,
+      program: writePrograms(release, scratchDirectory()).replica,
     });
     await writeAllTypes(cluster);
     const said = succeeded(await paxosctlAt(cluster, [0], ['verify', '--output', 'json']));
     assert.match(said.error, /the stored data was not compared.*version 3.*need version 4/);
     const [row] = jsonOf(said) as Verdict[];
     assert.deepEqual([row?.state, row?.contents, row?.contentDigest], ['alone', 'unsupported', null]);
-    const archiver = await RunningArchiver.start(t, cluster, ['--to', archiveDirectory()]);
+    const archiver = await RunningArchiver.start(t, cluster, ['--to', scratchDirectory()]);
     const { backups } = await archiver.until('there is a backup', (status) => status.backups.length === 1);
     assert.equal(backups[0]?.confirmedBy, 0);
     await eventually('it warns', () => /was loaded, but not compared.*version 4/.test(archiver.printed));

@@ -10,10 +10,11 @@ import { test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import type { Halt } from '../../node/lib/admin-api/halt.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
-import { archiveDirectory, RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
+import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { addressesFor, jsonOf, paxosctl, paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster, REPLICA_SOURCE } from '../testing/real-cluster.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 
 const BUGS = new URL('../testing/apply-bugs.ts', import.meta.url).href;
 const environment = { NODE_OPTIONS: `--import=${BUGS} --max-old-space-size=128` };
@@ -183,7 +184,7 @@ test('one replica fails in a long write: the others go on, and the tools say to 
     program: REPLICA_SOURCE,
     environment: { ...environment, APPLY_BUGS_ONLY_IN: 'replica-1' },
   });
-  const to = archiveDirectory();
+  const to = scratchDirectory();
   const archiver = await RunningArchiver.start(t, cluster, ['--to', to], environment);
   await archiver.backUp('first');
 

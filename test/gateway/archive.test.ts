@@ -3,12 +3,13 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { test } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
-import { archiveDirectory, RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
+import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { addressesFor, paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { type ReplyValue, RespConnection, valueOf } from '../testing/resp-connection.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 
 async function send(client: RespConnection, requests: string): Promise<ReplyValue[]> {
   const replies = await client.pipeline(requests.split('; ').map((request) => request.split(' ')));
@@ -28,7 +29,7 @@ test('writes and blocking pops through a gateway are restored once, also after a
   await send(producer, 'INCR n');
   const moved = early.ask('BLMOVE', 'jobs', 'taken', 'LEFT', 'RIGHT', '0');
   await untilBlocked(1);
-  const archive = archiveDirectory();
+  const archive = scratchDirectory();
   const archiver = await RunningArchiver.start(t, cluster, ['--to', archive]);
   await archiver.caughtUp();
   const popped = (await open()).ask('BRPOP', 'jobs', '0');
@@ -48,7 +49,7 @@ test('writes and blocking pops through a gateway are restored once, also after a
   await archiver.caughtUp();
   await Promise.all([archiver.stop('SIGKILL'), cluster.end()]);
 
-  const [directory, portBase] = [archiveDirectory(), await freePortBase(1)];
+  const [directory, portBase] = [scratchDirectory(), await freePortBase(1)];
   const into = ['--dir', path.join(directory, 'replica-0'), ...addressesFor(portBase, 1)];
   succeeded(await paxosctl(['restore', '--from', archive, '--time', time, ...into]));
   const restored = await RealCluster.start(t, 1, { directory, portBase });

@@ -29,7 +29,8 @@ import {
   snapshotExtras,
 } from '../testing/redis-contents.ts';
 import type { ReplyValue, RespConnection } from '../testing/resp-connection.ts';
-import { archiveDirectory, RunningArchiver } from './archive/testing/running-archiver.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
+import { RunningArchiver } from './archive/testing/running-archiver.ts';
 
 const TARGETS = [
   ['Redis 8', 'redis'],
@@ -143,7 +144,7 @@ for (const [reference, target] of TARGETS) {
     const cluster = await RealCluster.start(t, 1);
     const { redisPort } = cluster.address(0);
     const ours = await connectTo(t, redisPort);
-    const [directory, archive] = [temporaryDirectory(t, 'leaving'), archiveDirectory()];
+    const [directory, archive] = [temporaryDirectory(t, 'leaving'), scratchDirectory()];
     const at = (name: string): string => path.join(directory, name);
     const exported = async (name: string, ...options: string[]): Promise<string> => {
       succeeded(

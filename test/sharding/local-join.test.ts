@@ -7,9 +7,9 @@ import { clusterStatus } from '../../node/local/cluster-watch.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { addressesOf } from '../../node/local/options.ts';
 import { Start } from '../local/testing/start.ts';
-import { scratchDirectory } from '../standby/testing/scratch.ts';
 import { addressesFor, paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { incrementSpreadKeys } from './testing/spread-keys.ts';
 
 test('a recovered local shard does not take the range of a shard outside its directory', async (t) => {

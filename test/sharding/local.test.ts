@@ -7,10 +7,10 @@ import { freePortBase, requireFreePorts } from '../../node/local/free-ports.ts';
 import { freePort } from '../../node/src/net/free-port.ts';
 import { Authority, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
 import { Start } from '../local/testing/start.ts';
-import { scratchDirectory } from '../standby/testing/scratch.ts';
 import { paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { incrementSpreadKeys, SPREAD_KEYS } from './testing/spread-keys.ts';
 
 const REPLICAS_MAX = 6;

@@ -4,8 +4,8 @@ import { cpSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
-import { archiveDirectory } from '../paxosctl/archive/testing/running-archiver.ts';
 import { paxosctl, succeeded } from '../testing/paxosctl.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import type { Site } from '../testing/standby.ts';
 import { askShard, assertOneOwner, join, rebuiltAt } from './testing/rebuilt-shards.ts';
@@ -13,7 +13,7 @@ import { askShard, assertOneOwner, join, rebuiltAt } from './testing/rebuilt-sha
 /** Copies the directory now. The returned function kills the shard, and recovers it from that copy. */
 async function laggingSurvivor(t: TestContext, site: Site): Promise<(portBase?: number) => Promise<Site>> {
   const { cluster: id } = await site.replication();
-  const copy = archiveDirectory();
+  const copy = scratchDirectory();
   site.cluster.signal(0, 'SIGSTOP');
   cpSync(site.cluster.directoryOf(0), copy, { recursive: true });
   site.cluster.signal(0, 'SIGCONT');

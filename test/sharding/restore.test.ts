@@ -5,8 +5,9 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { parseRestoredShards } from '../../node/lib/sharding/restored-shards.ts';
-import { archiveDirectory, RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
+import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { paxosctl, succeeded } from '../testing/paxosctl.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import type { Site } from '../testing/standby.ts';
 import { askShard, assertOneOwner, join, rebuilt } from './testing/rebuilt-shards.ts';
@@ -92,7 +93,7 @@ async function restoreAll(t: TestContext, archive: string, time: string | undefi
 }
 
 test('a restore to any step of a split gives each hash slot one owner', async (t) => {
-  const [archive, files] = [archiveDirectory(), archiveDirectory()];
+  const [archive, files] = [scratchDirectory(), scratchDirectory()];
   const backup = path.join(files, 'backup');
   const cluster = await ShardedCluster.start(t, { shards: 1 });
   const moments = await archiveSplits(t, cluster, archive, backup);

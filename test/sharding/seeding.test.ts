@@ -7,9 +7,9 @@ import { test } from 'node:test';
 import { PACE_ROUTE } from '../../node/lib/admin-api/split-pace.ts';
 import { freePort } from '../../node/src/net/free-port.ts';
 import { splittingStep } from '../../node/src/replication-plan/next-split-step.ts';
-import { scratchDirectory } from '../standby/testing/scratch.ts';
 import { paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { growLog, MIB, untilRetained } from '../testing/retained-log.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 
 for (const end of ['finish', 'cancel'] as const)

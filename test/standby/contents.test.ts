@@ -13,7 +13,7 @@ import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { Site, startStandby } from '../testing/standby.ts';
 import { SteadyJobs } from '../testing/standby-jobs.ts';
 import { MixedCluster, programsOf } from '../upgrade/testing/mixed-cluster.ts';
-import { replyOf, staleValue } from './testing/scratch.ts';
+import { replyOf, staleValue } from './testing/single-requests.ts';
 
 const RELEASE = releaseNamed('0.3.0');
 const JOBS = THOROUGH ? 2_000 : 300;

@@ -11,8 +11,9 @@ import { Start } from '../local/testing/start.ts';
 import { paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { DistantLink } from '../testing/standby-link.ts';
-import { refusesWrites, replyOf, scratchDirectory, staleValue, storeMebibytes } from './testing/scratch.ts';
+import { assertRefusesWrites, replyOf, staleValue, storeMebibytes } from './testing/single-requests.ts';
 
 const PRIMARY = /^This cluster is the primary/;
 const STANDBY = /^This cluster is a standby of cluster [0-9a-f]{32}/;
@@ -58,7 +59,7 @@ class Place {
       `the standby has ${count}`,
       async () => (await staleValue(this.port, 'count')) === String(count),
     );
-    assert.ok(await refusesWrites(this.port));
+    await assertRefusesWrites(this.port);
   }
 }
 

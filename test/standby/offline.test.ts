@@ -5,8 +5,9 @@ import { freePortBase } from '../../node/local/free-ports.ts';
 import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { addressesFor, paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { Site, StandbyPair, startStandby } from '../testing/standby.ts';
-import { refusesWrites, replyOf, scratchDirectory, staleValue } from './testing/scratch.ts';
+import { assertRefusesWrites, replyOf, staleValue } from './testing/single-requests.ts';
 
 /** Runs a command whose last argument is the option for the new directory, and starts that replica. */
 async function created(t: TestContext, args: readonly string[], report: RegExp): Promise<Site> {
@@ -99,7 +100,7 @@ test('recover keeps a standby exact, and never lets a frozen cluster serve', asy
   succeeded(await first.paxosctl(['backup', backup]));
   await assertIndependent(await created(t, ['restore', backup, '--dir'], /may have newer writes/), 'kept');
   const fenced = await recovered(t, first, /new cluster is fenced/);
-  assert.ok(await refusesWrites(fenced.cluster));
+  await assertRefusesWrites(fenced.cluster);
   assert.equal(await staleValue(fenced.cluster, 'key'), 'kept');
   succeeded(await fenced.paxosctl(['promote', '--primary-is-stopped']));
   assert.equal(await replyOf(fenced.cluster, ['GETSET', 'key', 'changed']), 'kept');

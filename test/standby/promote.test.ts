@@ -3,12 +3,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/src/testing/eventually.ts';
-import { archiveDirectory, RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
+import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { jsonOf, type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { Site, StandbyPair, startStandby } from '../testing/standby.ts';
-import { ask, assertFails, assertRefusesWrites, logged, staleGet } from './testing/replicator-checks.ts';
+import { assertFails, logged } from './testing/replicator-checks.ts';
+import { assertRefusesWrites, replyOf, staleValue } from './testing/single-requests.ts';
 
 const PROMOTE = ['promote', '--primary-is-stopped', '--output=json'];
 
@@ -33,7 +35,7 @@ class Writer {
     const throughMs = Date.parse(completeThrough);
     assert.ok(throughMs >= earliestMs, `${completeThrough} is too early`);
     const promised = this.acknowledgedAtMs.filter((atMs) => atMs < throughMs).length;
-    const kept = Number(await ask(promoted, 'INCR counter')) - 1;
+    const kept = Number(await replyOf(promoted.cluster, ['INCR', 'counter'])) - 1;
     assert.ok(promised > 0 && kept >= promised, `${kept} of ${promised} writes were kept`);
     return kept;
   }
@@ -54,7 +56,7 @@ test('a standby is promoted only after its primary has stopped, which is fenced 
   const writer = new Writer(first);
   assertFails(await second.paxosctl(['promote']), 2, /--primary-is-stopped is missing/);
   assertFails(await second.paxosctl(PROMOTE), 4, /the primary is still running/);
-  await assertRefusesWrites(second);
+  await assertRefusesWrites(second.cluster);
   const earliestMs = Date.now();
   await writer.progress();
   await pair.caughtUp();
@@ -80,8 +82,8 @@ test('a standby is promoted only after its primary has stopped, which is fenced 
   first.cluster.restart(0);
   pair.link.restore();
   await first.until('it is fenced', ({ role }) => role === 'fenced');
-  await assertRefusesWrites(first);
-  assert.ok(Number(await staleGet(first, 'counter')) >= writer.acknowledgedAtMs.length);
+  await assertRefusesWrites(first.cluster);
+  assert.ok(Number(await staleValue(first.cluster, 'counter')) >= writer.acknowledgedAtMs.length);
   assertFails(await first.paxosctl([...PROMOTE, ...first.peerArguments]), 4, /still running/);
   assert.partialDeepStrictEqual(await second.replication(), {
     role: 'primary',
@@ -91,7 +93,7 @@ test('a standby is promoted only after its primary has stopped, which is fenced 
 });
 
 test('a standby proves its data by the archive alone, and its promotion replays the rest', async (t) => {
-  const archive = archiveDirectory();
+  const archive = scratchDirectory();
   const primary = new Site(t, await RealCluster.start(t, 1));
   const archiver = await RunningArchiver.start(t, primary.cluster, ['--to', archive]);
   await archiver.caughtUp();
@@ -114,7 +116,7 @@ test('a standby proves its data by the archive alone, and its promotion replays 
   await primary.cluster.kill(0);
   await primary.cluster.end();
   assertFails(
-    await standby.paxosctl([...PROMOTE, '--archive', archiveDirectory()]),
+    await standby.paxosctl([...PROMOTE, '--archive', scratchDirectory()]),
     4,
     /has no log of cluster/,
   );

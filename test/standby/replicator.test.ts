@@ -8,9 +8,10 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { poll } from '../testing/poll.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { type Site, StandbyPair, startStandby } from '../testing/standby.ts';
-import { ask, assertRefusesWrites, logged, staleGet } from './testing/replicator-checks.ts';
-import { scratchDirectory } from './testing/scratch.ts';
+import { logged } from './testing/replicator-checks.ts';
+import { assertRefusesWrites, replyOf, staleValue } from './testing/single-requests.ts';
 
 /** This is much shorter than the time after which a request to S3 is given up. */
 const RETURN_MS_MAX = 8_000;
@@ -43,9 +44,13 @@ test('a hung request to the archive does not delay the return to the primary', a
     `--s3-credentials-dir=${keys}`,
   ]);
   await eventually('the archived log is requested', () => requests.some((url) => url.includes('/log')));
-  assert.equal(await ask(first, 'SET key new'), 'OK');
+  assert.equal(await replyOf(first.cluster, ['SET', 'key', 'new']), 'OK');
   link.restore();
-  await poll('the write arrives', async () => (await staleGet(second, 'key')) === 'new', RETURN_MS_MAX);
+  await poll(
+    'the write arrives',
+    async () => (await staleValue(second.cluster, 'key')) === 'new',
+    RETURN_MS_MAX,
+  );
 });
 
 test('a primary is fenced after the promotion of any of its standbys', async (t) => {
@@ -55,7 +60,7 @@ test('a primary is fenced after the promotion of any of its standbys', async (t)
   const { term } = await successor.replication();
   assert.equal((await successor.step({ step: 'promote', term })).refusal, null);
   await primary.until('it is fenced', ({ role }) => role === 'fenced');
-  await assertRefusesWrites(primary);
+  await assertRefusesWrites(primary.cluster);
 });
 
 test('a frozen primary learns that one of its standbys has taken over, and the other follows', async (t) => {
@@ -68,6 +73,6 @@ test('a frozen primary learns that one of its standbys has taken over, and the o
   bystander.startReplicator(['--primary', `${primary.endpoints},${successor.endpoints}`]);
   for (const site of [primary, bystander])
     await site.until('it follows the successor', ({ following }) => following?.primary === handover.to);
-  assert.equal(await ask(successor, 'SET key new'), 'OK');
+  assert.equal(await replyOf(successor.cluster, ['SET', 'key', 'new']), 'OK');
   for (const site of [primary, bystander]) await site.assertSameContentAs(successor);
 });

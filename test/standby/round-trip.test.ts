@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { jsonOf, succeeded } from '../testing/paxosctl.ts';
 import { StandbyPair } from '../testing/standby.ts';
-import { refusesWrites, replyOf, staleValue } from './testing/scratch.ts';
+import { assertRefusesWrites, replyOf, staleValue } from './testing/single-requests.ts';
 
 test('a standby is seeded, follows, takes over and hands back without losing a write', async (t) => {
   const pair = await StandbyPair.start(t, { beforeSeed: (primary) => replyOf(primary, ['INCR', 'count']) });
@@ -11,7 +11,7 @@ test('a standby is seeded, follows, takes over and hands back without losing a w
   assert.equal(await replyOf(first.cluster, ['INCR', 'count']), 2);
   await pair.caughtUp();
   assert.equal(await staleValue(second.cluster, 'count'), '2');
-  assert.ok(await refusesWrites(second.cluster));
+  await assertRefusesWrites(second.cluster);
   const { error: notes } = succeeded(await second.paxosctl(['status']));
   assert.match(
     notes,
@@ -20,7 +20,7 @@ test('a standby is seeded, follows, takes over and hands back without losing a w
 
   succeeded(await pair.switchover());
   assert.equal(await replyOf(second.cluster, ['INCR', 'count']), 3);
-  assert.ok(await refusesWrites(first.cluster));
+  await assertRefusesWrites(first.cluster);
   const rows = jsonOf(succeeded(await first.paxosctl(['status', '--output=json'])));
   assert.partialDeepStrictEqual(rows, [{ replication: { role: 'standby' } }]);
 

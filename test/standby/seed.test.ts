@@ -9,9 +9,10 @@ import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts
 import { jsonOf, paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { Site, startStandby } from '../testing/standby.ts';
 import { DistantLink } from '../testing/standby-link.ts';
-import { refusesWrites, replyOf, scratchDirectory, staleValue, storeMebibytes } from './testing/scratch.ts';
+import { assertRefusesWrites, replyOf, staleValue, storeMebibytes } from './testing/single-requests.ts';
 
 test('seed copies from a primary', async (t) => {
   const primary = new Site(t, await RealCluster.start(t, 1));
@@ -76,7 +77,7 @@ test('seed copies from a primary', async (t) => {
 
   await t.test('the primary keeps its log until the replicator starts', async (step) => {
     const standby = await startStandby(step, primary.argumentsAs('primary'));
-    assert.ok(await refusesWrites(standby.cluster));
+    await assertRefusesWrites(standby.cluster);
     const { error } = await paxosctl(['seed', '--dir', scratchDirectory(), '--primary', standby.endpoints]);
     assert.match(error, new RegExp(`is a standby itself\n.*${primary.endpoints}`));
     // At the large size, this is far more log than a replica keeps for its peers.

@@ -8,9 +8,10 @@ import { test, type TestContext } from 'node:test';
 import { OTHER_SECRET, SECRET, secretsOf } from '../../node/src/auth/testing/secret-files.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { RealCluster, SMALL_REPLICAS } from '../testing/real-cluster.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { type PairChoices, Site, StandbyPair } from '../testing/standby.ts';
-import { ask, assertStops, logged, staleGet } from './testing/replicator-checks.ts';
-import { replyOf, scratchDirectory, storeMebibytes } from './testing/scratch.ts';
+import { assertStops, logged } from './testing/replicator-checks.ts';
+import { replyOf, staleValue, storeMebibytes } from './testing/single-requests.ts';
 
 async function seededPair(t: TestContext, choices: PairChoices = {}): Promise<StandbyPair> {
   return await StandbyPair.start(t, {
@@ -30,14 +31,14 @@ async function restart({ cluster }: Site, whileStopped?: (directory: string) => 
 test('a wrong secret stops a standby until the file is corrected', async (t) => {
   const access = { ...NO_CREDENTIALS, clusterSecret: secretsOf(t, [SECRET]).name };
   const { first, second } = await seededPair(t, { primary: { access } });
-  assert.equal(await ask(first, 'SET key new'), 'OK');
+  assert.equal(await replyOf(first.cluster, ['SET', 'key', 'new']), 'OK');
   const file = secretsOf(t, [OTHER_SECRET]).name;
   second.startReplicator(['--primary', first.endpoints, '--primary-secret-file', file]);
   await assertStops(second, 'credentials', /--primary-secret-file/);
 
   writeFileSync(file, SECRET);
   await second.caughtUpWith(first);
-  assert.equal(await staleGet(second, 'key'), 'new');
+  assert.equal(await staleValue(second.cluster, 'key'), 'new');
   assert.equal((await second.replication()).problem, null);
 });
 
@@ -53,13 +54,14 @@ test('a standby stops if its primary returns with an older disk', async (t) => {
   const copy = scratchDirectory();
   await restart(first, (directory) => cpSync(directory, copy, { recursive: true }));
   second.startReplicator();
-  assert.equal(await ask(first, 'SET key kept'), 'OK');
+  assert.equal(await replyOf(first.cluster, ['SET', 'key', 'kept']), 'OK');
   await second.caughtUpWith(first);
   await restart(first, (directory) => {
     rmSync(directory, { recursive: true });
     cpSync(copy, directory, { recursive: true });
   });
-  for (let count = 0; count < 20; count += 1) assert.equal(await ask(first, 'SET key new'), 'OK');
+  for (let count = 0; count < 20; count += 1)
+    assert.equal(await replyOf(first.cluster, ['SET', 'key', 'new']), 'OK');
   await assertStops(second, 'history', /differs from the one that the standby has replayed/);
 });
 
@@ -81,7 +83,7 @@ test('a different digest stops a standby, even after a restart', async (t) => {
     headers: { 'Content-Type': 'application/octet-stream' },
   });
   assert.equal(response.status, 200, await response.text());
-  assert.equal(await ask(first, 'SET key new'), 'OK');
+  assert.equal(await replyOf(first.cluster, ['SET', 'key', 'new']), 'OK');
   await restart(second);
   second.startReplicator();
   await logged(second, /the standby does not follow: the data differs/);
@@ -91,7 +93,7 @@ test('a different digest stops a standby, even after a restart', async (t) => {
 test('a standby with less memory than its primary stops before it runs out', async (t) => {
   const { first, second } = await seededPair(t, { standby: SMALL_REPLICAS });
   await storeMebibytes(first.cluster, 100);
-  assert.equal(await ask(first, 'SET key new'), 'OK');
+  assert.equal(await replyOf(first.cluster, ['SET', 'key', 'new']), 'OK');
   second.startReplicator();
   await assertStops(second, 'memory', /the smallest member of the standby can afford only \d+ MiB/);
 });

@@ -9,7 +9,8 @@ import { jsonOf, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { type Site, StandbyPair } from '../testing/standby.ts';
-import { ask, assertFails, assertRefusesWrites } from './testing/replicator-checks.ts';
+import { assertFails } from './testing/replicator-checks.ts';
+import { assertRefusesWrites, replyOf } from './testing/single-requests.ts';
 
 /** `anywhere` kills the command and the replicators while they are at work. */
 const STEPS = ['open', 'give', 'take', 'drop', 'anywhere'] as const;
@@ -137,7 +138,7 @@ test('switchovers in alternating directions, with kills at each step, yield a li
     );
     if (role === 'primary') await switchOver(roles);
     for (const { cluster } of sites) await cluster.allReady();
-    await assertRefusesWrites(roles.primary);
+    await assertRefusesWrites(roles.primary.cluster);
   }
   await load.progress(100);
   stop.abort();
@@ -180,8 +181,8 @@ test('paxosctl switchover', async (t) => {
       await advanceTo(step, roles);
       assert.match(succeeded(await run('--cancel')).out, /is cancelled/);
       assert.equal((await first.replication()).handover?.phase, phase);
-      assert.equal(await ask(first, `SET key ${step}`), 'OK');
-      await assertRefusesWrites(second);
+      assert.equal(await replyOf(first.cluster, ['SET', 'key', step]), 'OK');
+      await assertRefusesWrites(second.cluster);
     }
   });
 
@@ -191,7 +192,7 @@ test('paxosctl switchover', async (t) => {
     const out = await switchOver(roles);
     t.diagnostic(out);
     assert.match(out, /is now the primary.* Writes paused for at most \d+ ms/);
-    assert.equal(await ask(second, 'GETSET key new'), 'give');
+    assert.equal(await replyOf(second.cluster, ['GETSET', 'key', 'new']), 'give');
     await pair.assertSameContent();
   });
 
@@ -204,7 +205,7 @@ test('paxosctl switchover', async (t) => {
     await first.cluster.kill(0);
     const cancel = ['switchover', '--to', first.endpoints, '--cancel'];
     assertFails(await second.paxosctl([...cancel, '--wait', '500ms']), 5, /has not finished/);
-    await assertRefusesWrites(second);
+    await assertRefusesWrites(second.cluster);
     first.cluster.restart(0);
     assertFails(await second.paxosctl(cancel), 4, /too late to cancel/);
     assert.equal((await second.replication()).role, 'standby');

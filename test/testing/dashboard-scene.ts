@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { archiveDirectory, RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
+import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { type Tiles, tilesOf } from './dashboard-colours.ts';
 import {
   type Choices,
@@ -22,6 +22,7 @@ import { Prometheus, type ScrapeTarget, type Series } from './prometheus.ts';
 import { RealCluster } from './real-cluster.ts';
 import { RealGateway } from './real-gateway.ts';
 import { RespConnection } from './resp-connection.ts';
+import { scratchDirectory } from './scratch-directory.ts';
 
 export const OPERATOR_NAMESPACE = 'paxoskv-system';
 export const OPERATOR_POD = 'paxoskv-operator-0';
@@ -256,7 +257,7 @@ async function archiverOf(
 ): Promise<ScrapeTarget> {
   const archiver = await RunningArchiver.start(t, cluster, [
     '--to',
-    archiveDirectory(),
+    scratchDirectory(),
     '--log-interval',
     '1s',
   ]);

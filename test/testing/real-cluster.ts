@@ -18,6 +18,7 @@ import { compareBallotTexts, type ReplicaStatus } from '../../node/lib/admin-api
 import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import { hasFailed } from './has-failed.ts';
 import { poll } from './poll.ts';
 
 /** Concurrent tests can start dozens of replicas at once. This limit only ends a test that has failed. */
@@ -116,7 +117,7 @@ export class RealCluster {
     t.after(() => cluster.end());
     t.after(() => {
       // The runner's declarations do not know this property yet.
-      if (!(t as TestContext & { readonly passed: boolean }).passed) console.error(cluster.story());
+      if (hasFailed(t)) console.error(cluster.story());
     });
     cluster.#supervisor.start();
     return cluster;

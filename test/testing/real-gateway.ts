@@ -6,6 +6,7 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { freePort } from '../../node/src/net/free-port.ts';
 import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { hasFailed } from './has-failed.ts';
 import { poll } from './poll.ts';
 import type { RealCluster } from './real-cluster.ts';
 
@@ -44,7 +45,7 @@ export class RealGateway {
     ]);
     t?.after(async () => {
       await gateway.close();
-      if (!(t as TestContext & { readonly passed: boolean }).passed) console.error(gateway.output);
+      if (hasFailed(t)) console.error(gateway.output);
     });
     try {
       await gateway.logged(/ listens on /);

@@ -7,7 +7,7 @@ import { SINCE } from '../../node/src/paxos/cluster-version.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { RealCluster } from './real-cluster.ts';
 import { Site } from './standby.ts';
-import { adminUrls, keyWithin, type SplitChoices, SteppedSplit, untilSwept } from './stepped-split.ts';
+import { adminUrls, keyWithin, type SplitChoices, SteppedSplit } from './stepped-split.ts';
 
 export interface ShardChoices extends SplitChoices {
   /** The default is 2. With 0, sharding is not enabled. */
@@ -100,9 +100,5 @@ export class ShardedCluster {
       this.shards[planned.shard] = target;
       this.#starts[planned.shard] = planned;
     });
-  }
-
-  async swept(): Promise<void> {
-    for (const site of this.shards) await untilSwept(site);
   }
 }

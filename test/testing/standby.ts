@@ -26,6 +26,7 @@ import {
 } from '../../node/local/paxosctl-arguments.ts';
 import { ReplicaProcess } from '../../node/local/replica-process.ts';
 import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
+import { hasFailed } from './has-failed.ts';
 import { paxosctl, PROGRAM, type RunOptions, type Said, succeeded } from './paxosctl.ts';
 import { poll } from './poll.ts';
 import { type ClusterChoices, RealCluster } from './real-cluster.ts';
@@ -51,8 +52,7 @@ export class Site {
     t.after(async () => {
       this.connections.close();
       await this.killReplicator();
-      if (!(t as TestContext & { readonly passed: boolean }).passed)
-        console.error(this.replicatorLines.join('\n'));
+      if (hasFailed(t)) console.error(this.replicatorLines.join('\n'));
     });
   }
 

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import { eventually, inTime } from '../../../node/src/testing/eventually.ts';
+import { hasFailed } from '../../testing/has-failed.ts';
 
 export const PROGRAM = path.join(import.meta.dirname, '../../../node/local/main.ts');
 export const ROOT = path.join(import.meta.dirname, '../../..');
@@ -32,7 +33,7 @@ export class Start {
     // The replicas exit with their parent, however it is terminated.
     t.after(() => {
       child.kill('SIGKILL');
-      if (!(t as TestContext & { readonly passed: boolean }).passed) console.error(this.lines.join('\n'));
+      if (hasFailed(t)) console.error(this.lines.join('\n'));
     });
   }
 

@@ -9,14 +9,15 @@ import { execute } from '../../testing/keys-of-all-types.ts';
 import { RealOperator } from '../../testing/operator.ts';
 import { paxosctlAt, succeeded } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
+import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { destinationAt, replyAt } from './testing/past-state.ts';
-import { archiveDirectory, RunningArchiver } from './testing/running-archiver.ts';
+import { RunningArchiver } from './testing/running-archiver.ts';
 
 test(
   'with TLS and secrets, backups follow the schedule and old files go',
   { skip: withoutOpenssl },
   async (t) => {
-    const [authority, to] = [new Authority(t), archiveDirectory()];
+    const [authority, to] = [new Authority(t), scratchDirectory()];
     const file = (name: string, letter: string): string => {
       writeFileSync(path.join(authority.directory, name), letter.repeat(32));
       return path.join(authority.directory, name);
@@ -59,7 +60,7 @@ test(
 );
 
 test('a gap is reported and ended by a new backup, and moments before it stay', async (t) => {
-  const [cluster, to] = [await RealCluster.start(t, 1), archiveDirectory()];
+  const [cluster, to] = [await RealCluster.start(t, 1), scratchDirectory()];
   const first = await RunningArchiver.start(t, cluster, ['--to', to, '--log-interval', '10m']);
   await first.until('it has a backup', (status) => status.backups.length === 1);
   await execute(cluster, ['SET key early']);
@@ -94,7 +95,7 @@ test('a gap is reported and ended by a new backup, and moments before it stay', 
 });
 
 test('the archiver follows new members, stands still without a quorum, and keeps other histories apart', async (t) => {
-  const [portBase, to, copy] = [await freePortBase(2), archiveDirectory(), archiveDirectory()];
+  const [portBase, to, copy] = [await freePortBase(2), scratchDirectory(), scratchDirectory()];
   const cluster = await RealCluster.startUnjoined(t, 2, { portBase });
   const archiver = await RunningArchiver.start(t, cluster, ['--to', to]);
   const operator = new RealOperator(cluster);

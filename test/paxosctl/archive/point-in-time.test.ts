@@ -12,8 +12,9 @@ import type { Words } from '../../testing/families/family.ts';
 import { addressesFor, jsonOf, paxosctl, succeeded } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { RespConnection, valueOf } from '../../testing/resp-connection.ts';
+import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { destinationAt, replyAt } from './testing/past-state.ts';
-import { archiveDirectory, RunningArchiver } from './testing/running-archiver.ts';
+import { RunningArchiver } from './testing/running-archiver.ts';
 
 const ROUNDS = Number(process.env['PAXOSKV_TEST_ROUNDS'] ?? 16);
 
@@ -93,7 +94,7 @@ const lasting = (keys: readonly string[]): string[] =>
 test('random moments are restored with every key, after kills of leaders and of two archivers that run at once', async (t) => {
   t.diagnostic(`seed ${SEED}`);
   const cluster = await RealCluster.start(t);
-  const archive = archiveDirectory();
+  const archive = scratchDirectory();
   const start = (): Promise<RunningArchiver> =>
     RunningArchiver.start(t, cluster, ['--to', archive, '--keep', '1000']);
   let [older, newer] = await Promise.all([start(), start()]);
@@ -132,7 +133,7 @@ test('random moments are restored with every key, after kills of leaders and of 
   }
 
   const [timeMs, keys] = picked[0] ?? assert.fail();
-  const [directory, portBase] = [archiveDirectory(), await freePortBase(1)];
+  const [directory, portBase] = [scratchDirectory(), await freePortBase(1)];
   const into = ['--dir', path.join(directory, 'replica-0'), ...addressesFor(portBase, 1), '--output=json'];
   const said = succeeded(
     await paxosctl(['restore', '--from', archive, '--time', new Date(timeMs).toISOString(), ...into]),
@@ -144,7 +145,7 @@ test('random moments are restored with every key, after kills of leaders and of 
 
 test('a large value and another database are restored from the log and from a backup', async (t) => {
   const cluster = await RealCluster.start(t, 1);
-  const archive = archiveDirectory();
+  const archive = scratchDirectory();
   const archiver = await RunningArchiver.start(t, cluster, ['--to', archive, '--keep', '1000']);
   await archiver.caughtUp();
   const value = randomBytes(12 * 2 ** 20).toString('latin1');

@@ -13,8 +13,9 @@ import { flipBit } from '../../testing/flip-bit.ts';
 import { execute } from '../../testing/keys-of-all-types.ts';
 import { jsonOf, paxosctl, succeeded } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
+import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { destinationAt, replyAt } from './testing/past-state.ts';
-import { archiveDirectory, RunningArchiver } from './testing/running-archiver.ts';
+import { RunningArchiver } from './testing/running-archiver.ts';
 
 const DAMAGES: readonly ((file: string) => void)[] = [
   (file) => flipBit(file, 40),
@@ -33,7 +34,7 @@ async function noteTime(directory: string, cluster: string, last: number, timeMs
 }
 
 test('an archive with a backup, a write, another backup and two more writes', async (t) => {
-  const [cluster, from] = [await RealCluster.start(t, 1), archiveDirectory()];
+  const [cluster, from] = [await RealCluster.start(t, 1), scratchDirectory()];
   const archiver = await RunningArchiver.start(t, cluster, ['--to', from]);
   await archiver.caughtUp();
   for (const count of [1, 2, 3]) {
@@ -104,7 +105,7 @@ test('an archive with a backup, a write, another backup and two more writes', as
   await t.test('tells a script of damage, and which moment was restored', async () => {
     const copy = copyWith(truncateSync, `backups/${second}.backup`);
     const said = succeeded(
-      await paxosctl(['restore', '--from', copy, '--dir', archiveDirectory(), '--output=json']),
+      await paxosctl(['restore', '--from', copy, '--dir', scratchDirectory(), '--output=json']),
     );
     assert.match(said.error, /^{"warning":.*is damaged/);
     assert.ok((jsonOf(said) as [{ time: string }])[0].time >= (windows[0]?.to ?? assert.fail()));
@@ -118,7 +119,7 @@ test('an archive with a backup, a write, another backup and two more writes', as
   });
 
   await t.test('is restored over an interrupted restore, but never over a replica', async () => {
-    const directory = archiveDirectory();
+    const directory = scratchDirectory();
     const restore = ['restore', '--from', from, '--dir', directory];
     const [log, marker] = [
       path.join(directory, 'log-000000000001'),

@@ -15,8 +15,9 @@ import { execute } from '../../testing/keys-of-all-types.ts';
 import { paxosctl, succeeded } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { startS3, withoutS3 } from '../../testing/s3-server.ts';
+import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { destinationAt, replyAt } from './testing/past-state.ts';
-import { archiveDirectory, RunningArchiver } from './testing/running-archiver.ts';
+import { RunningArchiver } from './testing/running-archiver.ts';
 
 const MEBIBYTE = 1024 * 1024;
 const LARGE = randomBytes(9 * MEBIBYTE);
@@ -76,7 +77,7 @@ async function keepsFilesWhole(destination: Destination): Promise<void> {
 }
 
 test('a directory has a file whole or not at all', () =>
-  keepsFilesWhole(destinationAt(path.join(archiveDirectory(), 'not/yet'))));
+  keepsFilesWhole(destinationAt(path.join(scratchDirectory(), 'not/yet'))));
 
 test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async (t) => {
   const { endpoint, bucket, environment: keys } = await startS3(t);
@@ -141,7 +142,7 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
   });
 
   await t.test('takes keys from files, as they are at each request', async () => {
-    const directory = archiveDirectory();
+    const directory = scratchDirectory();
     const mounted = destinationAt(root, {}, '--s3-endpoint', endpoint, '--s3-credentials-dir', directory);
     await assert.rejects(mounted.list('none/'), /must have AWS_ACCESS_KEY_ID/);
     for (const [name, value] of Object.entries(keys)) writeFileSync(path.join(directory, name), `${value}\n`);
@@ -218,7 +219,7 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
     await archiver.until('all works', ({ errors }) => Object.values(errors).every((error) => error === null));
     assert.equal(await replyAt(destinationAt(url, direct), {}, 'GET', 'written'), 'meanwhile');
     const said = succeeded(
-      await paxosctl(['restore', '--from', url, '--dir', archiveDirectory()], { environment: direct }),
+      await paxosctl(['restore', '--from', url, '--dir', scratchDirectory()], { environment: direct }),
     );
     assert.match(said.error, /: 1 keys/);
     assert.ok(!archiver.printed.includes(keys.AWS_SECRET_ACCESS_KEY));

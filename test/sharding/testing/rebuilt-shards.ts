@@ -1,18 +1,15 @@
 /** Starts shards from restored or recovered directories, and checks who serves which keys. */
 import assert from 'node:assert/strict';
-import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { freePortBase } from '../../../node/local/free-ports.ts';
-import { archiveDirectory } from '../../paxosctl/archive/testing/running-archiver.ts';
 import { addressesFor, paxosctl, type Said, succeeded } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { call, connectTo } from '../../testing/redis-contents.ts';
 import type { ReplyValue } from '../../testing/resp-connection.ts';
+import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { Site } from '../../testing/standby.ts';
 import { untilSwept } from '../../testing/stepped-split.ts';
-
-const PARENT = archiveDirectory();
 
 /** Runs `paxosctl restore` or `paxosctl recover`, and starts the one replica that it creates. */
 export async function rebuilt(
@@ -27,7 +24,7 @@ export async function rebuiltAt(
   portBase: number,
   args: readonly string[],
 ): Promise<{ site: Site; said: Said }> {
-  const directory = mkdtempSync(path.join(PARENT, 'shard-'));
+  const directory = scratchDirectory();
   const place = [args[0] === 'recover' ? '--into' : '--dir', path.join(directory, 'replica-0')];
   const said = succeeded(await paxosctl([...args, ...place, ...addressesFor(portBase, 1)]));
   return { site: new Site(t, await RealCluster.start(t, 1, { directory, portBase })), said };

@@ -2,9 +2,6 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { type ArchiveStatus, parseArchiveStatus } from '../../../../node/lib/admin-api/archive-status.ts';
 import { inTime } from '../../../../node/src/testing/eventually.ts';
@@ -12,13 +9,6 @@ import { freePort } from '../../../../node/src/net/free-port.ts';
 import { PROGRAM, withoutOurs } from '../../../testing/paxosctl.ts';
 import type { RealCluster } from '../../../testing/real-cluster.ts';
 import { poll } from '../../../testing/poll.ts';
-
-/** The directory is removed only when no archiver can write to it any more. */
-export function archiveDirectory(): string {
-  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-archive-'));
-  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
 
 export class RunningArchiver {
   readonly url: string;

@@ -1,17 +1,7 @@
-/** Directories and single requests for the tests of seeding and of the offline tools. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+/** Sends requests to a port, or to the first replica of a cluster. */
+import assert from 'node:assert/strict';
 import type { RealCluster } from '../../testing/real-cluster.ts';
 import { type ReplyValue, RespConnection, valueOf } from '../../testing/resp-connection.ts';
-
-const PARENT = mkdtempSync(path.join(tmpdir(), 'paxoskv-standby-'));
-process.once('exit', () => rmSync(PARENT, { recursive: true, force: true, maxRetries: 5 }));
-
-/** The directory is removed only when the processes of all tests have been stopped. */
-export function scratchDirectory(): string {
-  return mkdtempSync(path.join(PARENT, 'scratch-'));
-}
 
 /** Sends the requests on a new connection, and returns the last reply. An error becomes its text. */
 export async function replyOf(
@@ -29,9 +19,9 @@ export async function staleValue(target: RealCluster | number, key: string): Pro
   return await replyOf(target, ['READONLY'], ['GET', key]);
 }
 
-export async function refusesWrites(target: RealCluster | number): Promise<boolean> {
+export async function assertRefusesWrites(target: RealCluster | number): Promise<void> {
   const reply = await replyOf(target, ['SET', 'refused', 'no']);
-  return typeof reply === 'string' && reply.startsWith('READONLY ');
+  assert.ok(typeof reply === 'string' && reply.startsWith('READONLY '), 'OnePrimary');
 }
 
 export async function storeMebibytes(target: RealCluster | number, length: number): Promise<void> {
