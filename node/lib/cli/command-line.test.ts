@@ -128,3 +128,7 @@ test('describeOptions() lists every option with its default', () => {
     ),
   );
 });
+
+test('an option without a short form cannot be given as -undefined', () => {
+  refuses(() => parse('-undefined'), 'option must be one that --help lists: it is "-undefined"');
+});

@@ -149,7 +149,9 @@ export class CommandLine {
   }
 
   #accept(typed: string, value: string | undefined, inline: boolean | undefined): void {
-    const spec = this.#specs.find(({ name, short }) => typed === `--${name}` || typed === `-${short}`);
+    const spec = this.#specs.find(
+      ({ name, short }) => typed === `--${name}` || (short !== undefined && typed === `-${short}`),
+    );
     if (spec === undefined) {
       throw new InvalidInput('option', typed, `must be one that --help lists${this.suggestOption(typed)}`);
     }

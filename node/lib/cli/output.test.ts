@@ -93,3 +93,15 @@ test('a value is escaped for a terminal, and exact for a pipe', () => {
     assert.equal(out.join(''), isTerminal ? `a\n${ESCAPED}\n` : `a\n${HOSTILE}`);
   }
 });
+
+test('tableOf() accepts more rows than a function call can have arguments', () => {
+  const rows = Array.from({ length: 150_000 }, (_, slot) => ({ slot }));
+  const table = tableOf(rows, [{ field: 'slot', align: 'right' }]);
+  assert.equal(table.slice(0, 14), '  SLOT\n     0\n');
+  assert.equal(table.slice(-7), '149999\n');
+});
+
+test('tableOf() shows a text that is also the name of a property of every object', () => {
+  const rows = [{ name: 'constructor' }, { name: '__proto__' }];
+  assert.equal(tableOf(rows, [{ field: 'name' }]), 'NAME\nconstructor\n__proto__\n');
+});

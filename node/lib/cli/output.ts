@@ -96,7 +96,9 @@ export function tableOf(rows: readonly Row[], columns: readonly Column[]): strin
     columns.map((column) => column.heading ?? column.field.toUpperCase()),
     ...rows.map((row) => columns.map((column) => escapeControls(cellText(row[column.field], column.names)))),
   ];
-  const widths = columns.map((_, index) => Math.max(...cells.map((line) => line[index]?.length ?? 0)));
+  const widths = columns.map((_, index) =>
+    cells.reduce((widest, line) => Math.max(widest, line[index]?.length ?? 0), 0),
+  );
   const lines = cells.map((line) =>
     line
       .map((cell, index) =>
@@ -114,7 +116,7 @@ function cellText(value: unknown, names: Readonly<Record<string, string>> = {}):
   if (value === null || value === undefined) return '-';
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
   if (Array.isArray(value)) return value.length === 0 ? '' : value.map(String).join('; ');
-  if (typeof value === 'string') return names[value] ?? value;
+  if (typeof value === 'string') return Object.hasOwn(names, value) ? (names[value] as string) : value;
   return typeof value === 'number' ? String(value) : JSON.stringify(value);
 }
 
