@@ -101,7 +101,7 @@ export function parseArchivedBackup(fields: ResponseFields): ArchivedBackup {
 
 function parseRunning(fields: ResponseFields): RunningBackup {
   return {
-    phase: fields.text('phase', /^(?:writing|verifying)$/) as RunningBackup['phase'],
+    phase: fields.oneOf('phase', ['writing', 'verifying']),
     startedAt: fields.text('startedAt', TIME),
     bytes: fields.number('bytes'),
     totalBytes: fields.number('totalBytes'),

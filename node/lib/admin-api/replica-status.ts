@@ -9,7 +9,8 @@ import type { ReplicationStatus } from './replication.ts';
 import { CLUSTER_ID, readReplicationStatus } from './replication-responses.ts';
 
 /** A `stranger` has not joined a cluster yet. */
-export type Role = 'stranger' | 'follower' | 'candidate' | 'leader';
+const ROLES = ['stranger', 'follower', 'candidate', 'leader'] as const;
+export type Role = (typeof ROLES)[number];
 
 export interface MemberAddresses {
   readonly host: string;
@@ -99,7 +100,6 @@ export interface ReplicaStatus extends Capacity {
   readonly changeUnderWay: boolean | undefined;
 }
 
-const ROLE = /^(?:stranger|follower|candidate|leader)$/;
 const REPLICA_ID = /^[0-9a-f]{12}$/;
 const BALLOT = /^\d+\.[0-9a-f]{12}$/;
 
@@ -116,7 +116,7 @@ export function parseReplicaStatus(response: unknown): ReplicaStatus {
     version: fields.numberOrNull('version'),
     id: fields.text('id', REPLICA_ID),
     cluster: fields.textOrNull('cluster', CLUSTER_ID),
-    role: fields.text('role', ROLE) as Role,
+    role: fields.oneOf('role', ROLES),
     leader: fields.textOrNull('leader', REPLICA_ID),
     ballot: fields.text('ballot', BALLOT),
     promised: fields.text('promised', BALLOT),
@@ -160,22 +160,25 @@ function parseDigest(fields: ResponseFields): ReplicaStatus['digest'] {
 }
 
 function parseMember(fields: ResponseFields): MemberStatus {
-  const addresses = fields.object('addresses');
   return {
     id: fields.text('id', REPLICA_ID),
     voter: fields.boolean('voter'),
-    addresses: {
-      host: addresses.text('host'),
-      peerPort: addresses.number('peerPort'),
-      redisPort: addresses.number('redisPort'),
-      clusterPort: addresses.number('clusterPort'),
-      httpPort: addresses.number('httpPort'),
-      adminPort: addresses.number('adminPort'),
-    },
+    addresses: readMemberAddresses(fields.object('addresses')),
     connected: fields.boolean('connected'),
     lagSlots: fields.numberOrNull('lagSlots'),
     ...(fields.has('caughtUp') ? { caughtUp: fields.boolean('caughtUp') } : {}),
     roundTripMs: fields.numberOrNull('roundTripMs'),
+  };
+}
+
+export function readMemberAddresses(fields: ResponseFields, hostPattern?: RegExp): MemberAddresses {
+  return {
+    host: fields.text('host', hostPattern),
+    peerPort: fields.number('peerPort'),
+    redisPort: fields.number('redisPort'),
+    clusterPort: fields.number('clusterPort'),
+    httpPort: fields.number('httpPort'),
+    adminPort: fields.number('adminPort'),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Parses the responses of `/v1/shard` and `/v1/shards`. */
 import { readSlotRange } from './ownership-responses.ts';
+import { readMemberAddresses } from './replica-status.ts';
 import { readReplicationStatus } from './replication-responses.ts';
 import { ResponseFields } from './response-fields.ts';
 import type { ShardMember, ShardReport, ShardsOverview, ShardView } from './shards.ts';
@@ -51,11 +52,6 @@ function readMember(fields: ResponseFields): ShardMember {
     id: fields.text('id'),
     isVoter: fields.boolean('isVoter'),
     isHealthy: fields.boolean('isHealthy'),
-    host: fields.text('host', HOST),
-    redisPort: fields.number('redisPort'),
-    clusterPort: fields.number('clusterPort'),
-    httpPort: fields.number('httpPort'),
-    adminPort: fields.number('adminPort'),
-    peerPort: fields.number('peerPort'),
+    ...readMemberAddresses(fields, HOST),
   };
 }

@@ -1,18 +1,13 @@
 /** The responses of `/v1/shard` and `/v1/shards`, through which the shards of a cluster find each other. */
 import type { SlotRange } from '../sharding/ownership.ts';
+import type { MemberAddresses } from './replica-status.ts';
 import type { ReplicationStatus } from './replication.ts';
 
-export interface ShardMember {
+export interface ShardMember extends MemberAddresses {
   readonly id: string;
   readonly isVoter: boolean;
   /** False if the member is known to be down. */
   readonly isHealthy: boolean;
-  readonly host: string;
-  readonly redisPort: number;
-  readonly clusterPort: number;
-  readonly httpPort: number;
-  readonly adminPort: number;
-  readonly peerPort: number;
 }
 
 /** What one replica knows about its own shard. It needs no quorum, and so it may be outdated. */

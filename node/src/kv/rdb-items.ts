@@ -1,6 +1,7 @@
 /** Presents the records and the function libraries of a store as the items of an RDB file. */
 import type { FileItem } from '../redis/rdb/encoder/file.ts';
 import type { SourceValue } from '../redis/rdb/encoder/source-value.ts';
+import { contentsOfValue } from './collections/collection-value.ts';
 import type { StoreView } from './database/store-view.ts';
 import { piecesPlace, StringPieces } from './database/strings/string-pieces.ts';
 import { type OpenSequence, storedCollection } from './dump/stored-value.ts';
@@ -35,7 +36,7 @@ export function keyItem(database: number, stored: StoredKey, open: OpenSequence,
 
 function sourceOf({ type, value }: StoredKey, open: OpenSequence, atMs: number): SourceValue {
   if (type === 'string') return { type, text: value };
-  if (type !== 'pieces') return storedCollection(type, value, open, atMs);
+  if (type !== 'pieces') return storedCollection(type, contentsOfValue(value), open, atMs);
   const { root, length } = piecesPlace(value);
   const pieces = new StringPieces(open(root), length);
   return { type: 'string', text: { length, slice: (from, to) => pieces.read(from, to) } };

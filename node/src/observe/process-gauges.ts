@@ -52,7 +52,7 @@ export function registerMachineGauges(registry: Registry, sources: MachineSource
   });
   const unwritten: Gauge = new Gauge({
     name: 'paxoskv_log_unwritten_bytes',
-    help: 'Memory used by log records that are not yet on disk; above 64 MiB the replica neither accepts nor proposes entries',
+    help: 'Memory used by log records that are not yet on disk; above a limit that grows with its memory, up to 64 MiB, the replica neither accepts nor proposes entries',
     registers,
     collect: () => unwritten.set(sources.unwrittenBytes()),
   });

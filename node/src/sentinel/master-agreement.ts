@@ -19,7 +19,6 @@ export interface MasterAgreementOptions {
   readonly replica: Pick<ReplicaApi, 'status' | 'definitions'>;
   /** A replica that is cut off stays ready, but must not call back the clients that it has disconnected. */
   readonly availability?: { readonly isCutOff: boolean };
-  /** Other queries still reach the function that answers them when this object is created. */
   readonly queries: PeerQueryApi;
   /** Undefined if the Sentinel port is off. `masterAddress` leads to all replicas, and is named instead. */
   readonly sentinel: { readonly masterAddress: Endpoint | undefined } | undefined;

@@ -1,5 +1,6 @@
 /** Sends requests to the admin ports of other shards, with this replica's cluster secret and TLS files. */
 import { HttpClient, type HttpRequest, type HttpResponse } from '../../lib/admin-api/http-client.ts';
+import { sendToPeer } from '../../lib/admin-api/peer-request.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import { RELAYED_MESSAGE_BYTES_MAX } from '../pubsub/limits.ts';
 import type { Tls } from '../tls/tls.ts';
@@ -33,21 +34,13 @@ export class ShardClient {
     const { secrets, tls } = this.#credentials;
     const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(address) ?? [];
     if (host === undefined) throw new Error('the address must have the form HOST:PORT');
-    const target = {
-      host,
-      port: Number(port),
-      tls: tls?.dialOptions(host),
-      plaintextFallback: tls?.allowsPlaintext,
-    };
-    // While the secret is being replaced, a replica may accept only one of the two.
-    for (const secret of secrets?.linking ?? [undefined]) {
-      const response = await this.#http.send({ ...target, secret: secret?.reveal() }, request);
-      const { status, body } = response;
-      if (status < 300) return response;
-      if (status !== 401)
-        throw new Error(`HTTP status ${status}: ${body.toString('utf8', 0, QUOTED_BYTES_MAX).trim()}`);
-    }
-    throw new Error('the cluster secret was rejected; all shards must have the same one');
+    const target = { host, port: Number(port), tls, secrets: secrets?.linking };
+    const accepted = await sendToPeer(this.#http, target, request);
+    if (accepted === undefined)
+      throw new Error('the cluster secret was rejected; all shards must have the same one');
+    const { status, body } = accepted.response;
+    if (status < 300) return accepted.response;
+    throw new Error(`HTTP status ${status}: ${body.toString('utf8', 0, QUOTED_BYTES_MAX).trim()}`);
   }
 
   close(): void {

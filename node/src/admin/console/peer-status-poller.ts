@@ -1,5 +1,6 @@
 /** Polls the other members for their status, using the cluster secret and the TLS files of this replica. */
-import { HttpClient, type HttpResponse } from '../../../lib/admin-api/http-client.ts';
+import { HttpClient } from '../../../lib/admin-api/http-client.ts';
+import { sendToPeer } from '../../../lib/admin-api/peer-request.ts';
 import type { MemberStatus } from '../../../lib/admin-api/replica-status.ts';
 import type { Secret } from '../../auth/secret.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
@@ -26,7 +27,7 @@ export interface PeerStatusPollerOptions {
 class PolledMember {
   latest: Asked | undefined;
   missed = 0;
-  /** The secret that the member accepted last. */
+  /** The secret that the member accepted last. It is tried first. */
   secret: Secret | undefined;
 }
 
@@ -66,42 +67,24 @@ export class PeerStatusPoller {
   }
 
   async #fetchStatus(member: MemberStatus, polled: PolledMember): Promise<Asked> {
+    const { host, adminPort: port } = member.addresses;
+    const secrets = this.#options.secrets?.linking.toSorted(
+      (a, b) => Number(b === polled.secret) - Number(a === polled.secret),
+    );
+    const target = { host, port, tls: this.#options.tls, secrets };
     // The attempts with all secrets share one deadline.
     const deadline = AbortSignal.timeout(TIMEOUT_MS);
     try {
-      const response = await this.#sendAuthorized(member, polled, deadline);
-      if (response === undefined) return { kind: 'refused', why: 'it answers 401' };
+      const accepted = await sendToPeer(this.#http, target, { path: PATH, signal: deadline });
+      if (accepted === undefined) return { kind: 'refused', why: 'it answers 401' };
+      const { response, secret } = accepted;
+      polled.secret = secret;
       return response.status === 200
         ? { kind: 'answer', status: parseConsoleStatus(JSON.parse(response.body.toString('utf8'))) }
         : { kind: 'silent', why: `it returns HTTP status ${response.status}` };
     } catch (error) {
       return { kind: 'silent', why: deadline.aborted ? TIMED_OUT : reasonOf(error) };
     }
-  }
-
-  /** Tries each secret, starting with the last accepted one. Returns undefined if the member rejects all. */
-  async #sendAuthorized(
-    { addresses: { host, adminPort } }: MemberStatus,
-    polled: PolledMember,
-    signal: AbortSignal,
-  ): Promise<HttpResponse | undefined> {
-    const { secrets, tls } = this.#options;
-    const current = secrets?.linking ?? [undefined];
-    const order = [...current].toSorted((a, b) => Number(b === polled.secret) - Number(a === polled.secret));
-    for (const secret of order) {
-      const target = {
-        host,
-        port: adminPort,
-        tls: tls?.dialOptions(host),
-        plaintextFallback: tls?.allowsPlaintext,
-        secret: secret?.reveal(),
-      };
-      const response = await this.#http.send(target, { path: PATH, signal });
-      if (response.status === 401) continue;
-      polled.secret = secret;
-      return response;
-    }
-    return undefined;
   }
 }
 

@@ -5,7 +5,7 @@ import { inChunks, type Pieces } from '../../redis/rdb/encoder/pieces.ts';
 import type { SourceValue } from '../../redis/rdb/encoder/source-value.ts';
 import { encodeValue } from '../../redis/rdb/encoder/value.ts';
 import type { RdbTarget } from '../../redis/rdb/versions.ts';
-import { elementPlaces, valueOfContents } from '../collections/collection-value.ts';
+import { elementPlaces } from '../collections/collection-value.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { STEP_COST } from '../limits.ts';
@@ -31,7 +31,7 @@ function sourceOf({ strings, collections, expiryCutoffMs }: Keyspace, record: Ke
   if (type !== 'string')
     return storedCollection(
       type,
-      valueOfContents(collections.read(record)),
+      collections.read(record),
       (root) => collections.sequence(root),
       expiryCutoffMs,
     );

@@ -4,7 +4,7 @@
  */
 import type { Text } from '../../redis/rdb/encoder/pieces.ts';
 import type { Counted, SourceHash, SourceMember, SourceValue } from '../../redis/rdb/encoder/source-value.ts';
-import { elementPlaces, packedElements } from '../collections/collection-value.ts';
+import { type Contents, packedElements } from '../collections/collection-value.ts';
 import { HASH_RULES } from '../collections/hash.ts';
 import { HASH_BYTES } from '../collections/named/named-entries.ts';
 import { PackedElements } from '../collections/named/packed-elements.ts';
@@ -26,13 +26,16 @@ export type OpenSequence = (root: SequenceRoot) => Sequence;
 /** Opens the sequences immediately, but reads them lazily. Fields that have expired at `atMs` are absent. */
 export function storedCollection(
   type: CollectionType,
-  value: string,
+  contents: Contents,
   open: OpenSequence,
   atMs: number,
 ): SourceValue {
-  const places = elementPlaces(value);
-  if (places === undefined) return packedCollection(type, value, atMs);
-  const [entries, second, third] = places.roots.map((root) => open(root)) as [Sequence, Sequence?, Sequence?];
+  if (typeof contents === 'string') return packedCollection(type, contents, atMs);
+  const [entries, second, third] = contents.roots.map((root) => open(root)) as [
+    Sequence,
+    Sequence?,
+    Sequence?,
+  ];
   switch (type) {
     case 'list':
       return { type, ...countedIn(entries, (entry): Text => entry) };
@@ -43,7 +46,7 @@ export function storedCollection(
     case 'hash':
       return largeHash(entries, second && third && new ManyMembers(second, third), atMs);
     default:
-      return largeStream(places.own, entries, second);
+      return largeStream(contents.own, entries, second);
   }
 }
 
