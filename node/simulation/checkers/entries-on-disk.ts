@@ -9,6 +9,7 @@ import { segmentNumber } from '../../src/storage/segments/segment.ts';
 import type { Disk } from '../disk/disk.ts';
 
 export function entriesOnDisk(disk: Disk, from: Slot, through: Slot): Entry[] {
+  if (from > through) return [];
   const entries = new Map<Slot, Entry>();
   const segments = [...disk.directory.names].flatMap(([name, inode]) => {
     const number = segmentNumber(name);

@@ -13,6 +13,7 @@ import { Failure } from '../../src/replica/replica-api.ts';
 import type { ChosenLog } from './agreement-checker.ts';
 import { hasEvictionSettings } from '../clients/eviction-calls.ts';
 import { EvictionChecker } from './eviction-checker.ts';
+import { isSameReply, replyText } from './same-reply.ts';
 import { Violation } from './violation.ts';
 import type { History, Operation } from './history.ts';
 import { type NaiveChange, NaiveStore } from '../model/naive-store.ts';
@@ -198,9 +199,9 @@ export class ReplyChecker {
 }
 
 function difference(slot: Slot, operation: Operation, reply: unknown): Violation | undefined {
-  const seen = text(operation.outcome);
-  const expected = text(reply);
-  if (seen === expected) return undefined;
+  if (isSameReply(operation.outcome, reply)) return undefined;
+  const seen = replyText(operation.outcome);
+  const expected = replyText(reply);
   return new Violation(
     `Replies: ${describe(operation)} at slot ${slot} returned ${seen}, but the naive store returned ${expected}`,
   );
@@ -217,8 +218,4 @@ function isSame(operation: Operation, command: Command): boolean {
 function describe(operation: Operation): string {
   const words = operation.args.map((arg) => JSON.stringify(arg)).join(' ');
   return `command ${operation.code} ${words} of client ${operation.client} sent at ${operation.calledAtMs.toFixed(3)} ms`;
-}
-
-function text(value: unknown): string {
-  return JSON.stringify(value, (_key, part: unknown) => (typeof part === 'bigint' ? Number(part) : part));
 }

@@ -170,9 +170,10 @@ export class VoteChecker {
    */
   #noteMark(id: ReplicaId, { ballot, mark }: { ballot: Ballot; mark: Slot }, chosen: Slot): void {
     const told = this.#toldBy(id);
-    const known = told.marks.get(ballotText(ballot)) ?? 0;
+    const key = ballotText(ballot);
+    const known = told.marks.get(key) ?? 0;
     if (mark <= known) return;
-    told.marks.set(ballotText(ballot), mark);
+    told.marks.set(key, mark);
     for (let slot = Math.max(known, chosen, this.#chosen.last) + 1; slot <= mark; slot += 1) {
       told.accepted.set(slot, ballot);
     }

@@ -14,6 +14,7 @@ import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import type { Machine } from '../cluster/machine.ts';
 import type { Random } from '../random.ts';
 import type { Time } from '../cluster/time.ts';
+import { isSameReply } from '../checkers/same-reply.ts';
 import { Violation } from '../checkers/violation.ts';
 
 export const CHANNEL = 'news';
@@ -55,7 +56,7 @@ class Listener implements Subscriber {
       present === null &&
       Array.isArray(cached) &&
       (cached[4] !== 0 || (cached[5] === 'hash' && this.#holdsExpiredKey()));
-    if (cached !== undefined && !hasEnded && JSON.stringify(cached) !== JSON.stringify(present)) {
+    if (cached !== undefined && !hasEnded && !isSameReply(cached, present)) {
       throw new Violation(`CacheIsTold: ${key} has changed without an invalidation`);
     }
     this.#cache.set(key, present);

@@ -8,6 +8,9 @@ const SETTING_BYTES = 96;
 
 export class NaiveEviction {
   readonly #settings = new Map<string, string>();
+  /** The settings of single databases, by database. They are read after every command. */
+  readonly #policies = new Map<number, string>();
+  readonly #quotas = new Map<number, number>();
 
   get bytes(): number {
     return [...this.#settings].reduce(
@@ -19,16 +22,18 @@ export class NaiveEviction {
   /** With the arguments of `CONFIG`, for one setting. */
   configure([, name = '', text = '']: readonly string[]): Reply {
     this.#settings.set(name, text);
+    const [, database, setting] = /^db(\d+)-(.+)$/.exec(name) ?? [];
+    if (setting === 'maxmemory-policy') this.#policies.set(Number(database), text);
+    if (setting === 'maxmemory') this.#quotas.set(Number(database), Number(text) || Infinity);
     return OK;
   }
 
   policyOf(database: number): string {
-    const own = this.#settings.get(`db${database}-maxmemory-policy`);
-    return own ?? this.#settings.get('maxmemory-policy') ?? 'noeviction';
+    return this.#policies.get(database) ?? this.#settings.get('maxmemory-policy') ?? 'noeviction';
   }
 
   quotaOf(database: number): number {
-    return Number(this.#settings.get(`db${database}-maxmemory`) ?? 0) || Infinity;
+    return this.#quotas.get(database) ?? Infinity;
   }
 
   allows(database: number, hasDeadline: boolean): boolean {

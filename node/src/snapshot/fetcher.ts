@@ -56,6 +56,8 @@ interface Transfer {
   part: SnapshotPart | undefined;
   /** The bytes before this offset were already in the file when the transfer began. */
   resumedAt: number;
+  /** Receives those bytes. Most transfers have none, and need no buffer. */
+  readBuffer: Uint8Array | undefined;
   /** The bytes before this offset have been requested, or were already in the file. */
   next: number;
   /** The pieces that are requested but not yet both written and restored, by ascending offset. */
@@ -78,7 +80,6 @@ export class SnapshotFetcher {
   readonly #parts: SnapshotParts;
   readonly #pieceBytes: number;
   readonly #installer: SnapshotInstaller;
-  readonly #readBuffer = new Uint8Array(RESTORE_BYTES);
   #transfer: Transfer | undefined;
   #notBeforeMs = 0;
   #closed = false;
@@ -102,6 +103,7 @@ export class SnapshotFetcher {
       isRestoring: false,
       part: undefined,
       resumedAt: 0,
+      readBuffer: undefined,
       next: 0,
       pieces: new Map(),
       progressAtMs: this.#parts.core.patientMs,
@@ -217,7 +219,8 @@ export class SnapshotFetcher {
     const left = transfer.resumedAt - restore.bytes;
     if (left > 0) {
       transfer.isRestoring = true;
-      const target = this.#readBuffer.subarray(0, left);
+      transfer.readBuffer ??= new Uint8Array(Math.min(left, RESTORE_BYTES));
+      const target = transfer.readBuffer.subarray(0, left);
       part.readInto(restore.bytes, target, (error, bytes) => {
         if (error !== undefined) return this.#failed(transfer, error);
         this.#rewrite(transfer, part, target.subarray(0, bytes));
