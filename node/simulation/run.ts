@@ -1,29 +1,25 @@
 /** Runs one simulation. The seed determines the cluster, the faults and the workload. */
 import { UPLOAD_IDLE_MS_MAX } from '../src/kv/limits.ts';
-import { clearCompiledLibraries } from '../src/kv/scripts/libraries.ts';
-import { clearCompiledScripts } from '../src/kv/scripts/stored-scripts.ts';
-import { Cluster } from './cluster/cluster.ts';
+import type { Cluster } from './cluster/cluster.ts';
+import { drawClusterWorld, form, startNemesis, startOperator } from './cluster-world.ts';
 import type { CopyCounts } from './faults/copied-directories.ts';
 import { endlessKey } from './deadlines.ts';
-import { drawDiskOptions } from './disk/disk.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
-import { drawFaultOptions, type FaultCounts } from './faults/fault-options.ts';
-import { Nemesis } from './faults/nemesis.ts';
+import type { FaultCounts } from './faults/fault-options.ts';
 import { checkSickDisks } from './faults/sick-disks.ts';
 import { History } from './checkers/history.ts';
 import { hasEvictionSettings } from './clients/eviction-calls.ts';
 import { ChangingSubscribers } from './clients/changing-subscribers.ts';
 import { Listeners } from './clients/listeners.ts';
 import { LivenessChecker } from './checkers/liveness-checker.ts';
-import { Network } from './network/network.ts';
-import { drawNetworkOptions, type NetworkCounts } from './network/network-options.ts';
-import { MembershipChanger, type OperatorCounts } from './faults/membership-changer.ts';
+import type { NetworkCounts } from './network/network-options.ts';
+import type { OperatorCounts } from './faults/membership-changer.ts';
 import { Random } from './random.ts';
 import { checkOnce } from './checkers/once-checker.ts';
 import { ReplyChecker } from './checkers/reply-checker.ts';
-import { Time } from './cluster/time.ts';
+import type { Time } from './cluster/time.ts';
 import { CatchUpChecker } from './catch-up.ts';
-import { Trace } from './trace.ts';
+import { beginRun, within } from './run-context.ts';
 import { WatchChecker } from './checkers/watch-checker.ts';
 import { Watchers, type WatchCounts } from './clients/watchers.ts';
 import { isRolledBack } from './checkers/whole-or-nothing.ts';
@@ -36,16 +32,6 @@ import { Violation } from './checkers/violation.ts';
  */
 const LEASE_READERS = 3;
 
-/** The number of initial members, and the total number of machines. */
-export const SIZES = [
-  [1, 3],
-  [1, 5],
-  [3, 3],
-  [3, 4],
-  [3, 5],
-  [3, 5],
-  [5, 6],
-] as const;
 /** When the faults end, in virtual time. The workload continues a little longer. */
 const CALM_MS = 30_000;
 const LOAD_END_MS = CALM_MS + 3_000;
@@ -74,8 +60,6 @@ const LAST_WRITES_MS_MAX = 5_000;
 const DEADLINES_MS_MAX = 6_000;
 /** The time in which a watcher must receive all changes once the faults have ended. */
 const LEVEL_MS_MAX = 5_000;
-/** A cluster that is not formed by then never will be. */
-const FORMED_MS_MAX = 20_000;
 
 export interface RunResult {
   readonly seed: number;
@@ -113,38 +97,16 @@ export interface RunResult {
   readonly virtualMs: number;
 }
 
-/** The result of a run with gateways or standbys. */
-export interface CountedResult {
-  readonly seed: number;
-  readonly hash: string;
-  /** How often each kind of fault and event has occurred. */
-  readonly counts: Readonly<Record<string, number>>;
-}
-
-export function form(cluster: Cluster, time: Time): void {
-  cluster.begin();
-  while (!cluster.isFormed) {
-    if (time.now > FORMED_MS_MAX) throw new Violation('Liveness: the cluster did not form');
-    time.runUntil(time.now + 10);
-  }
-}
-
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runSeed(seed: number, readable?: (line: string) => void): RunResult {
-  clearCaches();
   const random = new Random(seed);
-  const shape = random.fork('shape');
-  const time = new Time();
-  const trace = new Trace(time, readable);
-  const [founders, machines] = shape.pick(SIZES);
-  const network = new Network(time, random.fork('network'), machines, drawNetworkOptions(shape), trace);
-  const own = random.fork('cluster');
-  const cluster = new Cluster(machines, founders, time, own, network, drawDiskOptions(shape), trace);
+  const world = drawClusterWorld(random, beginRun(readable));
+  const { time, trace, network, cluster, founders } = world;
   const history = new History();
-  form(cluster, time);
+  form(world);
   const startMs = time.now;
-  const nemesis = startNemesis(random, cluster, network, time, trace, startMs + CALM_MS);
-  const operator = startOperator(random, cluster, time, trace, startMs + LOAD_END_MS);
+  const nemesis = startNemesis(random, world, startMs + CALM_MS);
+  const operator = startOperator(random, world, startMs + LOAD_END_MS);
   const requestCounts = new Map<number, number>();
   cluster.copies.begin({ random: random.fork('copies'), untilMs: startMs + CALM_MS, history, requestCounts });
   startClients(random, cluster, time, history, requestCounts, startMs + LOAD_END_MS);
@@ -166,12 +128,12 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
   within(time, LAST_WRITES_MS_MAX, 50, () => servedLogs.fault);
   awaitDeliveries(time, watchers, listeners);
   const checker = checkOutcome(cluster, history, watchers);
-  checkSickDisks({ cluster, network, time }, random.fork('sick disks'));
+  checkSickDisks(world, random.fork('sick disks'));
   return {
     seed,
     hash: trace.hash,
     replicas: founders,
-    machines,
+    machines: cluster.machines.length,
     lease: cluster.options.lease,
     faults: nemesis.counts,
     operator: operator.counts,
@@ -207,9 +169,7 @@ function awaitDeliveries(time: Time, watchers: Watchers, listeners: Listeners): 
 }
 
 function awaitRecovery(cluster: Cluster, time: Time, history: History): void {
-  // A sync that began on a slow disk can last for a minute, long after the fault has ended.
-  const busyMs = Math.max(...cluster.machines.map((machine) => machine.disk.busyMs));
-  within(time, busyMs + RECOVERY_MS_MAX, 500, () => notRecovered(cluster, history));
+  within(time, cluster.diskBusyMs + RECOVERY_MS_MAX, 500, () => notRecovered(cluster, history));
   time.runUntil(time.now + STEADY_MS);
   within(time, SPREAD_MS_MAX, 20, () => notRecovered(cluster, history));
   cluster.checkHeld(1);
@@ -233,51 +193,6 @@ function runLoad(time: Time, history: History, endMs: number): void {
     }
     time.runUntil(time.now + 100);
   }
-}
-
-export function startNemesis(
-  random: Random,
-  cluster: Cluster,
-  network: Network,
-  time: Time,
-  trace: Trace,
-  calmMs: number,
-): Nemesis {
-  const options = drawFaultOptions(
-    random.fork('fault options'),
-    calmMs,
-    cluster.replicaCount,
-    cluster.options.lease,
-  );
-  const disks = cluster.machines.map((machine) => machine.disk);
-  const clocks = cluster.machines.map((machine) => machine.clock);
-  const world = { time, network, disks, clocks, trace };
-  const nemesis = new Nemesis(random.fork('nemesis'), options, cluster, world);
-  nemesis.start();
-  return nemesis;
-}
-
-export function startOperator(
-  random: Random,
-  cluster: Cluster,
-  time: Time,
-  trace: Trace,
-  endMs: number,
-): MembershipChanger {
-  const operator = new MembershipChanger(random.fork('operator'), cluster, time, trace, endMs);
-  operator.start();
-  return operator;
-}
-
-/** Advances time until `fault` reports nothing, and fails if that takes longer than `limitMs`. */
-export function within(time: Time, limitMs: number, stepMs: number, fault: () => string | undefined): void {
-  const untilMs = time.now + limitMs;
-  while (time.now < untilMs && fault() !== undefined) time.runUntil(time.now + stepMs);
-  refuse(fault());
-}
-
-function refuse(fault: string | undefined): void {
-  if (fault !== undefined) throw new Violation(fault);
 }
 
 function startClients(
@@ -346,12 +261,4 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
 
 function isAlive(cluster: Cluster, process: number): boolean {
   return cluster.machines.some((machine) => machine.isUp && machine.incarnation === process);
-}
-
-/**
- * Compiling shortens a replica's turn, so the caches of an earlier run would change the timing of this one.
- */
-export function clearCaches(): void {
-  clearCompiledScripts();
-  clearCompiledLibraries();
 }

@@ -4,7 +4,6 @@
  */
 import assert, { AssertionError } from 'node:assert/strict';
 import { Corruption } from '../../lib/errors.ts';
-import type { MemoryFigures } from '../../src/replica/writes/memory-agreement.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
@@ -12,7 +11,7 @@ import type { Entry } from '../../src/paxos/entry.ts';
 import type { CopiedDirectory } from '../../src/replica/members/quarantine-monitor.ts';
 import { contentDigestOf } from '../../src/snapshot/format/content-digest.ts';
 import type { SnapshotSizes } from '../../src/snapshot/keeper.ts';
-import { VERSION, SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
+import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { ChosenLog } from '../checkers/agreement-checker.ts';
 import { checkVersionIsSupported } from '../checkers/supported-version.ts';
 import { Violation } from '../checkers/violation.ts';
@@ -113,6 +112,11 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
 
   get replicaCount(): number {
     return this.machines.length;
+  }
+
+  /** A sync that began on a slow disk can last for a minute, long after the fault has ended. */
+  get diskBusyMs(): number {
+    return Math.max(...this.machines.map(({ disk }) => disk.busyMs));
   }
 
   /** Starts every machine and, once all have an id, bootstraps the cluster with the first of them. */
@@ -245,10 +249,6 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     if (!this.placement.lost.has(id) && !this.copies.hasForgotten(id))
       this.#voteChecker.checkMemory(id, replica.core);
     this.checkHeld(status.applied + 1);
-    replica.peerRegistry.onNeighbours((neighbours) => {
-      machine.meet(neighbours);
-      for (const other of this.machines) other.reviewLinks();
-    });
   }
 
   /** Checks that a quorum holds every slot from `from` on that any replica has applied. */
@@ -269,10 +269,11 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
    * Mirrors the handshake of real links: a replica that knows the other one dials it, and both check each
    * other's hello.
    */
-  mayLink(machine: Machine, peer: ReplicaId): boolean {
-    const other = this.#machineOf(peer);
+  mayLink(machine: Machine, other: Machine): boolean {
     const { replica, id } = machine;
-    if (replica === undefined || other?.replica === undefined || id === undefined) return false;
+    const peer = other.id;
+    if (replica === undefined || other.replica === undefined || id === undefined || peer === undefined)
+      return false;
     const dialled = other.dials(machine.addresses.host);
     if (!machine.knows(peer) && !other.knows(id) && !dialled) return false;
     const verdict = replica.peerRegistry.judge(peer, other.replica.peerRegistry.diskState);
@@ -283,7 +284,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
 
   /** Cuts the link to a removed member after it has had time to learn of its removal. */
   part(machine: Machine, peer: ReplicaId): void {
-    const other = this.#machineOf(peer);
+    const other = this.machines.find(({ id }) => id === peer);
     machine.unlink(peer);
     if (machine.id !== undefined) other?.unlink(machine.id);
     machine.reviewLinks();
@@ -294,25 +295,6 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     const sizes = this.#snapshotSizes[place];
     assert(sizes !== undefined);
     return sizes;
-  }
-
-  supports(peer: ReplicaId): number {
-    return this.#machineOf(peer)?.supports ?? VERSION_OLDEST;
-  }
-
-  memoryFigures(peer: ReplicaId): MemoryFigures {
-    const machine = this.#machineOf(peer);
-    return machine === undefined || machine.supports < SINCE.scriptMemory
-      ? {}
-      : { scriptMemory: machine.affordableScriptBytes, dataMemory: machine.dataBytes };
-  }
-
-  clusterOf(peer: ReplicaId): string | undefined {
-    return this.#machineOf(peer)?.replica?.peerRegistry.cluster;
-  }
-
-  #machineOf(id: ReplicaId): Machine | undefined {
-    return this.machines.find((machine) => machine.id === id);
   }
 
   died(machine: Machine, error: Error): void {

@@ -51,6 +51,7 @@ const COPIES_BYTES_CHOICES = [64, 2 ** 28];
 
 export interface MachineOwner {
   readonly options: ClusterOptions;
+  readonly machines: readonly Machine[];
   /** The memory that every process can afford for scripts. By default, each has a random amount. */
   readonly scriptMemoryBytes?: number;
   /** Distinguishes the host names of several clusters. */
@@ -61,13 +62,7 @@ export interface MachineOwner {
   /** The replica has recovered and is running. */
   started(machine: Machine): void;
   /** Whether the handshake of real links would let these two replicas connect. */
-  mayLink(machine: Machine, peer: ReplicaId): boolean;
-  /** The newest version that a peer supports, as its hello would report. */
-  supports(peer: ReplicaId): number;
-  /** The memory that a peer can afford for scripts, as its hello would say. */
-  memoryFigures(peer: ReplicaId): MemoryFigures;
-  /** The cluster that a peer belongs to, as its hello would report. */
-  clusterOf(peer: ReplicaId): string | undefined;
+  mayLink(machine: Machine, other: Machine): boolean;
   /** A removed member's link to this machine has been kept long enough. */
   part(machine: Machine, peer: ReplicaId): void;
   /** The replica is sending a frame. */
@@ -224,6 +219,7 @@ export class Machine {
         this.#started = started;
         started.replica.versionUpgrade.note(started.recovered.replica, this.supports);
         this.#owner.started(this);
+        started.replica.peerRegistry.onNeighbours((neighbours) => this.#meet(neighbours));
         this.#tick(process, started.replica);
         this.reviewLinks();
       },
@@ -310,7 +306,7 @@ export class Machine {
   }
 
   /** Updates the replica's neighbours. A removed member keeps its link for a while. */
-  meet({ members, removed }: Neighbours): void {
+  #meet({ members, removed }: Neighbours): void {
     this.#neighbours = new Set(members.map(({ id }) => id));
     this.#hosts = new Set(members.map(({ addresses }) => addresses.host));
     for (const peer of removed) {
@@ -321,6 +317,7 @@ export class Machine {
         if (this.#linked.has(peer)) this.#owner.part(this, peer);
       });
     }
+    for (const machine of this.#owner.machines) machine.reviewLinks();
   }
 
   readonly #parting = new Set<ReplicaId>();
@@ -360,17 +357,24 @@ export class Machine {
     };
   }
 
+  /** What the replica reports in its hello. */
+  get #memoryFigures(): MemoryFigures {
+    if (this.supports < SINCE.scriptMemory) return {};
+    return { scriptMemory: this.affordableScriptBytes, dataMemory: this.dataBytes };
+  }
+
   #linkUp(peer: ReplicaId): void {
     const replica = this.replica;
-    if (replica === undefined || !this.#owner.mayLink(this, peer)) {
+    const other = this.#owner.machines.find(({ id }) => id === peer);
+    if (replica === undefined || other === undefined || !this.#owner.mayLink(this, other)) {
       this.#waiting.add(peer);
       return;
     }
     this.#linked.add(peer);
     replica.router.hello(peer, {
-      cluster: this.#owner.clusterOf(peer),
-      supports: this.#owner.supports(peer),
-      ...this.#owner.memoryFigures(peer),
+      cluster: other.replica?.peerRegistry.cluster,
+      supports: other.supports,
+      ...other.#memoryFigures,
     });
     replica.router.linkUp(peer);
   }

@@ -66,6 +66,12 @@ export class ApplicationConnection implements TransportListener {
       : `ConnectionSurvives: ${this.name} still waits for ${brief(awaited)}`;
   }
 
+  /** A connection that no fault disturbs must have all its replies once it has stopped waiting. */
+  checkAnswered(): void {
+    if (this.unanswered.length > 0)
+      throw new Violation(`ConnectionSurvives: ${this.name} was closed without any fault`);
+  }
+
   send(requests: readonly Request[]): void {
     this.unanswered.push(...requests);
     this.record.wire.write(encodeCommands(requests.map(({ words }) => words)));

@@ -28,6 +28,13 @@ export class GatewayFleet {
     this.running = Array.from({ length: world.options.gateways }, () => this.#start());
   }
 
+  /** Defined until every running gateway has reached the cluster. */
+  get fault(): string | undefined {
+    return this.running.every(({ core }) => core.hasServed)
+      ? undefined
+      : 'Liveness: a gateway finds no replica';
+  }
+
   injectFaultsUntil(calmMs: number): void {
     const { time, options } = this.#world;
     const random = this.#random;

@@ -6,14 +6,11 @@ import { RENEW_INTERVAL_MS } from '../../src/gateway-protocol/limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { History } from '../checkers/history.ts';
 import { Violation } from '../checkers/violation.ts';
-import { Cluster } from '../cluster/cluster.ts';
-import { Time } from '../cluster/time.ts';
-import { drawDiskOptions } from '../disk/disk.ts';
-import { drawNetworkOptions } from '../network/network-options.ts';
-import { Network } from '../network/network.ts';
+import { drawClusterWorld, form, startNemesis, startOperator } from '../cluster-world.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Time } from '../cluster/time.ts';
 import { Random } from '../random.ts';
-import { clearCaches, type CountedResult, form, SIZES, startNemesis, startOperator, within } from '../run.ts';
-import { Trace } from '../trace.ts';
+import { beginRun, type CountedResult, within } from '../run-context.ts';
 import type { ApplicationConnection } from './application-connection.ts';
 import { Applications } from './applications.ts';
 import { GatewayFleet } from './gateway-fleet.ts';
@@ -33,23 +30,11 @@ const EXPIRY_MS_MAX = 300_000;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runGatewaySeed(seed: number, readable?: (line: string) => void): CountedResult {
-  clearCaches();
   const random = new Random(seed).fork('gateways');
-  const shape = random.fork('shape');
-  const time = new Time();
-  const trace = new Trace(time, readable);
   const options = drawGatewayRunOptions(random.fork('options'));
-  const [founders, machines] = shape.pick(SIZES);
-  const network = new Network(time, random.fork('network'), machines, drawNetworkOptions(shape), trace);
-  const cluster = new Cluster(
-    machines,
-    founders,
-    time,
-    random.fork('cluster'),
-    network,
-    drawDiskOptions(shape),
-    trace,
-  );
+  const context = beginRun(readable);
+  const clusterWorld = drawClusterWorld(random, context);
+  const { time, trace, cluster } = clusterWorld;
   cluster.options = {
     ...cluster.options,
     version: VERSION,
@@ -57,28 +42,17 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
     sessionLimits: { ...cluster.options.sessionLimits, gatewayBytesMax: options.keptBytes },
   };
   trace.event(JSON.stringify(options));
-  form(cluster, time);
+  form(clusterWorld);
 
-  const counts: Record<string, number> = {};
-  const count = (kind: string): void => void (counts[kind] = (counts[kind] ?? 0) + 1);
-  const world = {
-    time,
-    trace,
-    cluster,
-    ports: new RedisPorts(cluster, options.clientsBytes),
-    options,
-    count,
-  };
+  const world = { ...clusterWorld, ports: new RedisPorts(cluster, options.clientsBytes), options };
   const fleet = new GatewayFleet(random.fork('fleet'), world);
   const applications = new Applications(random.fork('applications'), world, fleet);
-  within(time, RECOVERY_MS_MAX, 50, () =>
-    fleet.running.every(({ core }) => core.hasServed) ? undefined : 'Liveness: a gateway finds no replica',
-  );
+  within(time, RECOVERY_MS_MAX, 50, () => fleet.fault);
   complete(time, applications.createUsers());
 
   const calmMs = time.now + FAULTS_MS;
-  const nemesis = startNemesis(random, cluster, network, time, trace, calmMs);
-  startOperator(random, cluster, time, trace, calmMs);
+  const nemesis = startNemesis(random, world, calmMs);
+  startOperator(random, world, calmMs);
   cluster.copies.begin({
     random: random.fork('copies'),
     untilMs: calmMs,
@@ -93,13 +67,12 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   return {
     seed,
     hash: trace.hash,
-    counts: { ...counts, ...nemesis.counts, 'leader change': cluster.leaderChanges },
+    counts: { ...context.counts, ...nemesis.counts, 'leader change': cluster.leaderChanges },
   };
 }
 
 function checkRecovery({ time, cluster }: GatewayWorld<Cluster>, applications: Applications): void {
-  // A sync that began on a slow disk can last for a minute, long after the fault has ended.
-  time.runUntil(time.now + Math.max(...cluster.machines.map(({ disk }) => disk.busyMs)));
+  time.runUntil(time.now + cluster.diskBusyMs);
   const recoveredMs = time.now + RECOVERY_MS_MAX;
   within(time, ANSWERS_MS_MAX, 100, () => applications.fault);
   const late = applications.connections.find(({ timedOutAtMs = 0 }) => timedOutAtMs > recoveredMs);
@@ -128,6 +101,5 @@ function checkOutcome(world: GatewayWorld<Cluster>, fleet: GatewayFleet, applica
 /** Waits for the replies to a connection that no fault disturbs. */
 function complete(time: Time, connection: ApplicationConnection): void {
   within(time, ANSWERS_MS_MAX, 50, () => connection.fault);
-  if (connection.unanswered.length > 0)
-    throw new Violation(`ConnectionSurvives: ${connection.name} was closed without any fault`);
+  connection.checkAnswered();
 }

@@ -1,8 +1,7 @@
 /** The parameters of a run with gateways, and what its parts share. */
 import type { Machine } from '../cluster/machine.ts';
-import type { Time } from '../cluster/time.ts';
 import type { Random } from '../random.ts';
-import type { Trace } from '../trace.ts';
+import type { RunContext } from '../run-context.ts';
 import type { RedisPorts } from './redis-ports.ts';
 
 const KIB = 1024;
@@ -58,12 +57,8 @@ export interface ServingMachines {
   readonly copies: { readonly wereAllCopies: boolean };
 }
 
-export interface GatewayWorld<Cluster extends ServingMachines = ServingMachines> {
-  readonly time: Time;
-  readonly trace: Trace;
+export interface GatewayWorld<Cluster extends ServingMachines = ServingMachines> extends RunContext {
   readonly cluster: Cluster;
   readonly ports: RedisPorts;
   readonly options: GatewayRunOptions;
-  /** Counts an event for the totals. */
-  readonly count: (kind: string) => void;
 }

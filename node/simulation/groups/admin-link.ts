@@ -48,10 +48,18 @@ export class AdminLink {
     this.#world = world;
   }
 
-  status(group: Group, done: Respond<ReplicationStatus>): void {
-    this.#request(group, done, (replica, respond) =>
-      catchUp(replica, respond, () => respond(replica.replication.status())),
-    );
+  /** Asks each group separately, so the statuses are of different times. They have the order of `groups`. */
+  statuses(groups: readonly Group[], done: (statuses: (ReplicationStatus | undefined)[]) => void): void {
+    const statuses = new Map<Group, ReplicationStatus | undefined>();
+    for (const group of groups) {
+      const note: Respond<ReplicationStatus> = (status) => {
+        if (statuses.set(group, status).size === groups.length)
+          done(groups.map((each) => statuses.get(each)));
+      };
+      this.#request(group, note, (replica, respond) =>
+        catchUp(replica, respond, () => respond(replica.replication.status())),
+      );
+    }
   }
 
   readLog(group: Group, from: Slot, done: Respond<LogPage>): void {

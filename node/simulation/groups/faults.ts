@@ -6,6 +6,10 @@ import type { Group } from './group.ts';
 import type { Groups } from './groups.ts';
 import type { World } from './world.ts';
 
+/** The probability that a change of a group's replication state is followed by a fault in that group. */
+const FAULT_AT_STEP_SHARE = 0.08;
+const FAULT_AT_STEP_DELAY_MEAN_MS = 2;
+
 export class Faults {
   readonly #random: Random;
   readonly #world: World;
@@ -23,7 +27,7 @@ export class Faults {
     const { time, options } = this.#world;
     time.schedule(this.#random.exponential(options.faultGapMeanMs), () => {
       if (this.#world.isCalm) return;
-      this.strike(this.#random.pick(this.#groups.running));
+      this.#strike(this.#random.pick(this.#groups.running));
       this.start();
     });
   }
@@ -43,7 +47,13 @@ export class Faults {
     }
   }
 
-  strike(group: Group): void {
+  /** Sometimes strikes a group whose replication state has just changed. */
+  followStep(group: Group, random: Random): void {
+    if (random.chance(FAULT_AT_STEP_SHARE))
+      this.#world.time.schedule(random.exponential(FAULT_AT_STEP_DELAY_MEAN_MS), () => this.#strike(group));
+  }
+
+  #strike(group: Group): void {
     const random = this.#random;
     const { isCalm, options } = this.#world;
     if (isCalm || group.isDestroyed || group.status === undefined) return;

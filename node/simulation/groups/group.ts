@@ -6,10 +6,8 @@ import assert from 'node:assert/strict';
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
-import { VERSION } from '../../src/paxos/cluster-version.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
-import type { MemoryFigures } from '../../src/replica/writes/memory-agreement.ts';
 import type { SnapshotSizes } from '../../src/snapshot/keeper.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { ClusterOptions } from '../cluster/cluster-options.ts';
@@ -152,29 +150,10 @@ export class Group implements MachineOwner {
   started(machine: Machine): void {
     this.#world.trace.event(`${this.name}.${machine.place} runs`);
     this.#note(machine);
-    machine.replica?.peerRegistry.onNeighbours((neighbours) => {
-      machine.meet(neighbours);
-      for (const other of this.machines) other.reviewLinks();
-    });
   }
 
-  mayLink(machine: Machine, peer: ReplicaId): boolean {
-    const other = this.#machineOf(peer);
-    return other !== undefined && (machine.knows(peer) || other.knows(machine.id ?? 0));
-  }
-
-  supports(peer: ReplicaId): number {
-    return this.#machineOf(peer)?.supports ?? VERSION;
-  }
-
-  memoryFigures(peer: ReplicaId): MemoryFigures {
-    const machine = this.#machineOf(peer);
-    if (machine === undefined) return {};
-    return { scriptMemory: machine.affordableScriptBytes, dataMemory: machine.dataBytes };
-  }
-
-  clusterOf(peer: ReplicaId): string | undefined {
-    return this.#machineOf(peer)?.replica?.peerRegistry.cluster;
+  mayLink(machine: Machine, other: Machine): boolean {
+    return machine.knows(other.id ?? 0) || other.knows(machine.id ?? 0);
   }
 
   snapshotSizesOf(): SnapshotSizes {
@@ -190,8 +169,4 @@ export class Group implements MachineOwner {
   part(): void {}
 
   sends(): void {}
-
-  #machineOf(id: ReplicaId): Machine | undefined {
-    return this.machines.find((machine) => machine.id === id);
-  }
 }

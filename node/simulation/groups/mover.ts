@@ -85,20 +85,14 @@ export abstract class Mover {
   #observe(peer: Group, done: () => void): void {
     const world = this.#world;
     const startMs = world.time.now;
-    const statuses = new Map<Group, ReplicationStatus | undefined>();
-    const act = (): void => {
-      const [own, status] = [statuses.get(this.#group), statuses.get(peer)];
+    this.#link.statuses([this.#group, peer], ([own, status]) => {
       const uncertaintyMs = world.time.now - startMs;
       const planned = this.plan({ group: this.#group, status: own }, { group: peer, status }, uncertaintyMs);
       if (planned?.step.step === 'give') world.uncertaintyMs = Math.max(world.uncertaintyMs, uncertaintyMs);
       if (planned !== undefined) this.#link.submit(planned.group, planned.step, done);
       else if (own === undefined) done();
       else this.#copy(own, peer, done);
-    };
-    for (const group of [this.#group, peer])
-      this.#link.status(group, (status) => {
-        if (statuses.set(group, status).size === 2) act();
-      });
+    });
   }
 
   #copy({ following, term }: ReplicationStatus, source: Group, done: () => void): void {

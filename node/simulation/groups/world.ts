@@ -3,10 +3,8 @@ import { SESSION_LIMITS } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { type Timing, TIMING } from '../../src/paxos/timing.ts';
 import { type ClusterOptions, drawClusterOptions } from '../cluster/cluster-options.ts';
-import { Time } from '../cluster/time.ts';
 import type { Random } from '../random.ts';
-import { clearCaches, type CountedResult, within } from '../run.ts';
-import { Trace } from '../trace.ts';
+import { beginRun, type CountedResult, type RunContext, within } from '../run-context.ts';
 import { WallClocks } from './wall-clocks.ts';
 
 /** A run lasts less than a second, and must have room for several elections. */
@@ -68,13 +66,9 @@ export function drawGroupOptions(
   };
 }
 
-export interface World<Options extends RunOptions = RunOptions> {
-  readonly time: Time;
-  readonly trace: Trace;
+export interface World<Options extends RunOptions = RunOptions> extends RunContext {
   readonly options: Options;
   readonly clocks: WallClocks;
-  /** Counts an event for the totals. */
-  readonly count: (kind: string) => void;
   /** True once the faults have ended. */
   isCalm: boolean;
   /** The longest time that a mover took to compare the clocks before a `give`. */
@@ -87,12 +81,8 @@ export function runInWorld<Options extends RunOptions>(
   readable: ((line: string) => void) | undefined,
   run: (world: World<Options>) => void,
 ): Omit<CountedResult, 'seed'> {
-  clearCaches();
-  const time = new Time();
-  const trace = new Trace(time, readable);
+  const { time, trace, count, counts } = beginRun(readable);
   trace.event(JSON.stringify(options));
-  const counts: Record<string, number> = {};
-  const count = (kind: string): void => void (counts[kind] = (counts[kind] ?? 0) + 1);
   run({ time, trace, options, clocks: new WallClocks(time), count, isCalm: false, uncertaintyMs: 0 });
   return { hash: trace.hash, counts: { ...counts, 'virtual millisecond': Math.floor(time.now) } };
 }

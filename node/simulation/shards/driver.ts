@@ -1,11 +1,12 @@
 /** Does what the operator does: it opens splits, seeds and discards targets, and joins recovered shards. */
-import { type Handover, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import type { Handover } from '../../lib/admin-api/replication.ts';
 import { planJoin } from '../../lib/sharding/join-plan.ts';
 import { nextSplit } from '../../lib/sharding/layout.ts';
 import { mayDiscard, splittingStep } from '../../src/replication-plan/next-split-step.ts';
 import type { AdminLink } from '../groups/admin-link.ts';
 import type { Group } from '../groups/group.ts';
 import { seedGroup } from '../groups/seeding.ts';
+import { SlowBackups } from '../groups/slow-backups.ts';
 import type { Random } from '../random.ts';
 import { endpointsOf, type Shards } from './shards.ts';
 import { SplitMover } from './split-mover.ts';
@@ -27,19 +28,20 @@ export class Driver {
   /** The number of targets that each split still gets. */
   readonly #seedsLeft = new Map<string, number>();
   readonly #condemned = new Set<Group>();
-  #isSeeding = false;
+  readonly #backups: SlowBackups;
 
   constructor(random: Random, world: ShardWorld, shards: Shards, link: AdminLink) {
     this.#random = random;
     this.#world = world;
     this.#shards = shards;
     this.#link = link;
+    this.#backups = new SlowBackups(random, world.time, BACKUP_MEAN_MS);
   }
 
   get isDone(): boolean {
     const { isSettled, owners, running } = this.#shards;
     const { shards } = this.#world.options;
-    return isSettled && !this.#isSeeding && owners.length === shards && running.length === shards;
+    return isSettled && !this.#backups.isBusy && owners.length === shards && running.length === shards;
   }
 
   start(): void {
@@ -78,16 +80,8 @@ export class Driver {
     const left =
       this.#seedsLeft.get(name) ?? (!isCalm && this.#random.chance(options.duplicateShare) ? 2 : 1);
     const machine = this.#random.pick(source.machines);
-    const { replica } = machine;
-    if (left === 0 || this.#isSeeding || replica?.backups.mustWait !== false) return;
-    if (replica.applier.replication?.handover?.number !== number) return;
-    let isAborted = false;
-    const backup = replica.backups.openBackup(() => (isAborted = true));
-    if (backup === undefined) return;
-    this.#isSeeding = true;
-    time.schedule(this.#random.exponential(BACKUP_MEAN_MS), () => {
-      this.#isSeeding = false;
-      if (isAborted || machine.replica !== replica) return;
+    if (left === 0 || machine.replica?.applier.replication?.handover?.number !== number) return;
+    this.#backups.take(machine, (backup) => {
       count(this.#seedsLeft.has(name) ? 'second target seeded' : 'target seeded');
       this.#seedsLeft.set(name, left - 1);
       const target = this.#shards.add();
@@ -143,23 +137,18 @@ export class Driver {
 
   /** The groups are read at different times, and several of these rounds may overlap. */
   #join(groups: readonly Group[]): void {
-    const statuses = new Map<Group, ReplicationStatus | undefined>();
-    const act = (): void => {
+    this.#link.statuses(groups, (statuses) => {
       const plan = planJoin(
-        groups.map((group) => {
-          const status = statuses.get(group);
-          return { status, endpoints: endpointsOf((status?.target ?? status?.ownership)?.shard ?? 0) };
-        }),
+        statuses.map((status) => ({
+          status,
+          endpoints: endpointsOf((status?.target ?? status?.ownership)?.shard ?? 0),
+        })),
       );
       this.obstacle = plan.kind === 'blocked' ? plan.reason : undefined;
       if (plan.kind === 'done') for (const index of plan.discard) this.#discard(groups[index] as Group);
       if (plan.kind !== 'steps') return;
       for (const { group, step, cluster } of plan.steps)
         this.#link.submit(groups[group] as Group, step, undefined, cluster);
-    };
-    for (const group of groups)
-      this.#link.status(group, (status) => {
-        if (statuses.set(group, status).size === groups.length) act();
-      });
+    });
   }
 }

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import type { Observer } from '../../src/events/replica-events.ts';
 import type { ShardDirectory } from '../../src/sharding/shard-directory.ts';
-import { Violation } from '../checkers/violation.ts';
 import { type Machine, newestLeader } from '../cluster/machine.ts';
 import type { ApplicationConnection } from '../gateway/application-connection.ts';
 import { Applications } from '../gateway/applications.ts';
@@ -77,11 +76,7 @@ export class GatewayClients implements ServingMachines, PortOwner {
     const world = this.#world;
     const applications = this.#applications;
     const spanning = new SpanningApplications(this.#random.fork('spanning'), world, applications);
-    eventually(world, () =>
-      this.#fleet.running.every(({ core }) => core.hasServed)
-        ? undefined
-        : 'Liveness: a gateway finds no replica',
-    );
+    eventually(world, () => this.#fleet.fault);
     this.#complete(applications.createUsers());
     this.#complete(spanning.createKeys());
     this.#endMs = world.time.now + LOAD_MS;
@@ -100,8 +95,7 @@ export class GatewayClients implements ServingMachines, PortOwner {
 
   #complete(connection: ApplicationConnection): void {
     eventually(this.#world, () => connection.fault);
-    if (connection.unanswered.length > 0)
-      throw new Violation(`ConnectionSurvives: ${connection.name} was closed without any fault`);
+    connection.checkAnswered();
   }
 }
 

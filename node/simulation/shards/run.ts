@@ -9,7 +9,7 @@ import { Faults } from '../groups/faults.ts';
 import type { Group } from '../groups/group.ts';
 import { eventually, runInWorld } from '../groups/world.ts';
 import { Random } from '../random.ts';
-import type { CountedResult } from '../run.ts';
+import type { CountedResult } from '../run-context.ts';
 import { Disaster, type Loss } from './disaster.ts';
 import { Driver } from './driver.ts';
 import { GatewayClients } from './gateway-clients.ts';
@@ -24,8 +24,6 @@ import { drawShardRunOptions, type ShardWorld } from './world.ts';
 const FAULTS_MS_MAX = 300;
 /** Late messages and clients get this much time after the last split. */
 const AFTERMATH_MS = 30;
-/** The probability that a change of a group's replication state is followed by a fault in that group. */
-const FAULT_AT_STEP_SHARE = 0.08;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runShardsSeed(seed: number, readable?: (line: string) => void): CountedResult {
@@ -128,7 +126,6 @@ class ShardsRun {
   }
 
   #disturb(group: Group): void {
-    const { time, isCalm } = this.#world;
     const random = this.#random;
     if (group.isDestroyed) return;
     this.#listings.burst(group);
@@ -136,12 +133,11 @@ class ShardsRun {
       if (random.chance(0.4)) clients.workload.burst(group);
       if (random.chance(0.05)) clients.crossSlots(group);
     }
-    if (isCalm) return;
+    if (this.#world.isCalm) return;
     this.#probeHandover(group);
     this.#straySteps.follow(group);
     this.#disaster?.follow(group);
-    if (random.chance(FAULT_AT_STEP_SHARE))
-      time.schedule(random.exponential(2), () => this.#faults.strike(group));
+    this.#faults.followStep(group, random);
   }
 
   /** Random requests and faults rarely expose a lock that ends early, or a replica that has missed `give`. */

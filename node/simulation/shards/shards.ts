@@ -72,9 +72,7 @@ export class Shards extends Groups {
   }
 }
 
-export function servedSlots(
-  state: Pick<ReplicationStatus, 'role' | 'ownership'> | undefined,
-): SlotRange | undefined {
+function servedSlots(state: ReplicationStatus | undefined): SlotRange | undefined {
   if (state?.role !== 'primary' || state.ownership?.needsJoin === true) return undefined;
   return state.ownership?.slots ?? ALL_SLOTS;
 }

@@ -4,6 +4,7 @@ import { nextStep, openingStep } from '../../src/replication-plan/next-step.ts';
 import type { AdminLink } from '../groups/admin-link.ts';
 import type { Group } from '../groups/group.ts';
 import { seedGroup } from '../groups/seeding.ts';
+import { SlowBackups } from '../groups/slow-backups.ts';
 import type { Random } from '../random.ts';
 import type { Lineage } from './lineage.ts';
 import type { StandbyWorld } from './world.ts';
@@ -21,7 +22,7 @@ export class Administrator {
   readonly #world: StandbyWorld;
   readonly #groups: Lineage;
   readonly #link: AdminLink;
-  #isSeeding = false;
+  readonly #backups: SlowBackups;
   #wantsPromotion = false;
   /** The group that is being promoted by force. */
   #successor: Group | undefined;
@@ -31,6 +32,7 @@ export class Administrator {
     this.#world = world;
     this.#groups = groups;
     this.#link = link;
+    this.#backups = new SlowBackups(random, world.time, BACKUP_MEAN_MS);
   }
 
   start(): void {
@@ -118,16 +120,7 @@ export class Administrator {
     const { time, count } = this.#world;
     const source = this.#random.chance(0.7) ? primary : this.#random.pick(this.#groups.running);
     const machine = this.#random.pick(source.machines);
-    const { replica } = machine;
-    if (this.#isSeeding || replica?.backups.mustWait !== false) return;
-    const role = replica.replication.status()?.role;
-    let isAborted = false;
-    const backup = replica.backups.openBackup(() => (isAborted = true));
-    if (backup === undefined) return;
-    this.#isSeeding = true;
-    time.schedule(this.#random.exponential(BACKUP_MEAN_MS), () => {
-      this.#isSeeding = false;
-      if (isAborted || machine.replica !== replica) return;
+    this.#backups.take(machine, (backup, role) => {
       count(`seed (${role})`);
       seedGroup(this.#groups.add(), backup, time);
     });

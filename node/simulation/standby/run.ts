@@ -9,15 +9,13 @@ import type { Group } from '../groups/group.ts';
 import { Workload } from '../groups/workload.ts';
 import { eventually, runInWorld } from '../groups/world.ts';
 import { Random } from '../random.ts';
-import type { CountedResult } from '../run.ts';
+import type { CountedResult } from '../run-context.ts';
 import { Administrator } from './administrator.ts';
 import { Lineage } from './lineage.ts';
 import { SwitchoverMover } from './switchover-mover.ts';
 import { drawStandbyRunOptions, type StandbyWorld } from './world.ts';
 
 const FAULTS_MS = 400;
-/** The probability that a change of a group's replication state is followed by a fault in that group. */
-const FAULT_AT_STEP_SHARE = 0.08;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runStandbySeed(seed: number, readable?: (line: string) => void): CountedResult {
@@ -106,13 +104,12 @@ class StandbyRun {
   }
 
   #disturb(group: Group): void {
-    const { time, options, isCalm } = this.#world;
+    const { options, isCalm } = this.#world;
     const random = this.#random;
     if (random.chance(0.5)) this.#workload.burst(group);
     if (isCalm) return;
     this.#administrator.confuseStandbys(group);
-    if (random.chance(FAULT_AT_STEP_SHARE))
-      time.schedule(random.exponential(2), () => this.#faults.strike(group));
+    this.#faults.followStep(group, random);
     if (random.chance(options.strayStepShare / 2)) this.#link.repeat(group);
     if (random.chance(options.strayStepShare))
       this.#administrator.sendStrayStep(random.pick(this.#groups.running));
