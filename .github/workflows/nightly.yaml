@@ -18,9 +18,9 @@ jobs:
         stages:
           - demo
           - e2e
-          - soak
+          - soak endurance
           - mutants new-seeds
-          - --without demo --without e2e --without soak --without mutants --without new-seeds
+          - --without demo --without e2e --without soak --without endurance --without mutants --without new-seeds
     steps:
       - uses: actions/checkout@v5
         with:

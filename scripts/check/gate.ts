@@ -67,6 +67,6 @@ export const GATE: readonly Stage[] = [
       'npm run test:e2e -- --story readme --story leader-killed',
     ],
     needs: ['helm', 'kubectl', 'kubernetes'],
-    images: 'current',
+    images: ['current'],
   },
 ];

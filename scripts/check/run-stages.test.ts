@@ -67,7 +67,7 @@ test('a missing tool fails its stage, and the failure says what to do', async (t
 });
 
 test('an interruption ends the run and removes the Kubernetes cluster', async (t) => {
-  const waiting: Stage = { name: 'k', commands: [`${note('$KUBECONFIG')}; sleep 600`], images: 'none' };
+  const waiting: Stage = { name: 'k', commands: [`${note('$KUBECONFIG')}; sleep 600`], images: [] };
   const { run, start, log, logged, controller } = setUp(t, [waiting, ...STAGES]);
   const provider = `#!/bin/sh
     case $1 in status) exit 1 ;; env) echo export KUBECONFIG=config ;; *) echo $1 >>'${log}' ;; esac`;

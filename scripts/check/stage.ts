@@ -3,6 +3,9 @@ import type { Requirement } from './requirements.ts';
 
 export type Environment = Readonly<Record<string, string>>;
 
+/** `update` is the target of rolling updates, and `jobs` contains Sidekiq and BullMQ. */
+export type ImageSet = 'current' | 'update' | 'earlier releases' | 'jobs';
+
 export interface Stage {
   readonly name: string;
   /**
@@ -12,7 +15,7 @@ export interface Stage {
   /** The stage fails if one of these is missing, because its tests would otherwise skip themselves. */
   readonly needs?: readonly Requirement[];
   /** The stage runs on a Kubernetes cluster that has these images. */
-  readonly images?: 'none' | 'current' | 'all releases';
+  readonly images?: readonly ImageSet[];
   /** The worker nodes of that cluster. By default, it has a single node. */
   readonly workers?: number;
 }

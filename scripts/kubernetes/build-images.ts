@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import {
   imagesOfRelease,
+  JOBS_IMAGE,
   NODE_IMAGE,
   OPERATOR_IMAGE,
   OTHER_NODE_IMAGE,
@@ -12,17 +13,25 @@ import {
 import { writeSources } from '../../test/testing/commit-sources.ts';
 import { RELEASES, sourcesMissing } from '../../test/testing/releases.ts';
 import { StageFailure } from '../check/shell.ts';
+import type { ImageSet } from '../check/stage.ts';
 import type { Provider } from './provider.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');
 
-export async function buildCurrentImages(provider: Provider): Promise<void> {
+export const IMAGE_BUILDERS: Readonly<Record<ImageSet, (provider: Provider) => Promise<void>>> = {
+  current: buildCurrentImages,
+  update: (provider) => provider.build(OTHER_NODE_IMAGE, 'node', ROOT),
+  'earlier releases': buildEarlierImages,
+  jobs: (provider) => provider.build(JOBS_IMAGE, 'jobs', path.join(ROOT, 'test/programs')),
+};
+
+async function buildCurrentImages(provider: Provider): Promise<void> {
   const [defaultNodeImage, defaultOperatorImage] = RELEASE_IMAGES;
-  for (const tag of [NODE_IMAGE, OTHER_NODE_IMAGE, defaultNodeImage]) await provider.build(tag, 'node', ROOT);
+  for (const tag of [NODE_IMAGE, defaultNodeImage]) await provider.build(tag, 'node', ROOT);
   for (const tag of [OPERATOR_IMAGE, defaultOperatorImage]) await provider.build(tag, 'operator', ROOT);
 }
 
-export async function buildEarlierImages(provider: Provider): Promise<void> {
+async function buildEarlierImages(provider: Provider): Promise<void> {
   const missing = sourcesMissing(...RELEASES);
   if (missing !== false)
     throw new StageFailure(`Cannot build the images for upgrades: ${missing}. Run "git fetch --unshallow".`);

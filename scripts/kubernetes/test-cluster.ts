@@ -5,12 +5,12 @@
 import { spawnSync } from 'node:child_process';
 import { StageFailure } from '../check/shell.ts';
 import type { Environment, Stage } from '../check/stage.ts';
-import { buildCurrentImages, buildEarlierImages } from './build-images.ts';
+import { IMAGE_BUILDERS } from './build-images.ts';
 import { KIND, Provider } from './provider.ts';
 
 /** Throws `StageFailure`. */
 export async function withKubernetes(
-  { images = 'none', workers = 0 }: Pick<Stage, 'images' | 'workers'>,
+  { images = [], workers = 0 }: Pick<Stage, 'images' | 'workers'>,
   interruption: AbortSignal,
   body: (environment: Environment) => Promise<void>,
 ): Promise<void> {
@@ -27,8 +27,7 @@ export async function withKubernetes(
       console.log(
         `The cluster is already running, and will be kept. To remove it: ${provider.command('down')}`,
       );
-    if (images !== 'none') await buildCurrentImages(provider);
-    if (images === 'all releases') await buildEarlierImages(provider);
+    for (const name of images) await IMAGE_BUILDERS[name](provider);
     await body(provider.environment());
   } finally {
     if (isOurs) await provider.down();

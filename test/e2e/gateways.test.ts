@@ -1,16 +1,12 @@
 /** What an unmodified client sees through the gateway of its node, and through the sidecar of the sample. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
-import { load } from 'js-yaml';
-import { NODE_IMAGE } from './images.ts';
 import { type Application, fromGatewayBinding, startApplication } from './testing/application.ts';
 import type { Cluster } from './testing/cluster.ts';
 import type { Pod } from './testing/kube.ts';
 import { installOperator } from './testing/placement.ts';
+import { SIDECAR_SAMPLE, sidecarSample } from './testing/sidecar.ts';
 import { story, type World } from './testing/story.ts';
 
-const SAMPLE = path.join(import.meta.dirname, '../../manifests/samples/applications/gateway-sidecar.yaml');
 /** The time that the manual promises. */
 const FAILOVER_MS = 2_000;
 const BACK_MS = 180_000;
@@ -51,13 +47,10 @@ story(
 );
 
 async function startWithSidecar({ namespace }: World, placement: object): Promise<Application> {
-  await namespace.must('apply', '--dry-run=server', '--filename', SAMPLE);
-  const sample = load(readFileSync(SAMPLE, 'utf8').replace(/paxoskv\/node:\S+/, NODE_IMAGE)) as {
-    spec: { template: { spec: { initContainers: object[]; containers: [{ env: object[] }] } } };
-  };
-  const { initContainers, containers } = sample.spec.template.spec;
+  await namespace.must('apply', '--dry-run=server', '--filename', SIDECAR_SAMPLE);
+  const { initContainers, env } = sidecarSample();
   const spec = { ...placement, initContainers };
-  return await startApplication(namespace, { name: 'via-sidecar', env: containers[0].env, spec });
+  return await startApplication(namespace, { name: 'via-sidecar', env, spec });
 }
 
 async function cutPower(scene: Scene): Promise<void> {

@@ -9,17 +9,23 @@ import { withKubernetes } from '../../scripts/kubernetes/test-cluster.ts';
 import { parseOptions } from './options.ts';
 
 /** The timeout of one story: more than the longest story takes on a slow machine. */
-const STORY_TIMEOUT_MS = 45 * 60_000;
+const STORY_TIMEOUT_MS = 90 * 60_000;
 
 const fileOf = (story: string): string => path.join(import.meta.dirname, `${story}.test.ts`);
-const usesEarlierReleases = (story: string): boolean =>
-  readFileSync(fileOf(story), 'utf8').includes('imagesOfRelease');
+/** A story needs these images if its source contains the word. */
+const OPTIONAL_IMAGES = [
+  ['update', 'OTHER_NODE_IMAGE'],
+  ['earlier releases', 'imagesOfRelease'],
+  ['jobs', 'testing/jobs.ts'],
+] as const;
 
 const { stories, workers } = optionsOrExit(() => parseOptions(process.argv.slice(2)));
 const interruption = interruptionSignal();
 const summary: string[] = [];
 
-const images = stories.some(usesEarlierReleases) ? 'all releases' : 'current';
+const sources = stories.map((story) => readFileSync(fileOf(story), 'utf8')).join('\n');
+const optional = OPTIONAL_IMAGES.filter(([, word]) => sources.includes(word)).map(([name]) => name);
+const images = ['current', ...optional] as const;
 await succeeds(
   withKubernetes({ images, workers }, interruption, async (environment) => {
     for (const story of stories) {

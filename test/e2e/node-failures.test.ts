@@ -1,6 +1,5 @@
 /** What an application sees through the Services while nodes are drained, cut off and switched off. */
 import assert from 'node:assert/strict';
-import { mustKubectl } from '../crd/api-server.ts';
 import { OPERATOR_IMAGE } from './images.ts';
 import type { Cluster } from './testing/cluster.ts';
 import { type Connector, startConnector } from './testing/connector.ts';
@@ -53,12 +52,7 @@ async function drainEachNode(scene: Scene): Promise<void> {
   // One of these drains evicts the leader together with the active operator.
   for (const pod of await scene.cluster.pods()) {
     await makeLeader(scene, pod);
-    await mustKubectl([
-      'drain',
-      nodeOf(pod),
-      '--delete-emptydir-data',
-      '--pod-selector=app.kubernetes.io/name in (paxoskv, paxoskv-operator)',
-    ]);
+    await nodes.drain(nodeOf(pod));
     await nodes.uncordon(nodeOf(pod));
     await allServe(scene);
     log(`${nodeOf(pod)} was drained while ${pod.metadata.name} led`);
@@ -159,10 +153,7 @@ async function allServe(scene: Scene): Promise<void> {
 }
 
 async function makeLeader(scene: Scene, { metadata: { name } }: Pod): Promise<void> {
-  const { status } = await scene.cluster.read();
-  const id = status?.members?.find(({ pod }) => pod === name)?.id ?? '';
-  if (status?.leader !== name)
-    await scene.namespace.must('exec', name, '--container=node', '--', 'paxosctl', 'transfer', id);
+  await scene.cluster.makeLeader(name);
   await untilTrue(
     `the leader's Service selects ${name}`,
     BACK_MS,

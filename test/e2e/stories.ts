@@ -55,4 +55,5 @@ export const STORIES: readonly Story[] = [
   { name: 'hundred-clusters', labels: [] },
   { name: 'leader-kills', labels: ['measure'] },
   { name: 'soak', labels: ['measure'] },
+  { name: 'endurance', labels: ['measure'] },
 ];

@@ -2,13 +2,11 @@
 import assert from 'node:assert/strict';
 import { type Cluster, conditionOf } from './testing/cluster.ts';
 import { startFiller } from './testing/filler.ts';
-import { story, type World } from './testing/story.ts';
+import { BOUNDED_CLASS, story, type World } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
 
 const REPORTED_MS = 60_000;
 const ROLLED_MS = 240_000;
-/** A StorageClass whose file systems are only as large as their claims. */
-const BOUNDED_CLASS = process.env['E2E_BOUNDED_STORAGE_CLASS'];
 
 async function assertReported({ namespace, log }: World, cluster: Cluster, reason: string): Promise<void> {
   log(await cluster.names(reason));

@@ -5,7 +5,7 @@ import type { StandbyStatus } from '../../../operator/src/resource/status/standb
 import type { UserStatus } from '../../../operator/src/resource/status/users.ts';
 import { type KubeObject, type Namespace, isReady, type Pod } from './kube.ts';
 import { lineNaming, watchingLines } from './reason-column.ts';
-import { until } from './waiting.ts';
+import { until, untilTrue } from './waiting.ts';
 
 export interface Condition {
   readonly type: string;
@@ -141,6 +141,15 @@ export class Cluster {
       const leader = (await this.read()).status?.leader;
       return leader === undefined ? { yet: 'status.leader is empty' } : { done: leader };
     });
+  }
+
+  /** Transfers leadership to this pod, and waits until the status shows it. */
+  async makeLeader(pod: string, deadlineMs = 60_000): Promise<void> {
+    const { status } = await this.read();
+    const id = status?.members?.find((member) => member.pod === pod)?.id ?? '';
+    if (status?.leader !== pod)
+      await this.namespace.must('exec', pod, '--container=node', '--', 'paxosctl', 'transfer', id);
+    await untilTrue(`${pod} leads`, deadlineMs, async () => (await this.leader()) === pod);
   }
 
   async condition(

@@ -15,8 +15,6 @@ import type { Operation } from '../../testing/linearizability.ts';
 import { type RawReply, type ReplyValue, RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { CONTROL_PORT, type LoadProgress, type LoadResult, REDIS_PORT } from './load-protocol.ts';
 
-/** The pause between two requests of a client, which keeps histories short enough to check. */
-const PACE_MS = 15;
 const REGISTERS = 4;
 /** After this many calls, the client uses new keys, because long histories take longer to check. */
 const CALLS_PER_REGISTER = 400;
@@ -27,8 +25,8 @@ const ANSWER_MS = 8_000;
 const RECONNECT_MS = 20;
 /** How long the final check waits for a replica. */
 const SERVING_MS = 15_000;
-/** The number of keys in each MGET of the final check. */
-const READ_KEYS = 500;
+/** The keys of this many turns share a hash tag, so that one MGET can read them in a sharded cluster. */
+const TURNS_PER_TAG = 300;
 const LOST_SHOWN_MAX = 20;
 
 /** The outcome of a request: executed with a reply, certainly not executed, or unknown. */
@@ -38,6 +36,7 @@ const password = process.env['LOAD_PASSWORD'];
 const service = process.env['LOAD_HOST'] ?? 'localhost';
 const ca = process.env['LOAD_AUTHORITY'];
 const tls = ca === undefined ? undefined : { ca, servername: service };
+const paceMs = Number(process.env['LOAD_PACE_MS']);
 const clients = Number(process.env['LOAD_CLIENTS'] ?? '4');
 
 /** Part of every key, to separate the keys from those of earlier clients. */
@@ -123,7 +122,7 @@ async function act(connection: RespConnection, client: number, turn: number): Pr
   const value = `${client}:${turn}`;
   const kind = ['unique', 'set', 'get', 'increment', 'unique'][turn % 5];
   if (kind === 'unique') {
-    const key = `unique:${life}:${value}`;
+    const key = `unique:{${life}:${Math.floor(turn / TURNS_PER_TAG)}}:${value}`;
     const { kind: fate } = fateOf(await ask(connection, 'SET', key, value));
     if (fate === 'done') {
       acknowledged.set(key, value);
@@ -163,7 +162,7 @@ async function run(client: number): Promise<void> {
       }
     }
     await act(connection, client, turn);
-    await pause(PACE_MS);
+    await pause(paceMs);
   }
   connection?.close();
 }
@@ -195,9 +194,7 @@ async function readThrough(host: string, lost: string[]): Promise<void> {
     [acknowledged, false],
     [perhaps, true],
   ] as const) {
-    const entries = [...expected];
-    for (let start = 0; start < entries.length; start += READ_KEYS) {
-      const part = entries.slice(start, start + READ_KEYS);
+    for (const part of Map.groupBy(expected, ([key]) => key.split('}')[0]).values()) {
       const answer = await ask(connection, 'MGET', ...part.map(([key]) => key));
       const values = answer === undefined ? undefined : valueOf(answer);
       if (!Array.isArray(values)) {

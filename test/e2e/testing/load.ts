@@ -18,6 +18,8 @@ const PROGRAM: readonly [string, ...string[]] = [
 const PROGRESS_MS = 60_000;
 /** This is longer than a client waits for one answer, and shorter than the restart of a pod and its peers. */
 const OUTAGE_MS = 10_000;
+/** The pause between two requests of a client, which keeps histories short enough to check. */
+const PACE_MS = 15;
 
 export class Load {
   readonly #cluster: Cluster;
@@ -33,7 +35,11 @@ export class Load {
   }
 
   /** Returns when the first requests are answered. */
-  static async start(cluster: Cluster, service = cluster.name, { tls = false } = {}): Promise<Load> {
+  static async start(
+    cluster: Cluster,
+    service = cluster.name,
+    { tls = false, paceMs = PACE_MS } = {},
+  ): Promise<Load> {
     const name = `load-${service}${tls ? '-tls' : ''}`;
     const authority = { secretKeyRef: { name: `${cluster.name}-service-binding`, key: 'ca.crt' } };
     const load = new Load(cluster, name);
@@ -43,6 +49,7 @@ export class Load {
       files: PROGRAM,
       env: [
         { name: 'LOAD_HOST', value: service },
+        { name: 'LOAD_PACE_MS', value: String(paceMs) },
         { name: 'LOAD_PASSWORD', valueFrom: { secretKeyRef } },
         ...(tls ? [{ name: 'LOAD_AUTHORITY', valueFrom: authority }] : []),
       ],
@@ -90,14 +97,14 @@ export class Load {
   }
 
   /**
-   * Stops the client. Every replica must return all acknowledged writes, and the history must be
-   * linearizable.
+   * Stops the client. Each of the hosts, or else every replica, must return all acknowledged writes, and the
+   * history must be linearizable.
    */
-  async assertNothingLost(): Promise<string> {
+  async assertNothingLost(hosts?: readonly string[]): Promise<string> {
     const { spec } = await this.#cluster.read();
+    const replicas = Array.from({ length: spec.replicas }, (_, ordinal) => this.#cluster.host(ordinal));
     const query = new URLSearchParams();
-    for (let ordinal = 0; ordinal < spec.replicas; ordinal += 1)
-      query.append('through', this.#cluster.host(ordinal));
+    for (const host of hosts ?? replicas) query.append('through', host);
     const result: LoadResult = await this.#namespace.askPod(
       this.#pod,
       CONTROL_PORT,

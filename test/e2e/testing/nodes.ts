@@ -80,6 +80,12 @@ export class Nodes {
     await mustKubectl(['cordon', name]);
   }
 
+  /** Cordons the node, and evicts its replicas and operators. */
+  async drain(name: string): Promise<void> {
+    const selector = 'app.kubernetes.io/name in (paxoskv, paxoskv-operator)';
+    await mustKubectl(['drain', name, '--delete-emptydir-data', `--pod-selector=${selector}`]);
+  }
+
   async uncordon(name: string): Promise<void> {
     await mustKubectl(['uncordon', name]);
   }

@@ -11,6 +11,8 @@ export interface ProgramPod {
   readonly name: string;
   /** The program, followed by the files that it imports, as paths in the repository. */
   readonly files: readonly [string, ...string[]];
+  /** Another image that has Node.js. */
+  readonly image?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly env?: readonly object[];
   /** Further fields of the pod's spec. */
@@ -41,7 +43,10 @@ function sourcesOf({ name, files }: ProgramPod): object {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data };
 }
 
-function podOf({ name, files, labels, env = [], spec, readiness }: ProgramPod, placement: object): object {
+function podOf(
+  { name, files, image = NODE_IMAGE, labels, env = [], spec, readiness }: ProgramPod,
+  placement: object,
+): object {
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -56,7 +61,7 @@ function podOf({ name, files, labels, env = [], spec, readiness }: ProgramPod, p
       containers: [
         {
           name: 'client',
-          image: NODE_IMAGE,
+          image,
           imagePullPolicy: 'IfNotPresent',
           command: ['node', `/program/${files[0]}`],
           env,

@@ -10,15 +10,16 @@ Sidekiq.configure_server { |config| config.redis = redis }
 class Job
   include Sidekiq::Worker
 
-  def perform(number)
+  def perform(number, _payload)
     $stdout.write("@done #{number}\n")
   end
 end
 
 unless Sidekiq.server?
+  payload = 'x' * Integer(ENV.fetch('PAYLOAD_BYTES', '0'))
   $stdin.each_line do |line|
     number = Integer(line)
-    number % 10 == 1 ? Job.perform_in(1, number) : Job.perform_async(number)
+    number % 10 == 1 ? Job.perform_in(1, number, payload) : Job.perform_async(number, payload)
     puts '@ok '
   rescue StandardError => e
     puts "@failed #{e.inspect}"

@@ -1,0 +1,136 @@
+/** Gateways, shards and the operator together, under real job queues, for an hour of faults. */
+import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
+import { OTHER_NODE_IMAGE } from './images.ts';
+import { Cluster, inPod } from './testing/cluster.ts';
+import { type Jobs, startBullMqPod, startSidekiqPod } from './testing/jobs.ts';
+import type { Pod } from './testing/kube.ts';
+import { LEADER_FAULTS } from './testing/leader-faults.ts';
+import { Load } from './testing/load.ts';
+import { ON_CONTROL_PLANE } from './testing/nodes.ts';
+import { installOperator, replicaOn } from './testing/placement.ts';
+import { shardsReady } from './testing/shards.ts';
+import { BOUNDED_CLASS, story, type World } from './testing/story.ts';
+import { assertLevel, type Container, type Usage, usageDuring } from './testing/usage.ts';
+
+const ROUNDS = 3;
+/** A split and a rolling update precede the rounds. */
+const EVENTS = 2 + ROUNDS * Object.keys(LEADER_FAULTS).length;
+const EVENT_EVERY_MS = (Number(process.env['E2E_SOAK_MINUTES'] ?? '60') * 60_000) / EVENTS;
+const HEALED_MS = 420_000;
+const GATEWAY = 'demo-gateway';
+/** The client keeps every key that it writes. At this pace, their size is small enough not to hide a leak. */
+const LOAD_PACE_MS = 100;
+
+interface Scene extends World {
+  readonly shards: readonly [Cluster, Cluster];
+  readonly queues: readonly Jobs[];
+  readonly client: Load;
+  /** The planned end of the current event. */
+  dueMs: number;
+}
+
+story(
+  'every job runs once, and resource use levels off, during an hour of faults',
+  async (world) => {
+    const scene = await start(world);
+    const [cluster] = scene.shards;
+    await survive(scene, 'the cluster is split', async () => {
+      await cluster.patch({ shards: 2 });
+      await shardsReady(world, cluster, 2);
+    });
+    await survive(scene, 'the replicas and gateways are updated', async () => {
+      await cluster.patch({ image: OTHER_NODE_IMAGE });
+      await cluster.gatewaysReady(HEALED_MS);
+    });
+    // At first, the heaps and logs grow to their working size, so only the last two rounds are compared.
+    for (let round = 1; round < ROUNDS - 1; round += 1) await runRound(scene, round);
+    const earlier = await runRound(scene, ROUNDS - 1);
+    const later = await runRound(scene, ROUNDS);
+
+    for (const queue of scene.queues) {
+      await queue.stop();
+      const { added, done } = await queue.assertExact();
+      assert.equal(done, added);
+      world.log(`${queue.name} ran each of its ${done} jobs once`);
+    }
+    world.log(await scene.client.assertNothingLost([GATEWAY]));
+    for (const shard of scene.shards) await inPod(shard, 'paxosctl verify');
+    assertLevel(earlier, later);
+  },
+  { workers: 3, installed: false },
+);
+
+async function start(world: World): Promise<Scene> {
+  const { namespace } = world;
+  if (BOUNDED_CLASS === undefined)
+    world.log('No disk is filled, because E2E_BOUNDED_STORAGE_CLASS is not set.');
+  await installOperator(world, false);
+  const cluster = await world.createCluster(3, {
+    shards: 1,
+    gateway: ON_CONTROL_PLANE,
+    storage: { size: '1Gi', storageClassName: BOUNDED_CLASS },
+  });
+  await shardsReady(world, cluster, 1);
+  await cluster.gatewaysReady(HEALED_MS);
+  const [client, ...queues] = await Promise.all([
+    Load.start(cluster, GATEWAY, { paceMs: LOAD_PACE_MS }),
+    startSidekiqPod(namespace),
+    startBullMqPod(namespace),
+  ]);
+  // Their start-up is not a wait for the cluster.
+  await Promise.all(queues.map((queue) => queue.mark()));
+  const shards = [cluster, new Cluster(namespace, 'demo-s1')] as const;
+  return { ...world, shards, queues, client, dueMs: performance.now() };
+}
+
+/** Causes an event, checks the applications once the cluster has recovered, and waits for the next turn. */
+async function survive(scene: Scene, title: string, event: () => Promise<unknown>): Promise<void> {
+  const { shards, queues, client, log } = scene;
+  scene.dueMs += EVENT_EVERY_MS;
+  log(title);
+  await event();
+  for (const shard of shards) await shard.healthy(HEALED_MS);
+  for (const queue of queues) {
+    const { done, longestWaitMs } = await queue.assertExact();
+    await queue.mark();
+    log(`  ${queue.name} has run ${done} jobs, and waited at most ${longestWaitMs} ms to add one`);
+  }
+  await client.assertNoOutage();
+  await pause(Math.max(0, scene.dueMs - performance.now()));
+}
+
+/** Injects each fault once. One node is always spared, because a restart would hide a leak. */
+async function runRound(scene: Scene, round: number): Promise<Usage> {
+  const { namespace, nodes, shards, log } = scene;
+  const [spared = '', ...others] = nodes.workers;
+  const inject = async (): Promise<void> => {
+    for (const [index, [title, fault]] of Object.entries(LEADER_FAULTS).entries()) {
+      const node = others[(round + index) % others.length] ?? '';
+      for (const shard of shards) await shard.makeLeader((await replicaOn(shard, node)).pod);
+      const cluster = shards[round % 2 === 0 ? 1 : 0];
+      const pod = await cluster.leader();
+      await survive(scene, `the leader ${pod} on ${node} ${title}`, () =>
+        fault({ ...scene, cluster, pod, node }),
+      );
+    }
+  };
+  const usage = await usageDuring(namespace, await longLivedContainers(scene, spared), inject());
+  for (const [pod, { memoryMiB, descriptors, diskMiB }] of usage)
+    log(
+      `round ${round}, ${pod}: ${memoryMiB} MiB of memory, ${descriptors} descriptors, ${diskMiB} MiB on disk`,
+    );
+  return usage;
+}
+
+async function longLivedContainers({ shards, operator }: Scene, spared: string): Promise<Container[]> {
+  const named = (name: string, pods: readonly Pod[]): Container[] =>
+    pods.map(({ metadata }) => ({ pod: metadata.name, name }));
+  const replicas = await Promise.all(shards.map((shard) => replicaOn(shard, spared)));
+  return [
+    ...replicas.map(({ pod }) => ({ pod, name: 'node' })),
+    ...named('gateway', await shards[0].gatewaysReady(HEALED_MS)),
+    { pod: 'sidekiq', name: 'gateway' },
+    ...named('operator', await operator.pods()),
+  ];
+}

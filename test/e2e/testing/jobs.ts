@@ -1,0 +1,88 @@
+/** Sidekiq and BullMQ in pods behind gateways, with their default timeouts. See `jobs-pod.ts`. */
+import assert from 'node:assert/strict';
+import { JOBS_IMAGE } from '../images.ts';
+import { fromGatewayBinding } from './application.ts';
+import type { JobsReport } from './jobs-pod.ts';
+import type { Namespace } from './kube.ts';
+import { CONTROL_PORT } from './load-protocol.ts';
+import { type ProgramPod, startProgramPod } from './program-pod.ts';
+import { sidecarSample } from './sidecar.ts';
+import { until } from './waiting.ts';
+
+/** With jobs of this size, each shard takes a snapshot and trims its log every few minutes. */
+const PAYLOAD_BYTES = 48_000;
+/** This is longer than Sidekiq takes to poll for scheduled jobs, and BullMQ to repeat a stalled one. */
+const DRAIN_MS = 90_000;
+const POLL_MS = 2_000;
+
+export interface Jobs {
+  readonly name: string;
+  /** Forgets the longest wait. */
+  mark(): Promise<unknown>;
+  /** Stops adding jobs. */
+  stop(): Promise<unknown>;
+  /** Waits for all jobs that were added so far, and asserts that each ran once, without any error. */
+  assertExact(): Promise<JobsReport>;
+}
+
+/** Uses database 1 through a sidecar. */
+export function startSidekiqPod(namespace: Namespace): Promise<Jobs> {
+  const { initContainers, env } = sidecarSample();
+  const file = 'test/programs/ruby/sidekiq_app.rb';
+  const pod = {
+    name: 'sidekiq',
+    files: [file],
+    env: [...env, { name: 'SIDEKIQ_URL', value: '$(REDIS_URL)/1' }],
+    spec: { initContainers },
+  } as const;
+  return startJobs(namespace, pod, ['ruby', file], ['sidekiq', '--require', `./${file}`]);
+}
+
+/** Uses database 0 through the gateway of its node. */
+export function startBullMqPod(namespace: Namespace): Promise<Jobs> {
+  const files = ['test/programs/node/bullmq-tagged.mjs', 'test/programs/node/driver.mjs'] as const;
+  const env = [fromGatewayBinding('REDIS_URL', 'uri')];
+  return startJobs(namespace, { name: 'bullmq', files, env }, ['node', files[0]]);
+}
+
+async function startJobs(
+  namespace: Namespace,
+  pod: Pick<ProgramPod, 'name' | 'files' | 'env' | 'spec'>,
+  ...commands: readonly (readonly string[])[]
+): Promise<Jobs> {
+  const { name, files, env = [] } = pod;
+  await startProgramPod(namespace, {
+    ...pod,
+    image: JOBS_IMAGE,
+    files: [
+      'test/e2e/testing/jobs-pod.ts',
+      'test/e2e/testing/load-protocol.ts',
+      'test/programs/testing/application-process.ts',
+      ...files,
+    ],
+    env: [
+      ...env,
+      { name: 'JOB_COMMANDS', value: JSON.stringify(commands) },
+      { name: 'PAYLOAD_BYTES', value: String(PAYLOAD_BYTES) },
+    ],
+    readiness: { path: '/report', port: CONTROL_PORT },
+  });
+  const ask = (route: string): Promise<JobsReport> => namespace.askPod(name, CONTROL_PORT, route);
+  const assertExact = async (): Promise<JobsReport> => {
+    const { added } = await ask('/report');
+    return await until(
+      `${name} has run its first ${added} jobs`,
+      DRAIN_MS,
+      async () => {
+        const report = await ask('/report');
+        assert.deepEqual(report.faults, [], `${name} sees no error, and runs no job twice`);
+        return report.waiting.every((job) => job > added)
+          ? { done: report }
+          : { yet: JSON.stringify(report) };
+      },
+      POLL_MS,
+    );
+  };
+  await assertExact();
+  return { name, mark: () => ask('/mark'), stop: () => ask('/stop'), assertExact };
+}
