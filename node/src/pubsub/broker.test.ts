@@ -10,7 +10,7 @@ import { Broker } from './broker.ts';
 
 const SET_EVENTS = '__keyevent@0__:set';
 
-/** A replica of a shard with keyspace notifications. */
+/** A replica that has keyspace notifications, and then becomes part of a shard. */
 class ShardReplica {
   readonly store = new Store();
   readonly broker: Broker;
@@ -19,13 +19,14 @@ class ShardReplica {
   constructor(shard: number) {
     const { state } = this.store;
     const ownership = { shard, slots: ALL_SLOTS, shards: [], isSweeping: false, needsJoin: false };
-    state.shard = new OwnedSlots(ownership, false);
     state.definitions.set('setting', 'notify-keyspace-events', 'EA');
     this.broker = new Broker(
       this.store,
       { send: () => false, nowMs: () => 0, wake: () => undefined },
       { position: this.#position, isReplaying: () => false, delivered: () => undefined },
     );
+    state.shard = new OwnedSlots(ownership, false);
+    this.broker.noteOwnershipChange();
   }
 
   apply(name: string, ...args: string[]): void {

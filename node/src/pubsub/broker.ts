@@ -98,6 +98,10 @@ export class Broker {
     this.#review();
   }
 
+  noteOwnershipChange(): void {
+    this.#review();
+  }
+
   subscribe(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
     this.subscriptions.add(kind, name, subscriber);
     this.exchange.changed(kind, name);

@@ -106,6 +106,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     requests.proposer.noteRoleChange();
     clients.noteRoleChange();
   });
+  state.replication.onOwnershipChange(() => layers.relay.broker.noteOwnershipChange());
   const flowMonitor = new FlowMonitor(layers.flow, { ...layers, applier, pendingWrites, links, clock });
   const gatewayExpiry = new GatewayExpiry({
     core: base.core,
