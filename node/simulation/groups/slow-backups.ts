@@ -1,4 +1,4 @@
-/** Takes one backup at a time, and keeps it open for a while, so that its source changes before it is read. */
+/** Takes one backup at a time, and reads it only after a delay, during which its source changes. */
 import type { OpenBackup } from '../../src/snapshot/backup.ts';
 import type { Machine } from '../cluster/machine.ts';
 import type { Time } from '../cluster/time.ts';
