@@ -6,18 +6,19 @@ import { Cluster, inPod } from './testing/cluster.ts';
 import { type Jobs, startBullMqPod, startSidekiqPod } from './testing/jobs.ts';
 import type { Pod } from './testing/kube.ts';
 import { LEADER_FAULTS } from './testing/leader-faults.ts';
-import { Load } from './testing/load.ts';
+import { Load, OUTAGE_MS } from './testing/load.ts';
 import { ON_CONTROL_PLANE } from './testing/nodes.ts';
 import { installOperator, replicaOn } from './testing/placement.ts';
-import { shardsReady } from './testing/shards.ts';
+import { assertFilled, fill, shardsReady } from './testing/shards.ts';
 import { BOUNDED_CLASS, story, type World } from './testing/story.ts';
 import { assertLevel, type Container, type Usage, usageDuring } from './testing/usage.ts';
 
 const ROUNDS = 3;
 /** A split and a rolling update precede the rounds. */
 const EVENTS = 2 + ROUNDS * Object.keys(LEADER_FAULTS).length;
-const EVENT_EVERY_MS = (Number(process.env['E2E_SOAK_MINUTES'] ?? '60') * 60_000) / EVENTS;
+const EVENT_EVERY_MS = (60 * 60_000) / EVENTS;
 const HEALED_MS = 420_000;
+const FILLED = 'before the split';
 const GATEWAY = 'demo-gateway';
 /** The client keeps every key that it writes. At this pace, their size is small enough not to hide a leak. */
 const LOAD_PACE_MS = 100;
@@ -26,6 +27,8 @@ interface Scene extends World {
   readonly shards: readonly [Cluster, Cluster];
   readonly queues: readonly Jobs[];
   readonly client: Load;
+  /** This node never fails, because a restart would hide a leak. Its replicas lead between the faults. */
+  readonly spared: string;
   /** The planned end of the current event. */
   dueMs: number;
 }
@@ -34,19 +37,16 @@ story(
   'every job runs once, and resource use levels off, during an hour of faults',
   async (world) => {
     const scene = await start(world);
-    const [cluster] = scene.shards;
-    await survive(scene, 'the cluster is split', async () => {
-      await cluster.patch({ shards: 2 });
-      await shardsReady(world, cluster, 2);
-    });
-    await survive(scene, 'the replicas and gateways are updated', async () => {
-      await cluster.patch({ image: OTHER_NODE_IMAGE });
-      await cluster.gatewaysReady(HEALED_MS);
-    });
+    await survive(scene, 'the cluster is split', () => split(scene));
+    assert.deepEqual(await failuresOf(scene), { notDone: 0, unknown: 0, refusedConnections: 0 });
+    await survive(scene, 'the replicas and gateways are updated', () => update(scene));
+    // A gateway closes its connections when it is updated.
+    const failures = await failuresOf(scene);
     // At first, the heaps and logs grow to their working size, so only the last two rounds are compared.
     for (let round = 1; round < ROUNDS - 1; round += 1) await runRound(scene, round);
     const earlier = await runRound(scene, ROUNDS - 1);
     const later = await runRound(scene, ROUNDS);
+    const lastFailures = await failuresOf(scene);
 
     for (const queue of scene.queues) {
       await queue.stop();
@@ -56,6 +56,8 @@ story(
     }
     world.log(await scene.client.assertNothingLost([GATEWAY]));
     for (const shard of scene.shards) await inPod(shard, 'paxosctl verify');
+    await assertFilled(scene.shards[0], FILLED);
+    assert.deepEqual(lastFailures, failures, 'the gateway hides every fault');
     assertLevel(earlier, later);
   },
   { workers: 3, installed: false },
@@ -64,7 +66,7 @@ story(
 async function start(world: World): Promise<Scene> {
   const { namespace } = world;
   if (BOUNDED_CLASS === undefined)
-    world.log('No disk is filled, because E2E_BOUNDED_STORAGE_CLASS is not set.');
+    await world.context.test('a disk is full', { skip: 'E2E_BOUNDED_STORAGE_CLASS is not set' });
   await installOperator(world, false);
   const cluster = await world.createCluster(3, {
     shards: 1,
@@ -73,6 +75,7 @@ async function start(world: World): Promise<Scene> {
   });
   await shardsReady(world, cluster, 1);
   await cluster.gatewaysReady(HEALED_MS);
+  await fill(cluster, FILLED);
   const [client, ...queues] = await Promise.all([
     Load.start(cluster, GATEWAY, { paceMs: LOAD_PACE_MS }),
     startSidekiqPod(namespace),
@@ -81,7 +84,31 @@ async function start(world: World): Promise<Scene> {
   // Their start-up is not a wait for the cluster.
   await Promise.all(queues.map((queue) => queue.mark()));
   const shards = [cluster, new Cluster(namespace, 'demo-s1')] as const;
-  return { ...world, shards, queues, client, dueMs: performance.now() };
+  return { ...world, shards, queues, client, spared: world.nodes.workers[0] ?? '', dueMs: performance.now() };
+}
+
+async function failuresOf({ client }: Scene): Promise<object> {
+  const { notDone, unknown, refusedConnections } = await client.measurements();
+  return { notDone, unknown, refusedConnections };
+}
+
+async function split(scene: Scene): Promise<void> {
+  await scene.shards[0].patch({ shards: 2 });
+  await shardsReady(scene, scene.shards[0], 2);
+}
+
+async function update({ shards }: Scene): Promise<void> {
+  await shards[0].patch({ image: OTHER_NODE_IMAGE });
+  const pods = await shards[0].gatewaysReady(HEALED_MS);
+  for (const shard of shards) {
+    await shard.healthy(HEALED_MS);
+    pods.push(...(await shard.pods()));
+  }
+  for (const { spec } of pods) assert.equal(spec.containers[0]?.image, OTHER_NODE_IMAGE);
+}
+
+async function leadFrom({ shards }: Scene, node: string): Promise<void> {
+  for (const shard of shards) await shard.makeLeader((await replicaOn(shard, node)).pod);
 }
 
 /** Causes an event, checks the applications once the cluster has recovered, and waits for the next turn. */
@@ -91,23 +118,25 @@ async function survive(scene: Scene, title: string, event: () => Promise<unknown
   log(title);
   await event();
   for (const shard of shards) await shard.healthy(HEALED_MS);
+  await leadFrom(scene, scene.spared);
   for (const queue of queues) {
     const { done, longestWaitMs } = await queue.assertExact();
     await queue.mark();
     log(`  ${queue.name} has run ${done} jobs, and waited at most ${longestWaitMs} ms to add one`);
+    assert.ok(longestWaitMs < OUTAGE_MS, `${queue.name} waited ${longestWaitMs} ms`);
   }
   await client.assertNoOutage();
   await pause(Math.max(0, scene.dueMs - performance.now()));
 }
 
-/** Injects each fault once. One node is always spared, because a restart would hide a leak. */
+/** Injects each fault once. */
 async function runRound(scene: Scene, round: number): Promise<Usage> {
   const { namespace, nodes, shards, log } = scene;
-  const [spared = '', ...others] = nodes.workers;
+  const others = nodes.workers.filter((node) => node !== scene.spared);
   const inject = async (): Promise<void> => {
     for (const [index, [title, fault]] of Object.entries(LEADER_FAULTS).entries()) {
       const node = others[(round + index) % others.length] ?? '';
-      for (const shard of shards) await shard.makeLeader((await replicaOn(shard, node)).pod);
+      await leadFrom(scene, node);
       const cluster = shards[round % 2 === 0 ? 1 : 0];
       const pod = await cluster.leader();
       await survive(scene, `the leader ${pod} on ${node} ${title}`, () =>
@@ -115,7 +144,7 @@ async function runRound(scene: Scene, round: number): Promise<Usage> {
       );
     }
   };
-  const usage = await usageDuring(namespace, await longLivedContainers(scene, spared), inject());
+  const usage = await usageDuring(namespace, await longLivedContainers(scene), inject());
   for (const [pod, { memoryMiB, descriptors, diskMiB }] of usage)
     log(
       `round ${round}, ${pod}: ${memoryMiB} MiB of memory, ${descriptors} descriptors, ${diskMiB} MiB on disk`,
@@ -123,7 +152,7 @@ async function runRound(scene: Scene, round: number): Promise<Usage> {
   return usage;
 }
 
-async function longLivedContainers({ shards, operator }: Scene, spared: string): Promise<Container[]> {
+async function longLivedContainers({ shards, operator, spared }: Scene): Promise<Container[]> {
   const named = (name: string, pods: readonly Pod[]): Container[] =>
     pods.map(({ metadata }) => ({ pod: metadata.name, name }));
   const replicas = await Promise.all(shards.map((shard) => replicaOn(shard, spared)));

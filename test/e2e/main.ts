@@ -9,7 +9,8 @@ import { withKubernetes } from '../../scripts/kubernetes/test-cluster.ts';
 import { parseOptions } from './options.ts';
 
 /** The timeout of one story: more than the longest story takes on a slow machine. */
-const STORY_TIMEOUT_MS = 90 * 60_000;
+const STORY_TIMEOUT_MS = 45 * 60_000;
+const ENDURANCE_TIMEOUT_MS = 90 * 60_000;
 
 const fileOf = (story: string): string => path.join(import.meta.dirname, `${story}.test.ts`);
 /** A story needs these images if its source contains the word. */
@@ -43,7 +44,7 @@ async function runStory(story: string, environment: Environment): Promise<string
   const command = shellWords(
     process.execPath,
     '--test',
-    `--test-timeout=${STORY_TIMEOUT_MS}`,
+    `--test-timeout=${story === 'endurance' ? ENDURANCE_TIMEOUT_MS : STORY_TIMEOUT_MS}`,
     '--test-reporter=spec',
     '--test-reporter-destination=stdout',
     '--test-reporter=tap',

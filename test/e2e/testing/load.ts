@@ -17,7 +17,7 @@ const PROGRAM: readonly [string, ...string[]] = [
 /** A cluster that does not reply within this time counts as unavailable. */
 const PROGRESS_MS = 60_000;
 /** This is longer than a client waits for one answer, and shorter than the restart of a pod and its peers. */
-const OUTAGE_MS = 10_000;
+export const OUTAGE_MS = 10_000;
 /** The pause between two requests of a client, which keeps histories short enough to check. */
 const PACE_MS = 15;
 

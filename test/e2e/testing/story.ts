@@ -21,7 +21,7 @@ export const SMALL_SPEC = {
   resources: { requests: { cpu: '50m', memory: '128Mi' } },
 } as const;
 /** Time to create the volumes and pods, and to bootstrap. */
-export const CREATION_TIMEOUT_MS = 240_000;
+export const CREATION_TIMEOUT_MS = 120_000;
 /** A StorageClass whose file systems are only as large as their claims. */
 export const BOUNDED_CLASS = process.env['E2E_BOUNDED_STORAGE_CLASS'];
 
