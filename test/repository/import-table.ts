@@ -118,7 +118,6 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/declaration/',
     'node/src/kv/scope/',
     'node/src/kv/keyspace/',
-    'node/src/kv/wrappers/internal-codes.ts',
     'node/src/kv/commands/support/random-choice.ts',
     'node/src/kv/wrappers/internal-codes.ts',
     'node/src/lua/',
@@ -315,6 +314,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The client and the responses of the admin port, for paxosctl, the console, `npm start` and the operator.
   'node/lib/admin-api': [
+    'node/lib/addresses.ts',
     'node/lib/sharding/',
     'node/lib/errors.ts',
     'node:http',

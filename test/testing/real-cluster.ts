@@ -116,7 +116,6 @@ export class RealCluster {
     const cluster = new RealCluster(replicas, portBase, choices, join);
     t.after(() => cluster.end());
     t.after(() => {
-      // The runner's declarations do not know this property yet.
       if (hasFailed(t)) console.error(cluster.story());
     });
     cluster.#supervisor.start();

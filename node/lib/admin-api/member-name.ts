@@ -1,10 +1,11 @@
 /** How messages for people refer to a member. */
+import { hostAndPort } from '../addresses.ts';
 import type { MemberAddresses } from './replica-status.ts';
 
 type AdminAddress = Pick<MemberAddresses, 'host' | 'adminPort'>;
 
 export function adminAddressText({ host, adminPort }: AdminAddress): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${adminPort}`;
+  return hostAndPort(host, adminPort);
 }
 
 /**

@@ -91,7 +91,7 @@ export class Topology {
   announced(status = this.status()): ReplicaStatus {
     const [member] = status.members;
     if (this.#loadBalancer === undefined || member === undefined) return status;
-    const id = balancedId(status.replication && shardOf(status.replication));
+    const id = balancedId(shardOf(status.replication));
     const addresses = { ...member.addresses, ...this.#loadBalancer };
     const leader = status.leader === undefined ? undefined : id;
     return { ...status, id, leader, members: [{ ...member, id, addresses, voter: true }] };

@@ -22,7 +22,7 @@ const PROBLEMS: Partial<Record<ShardHealth, readonly [code: string, level: Level
 
 /** The shard of the replica that serves the page, or undefined if the cluster is not sharded. */
 export function ownShard({ here: { replication } }: ClusterView): number | undefined {
-  return replication && shardOf(replication);
+  return shardOf(replication);
 }
 
 export function shardFindings(view: ClusterView): Finding[] {

@@ -43,7 +43,7 @@ const PORT_MAX = 65_535;
 export function clusterMap(status: ReplicaStatus, views: readonly ShardView[]): ClusterMap {
   const { replication } = status;
   const ownId = nodeId(status.id);
-  const number = replication && shardOf(replication);
+  const number = shardOf(replication);
   // A restored shard still has the addresses of the cluster from which it was copied.
   const known = replication?.ownership?.needsJoin === true ? [] : views;
   const slots = number === undefined ? ALL_SLOTS : known.find(({ shard }) => shard === number)?.slots;
@@ -126,7 +126,7 @@ const RANGE_CHANGES = { open: 0, aborted: 0, given: 1, completed: 1, reclaimed: 
 
 /** An epoch rises with each election and each change of the range. No two shards have the same one. */
 function epochOf(ballotRound: number, replication: ReplicationStatus | undefined): number {
-  const shard = replication && shardOf(replication);
+  const shard = shardOf(replication);
   if (replication === undefined || shard === undefined) return ballotRound;
   const { handover } = replication;
   const changes = handover === null ? 0 : 2 * (handover.number - 1) + RANGE_CHANGES[handover.phase];
