@@ -141,7 +141,7 @@ spec:
                       message: 'must be 1, 3, 5 or 7: an even number tolerates no more failures than the odd number below it'
                   default: 3
                 shards:
-                  description: The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum. Requires release 0.4.0 or later.
+                  description: The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum.
                   type: integer
                   format: int32
                   minimum: 1
@@ -1480,7 +1480,7 @@ spec:
                   type: object
                   properties:
                     automatic:
-                      description: Whether the operator replaces members that stay unreachable, and moves members off a node that holds a quorum. The default is true, except for clusters that an operator before 0.4.0 created.
+                      description: Whether the operator replaces members that stay unreachable, and moves members off a node that holds a quorum. The default is true for a new cluster, as status.replacesByDefault shows.
                       type: boolean
                     afterSeconds:
                       description: How long a member must be unreachable, or a node must hold a quorum, before the operator acts. The default is 600.
@@ -1908,7 +1908,7 @@ spec:
                       message: must have the fields redis and cluster if a NodePort Service has an external address
                       fieldPath: .nodePorts
                 sentinel:
-                  description: Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Requires release 0.3.0 or later.
+                  description: Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time.
                   type: object
                   properties:
                     masterName:
@@ -1927,7 +1927,7 @@ spec:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                 gateway:
-                  description: Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Requires release 0.4.0 or later.
+                  description: Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail.
                   type: object
                   properties:
                     nodeSelector:
@@ -2739,7 +2739,7 @@ spec:
                                   message: must be an API group such as cert-manager.io
                               default: cert-manager.io
                     allowPlaintext:
-                      description: Whether all ports also accept plaintext connections, so that clients can switch to TLS gradually. Requires release 0.3.0 or later.
+                      description: Whether all ports also accept plaintext connections, so that clients can switch to TLS gradually.
                       type: boolean
                     clientAuthoritySecretName:
                       description: A Secret with ca.crt. If it is set, clients must present a certificate signed by this CA.
@@ -3316,13 +3316,13 @@ spec:
                       type: boolean
                       default: false
                     maxClusterVersion:
-                      description: The highest cluster version that the replicas may agree on. Set it to the current version when you change the image, so that you can return to the previous image. Remove it to complete the upgrade. It never lowers the version. Releases before 0.4.0 ignore this field.
+                      description: The highest cluster version that the replicas may agree on. Set it to the current version when you change the image, so that you can return to the previous image. Remove it to complete the upgrade. It never lowers the version.
                       type: integer
                       format: int32
                       minimum: 2
                       maximum: 255
                     quorumLossTimeoutSeconds:
-                      description: The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Releases before 0.4.0 ignore this field.
+                      description: The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected.
                       type: integer
                       format: int32
                       minimum: 0
@@ -3330,7 +3330,7 @@ spec:
                   default:
                     leaseReads: false
                 databases:
-                  description: The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Requires release 0.3.0 or later.
+                  description: The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings.
                   type: object
                   properties:
                     count:
@@ -3837,7 +3837,7 @@ spec:
                         - rule: '!has(self.time) || !has(self.backup)'
                           message: 'must not have both time and backup: remove one'
                 standby:
-                  description: Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role. Requires release 0.4.0 or later.
+                  description: Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role.
                   type: object
                   properties:
                     source:
@@ -4846,7 +4846,7 @@ spec:
                   type: string
                   maxLength: 32
                 usage:
-                  description: The cluster's resource usage. The operator updates the figures when any of them changes by 10%, but at most twice a minute. Requires release 0.3.0 or later.
+                  description: The cluster's resource usage. The operator updates the figures when any of them changes by 10%, but at most twice a minute.
                   type: object
                   required:
                     - dataBytes

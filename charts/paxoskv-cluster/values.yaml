@@ -9,7 +9,7 @@ annotations: {}
 
 # -- The number of replicas: 1, 3, 5 or 7. These tolerate 0, 1, 2 and 3 failures, respectively. The operator adds or removes one replica at a time.
 replicas: 3
-# -- The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum. Requires release 0.4.0 or later.
+# -- The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum.
 shards: null
 # -- The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
 image: paxoskv/node:0.4.0
@@ -82,9 +82,9 @@ service:
 writeService: null
 # -- Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable. Fields: type, labels, annotations, nodePorts, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
 readService: null
-# -- Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Requires release 0.3.0 or later. Fields: masterName, secretName.
+# -- Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Fields: masterName, secretName.
 sentinel: null
-# -- Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Requires release 0.4.0 or later. Fields: nodeSelector, tolerations, priorityClassName, resources, quorumTimeoutSeconds, pod, externalService, tlsSecretName, clientCertificateSecretName.
+# -- Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Fields: nodeSelector, tolerations, priorityClassName, resources, quorumTimeoutSeconds, pod, externalService, tlsSecretName, clientCertificateSecretName.
 gateway: null
 # How the Prometheus operator finds the replicas' metrics.
 monitoring:
@@ -130,15 +130,15 @@ engine:
   dataQuota: null
   # -- Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.
   leaseReads: false
-  # -- The highest cluster version that the replicas may agree on. Set it to the current version when you change the image, so that you can return to the previous image. Remove it to complete the upgrade. It never lowers the version. Releases before 0.4.0 ignore this field.
+  # -- The highest cluster version that the replicas may agree on. Set it to the current version when you change the image, so that you can return to the previous image. Remove it to complete the upgrade. It never lowers the version.
   maxClusterVersion: null
-  # -- The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Releases before 0.4.0 ignore this field.
+  # -- The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected.
   quorumLossTimeoutSeconds: null
-# -- The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Requires release 0.3.0 or later. Fields: count, evictionPolicy, evictionSamples, overrides.
+# -- The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Fields: count, evictionPolicy, evictionSamples, overrides.
 databases: null
 # -- Scheduled backups and a log archive, for point-in-time recovery to any time since the oldest backup. A change does not restart the replicas. The files are kept if you remove this field or delete the cluster. Fields: destination, schedule, keep, keepDays, resources.
 backup: null
 # -- The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once the cluster has data. Fields: recovery.
 bootstrap: null
-# -- Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role. Requires release 0.4.0 or later. Fields: source, seed, access, resources.
+# -- Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role. Fields: source, seed, access, resources.
 standby: null

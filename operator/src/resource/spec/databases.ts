@@ -44,7 +44,7 @@ const DATABASE = record('The settings of one database.', {
 });
 
 export const DATABASES = record(
-  'The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Requires release 0.3.0 or later.',
+  'The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings.',
   {
     count: optional(
       integer('The number of databases. A new cluster has 16. Removing the field keeps the current number.', {

@@ -33,15 +33,14 @@ export const ENGINE = record("The replicas' settings. A change restarts the pods
     integer(
       'The highest cluster version that the replicas may agree on. Set it to the current version when you ' +
         'change the image, so that you can return to the previous image. Remove it to complete the upgrade. ' +
-        'It never lowers the version. Releases before 0.4.0 ignore this field.',
+        'It never lowers the version.',
       { min: 2, max: 255 },
     ),
   ),
   quorumLossTimeoutSeconds: optional(
     integer(
       'The time without a quorum after which a replica disconnects its clients, so that they reconnect to ' +
-        'another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Releases ' +
-        'before 0.4.0 ignore this field.',
+        'another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected.',
       { min: 0, max: QUORUM_LOSS_SECONDS_MAX },
     ),
   ),

@@ -31,7 +31,7 @@ const EXTERNAL_SERVICE = record(
 );
 
 export const GATEWAY = record(
-  'Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Requires release 0.4.0 or later.',
+  'Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail.',
   {
     nodeSelector: optional(
       selectorLabels('Labels that a node must have. Applications on other nodes cannot use the Service.'),

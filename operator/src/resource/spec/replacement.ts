@@ -11,7 +11,7 @@ export const REPLACEMENT = record('When the operator replaces a member with a ne
   automatic: optional(
     boolean(
       'Whether the operator replaces members that stay unreachable, and moves members off a node that ' +
-        'holds a quorum. The default is true, except for clusters that an operator before 0.4.0 created.',
+        'holds a quorum. The default is true for a new cluster, as status.replacesByDefault shows.',
     ),
   ),
   afterSeconds: optional(

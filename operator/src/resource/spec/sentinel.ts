@@ -6,7 +6,7 @@ import { objectName } from '../schema/names.ts';
 const MASTER_NAME_CHARACTERS_MAX = 128;
 
 export const SENTINEL = record(
-  'Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Requires release 0.3.0 or later.',
+  'Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time.',
   {
     masterName: defaulted(
       text('The master name that clients ask for.', {

@@ -23,7 +23,7 @@ export function shardName(cluster: string, shard: number): string {
 }
 
 export const SHARDS = integer(
-  'The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum. Requires release 0.4.0 or later.',
+  'The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum.',
   { min: 1, max: SHARDS_MAX },
 );
 

@@ -138,7 +138,7 @@ const ACCESS = record(
 );
 
 export const STANDBY = record(
-  'Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role. Requires release 0.4.0 or later.',
+  'Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role.',
   {
     source: optional(SOURCE),
     seed: optional(

@@ -52,7 +52,7 @@ export const TLS = record(
     ),
     allowPlaintext: optional(
       boolean(
-        'Whether all ports also accept plaintext connections, so that clients can switch to TLS gradually. Requires release 0.3.0 or later.',
+        'Whether all ports also accept plaintext connections, so that clients can switch to TLS gradually.',
       ),
     ),
     clientAuthoritySecretName: optional(

@@ -6,7 +6,7 @@ const column = (meaning: string) => optional(text(meaning, { charactersMax: 32 }
 
 export const USAGE_STATUS = record(
   "The cluster's resource usage. The operator updates the figures when any of them changes by 10%, but " +
-    'at most twice a minute. Requires release 0.3.0 or later.',
+    'at most twice a minute.',
   {
     dataBytes: bytes('The size of the data, as the quota counts it.'),
     memoryBytes: bytes('The memory usage of the replica with the least free memory.'),

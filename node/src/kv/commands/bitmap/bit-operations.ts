@@ -15,7 +15,7 @@ export const BIT_OPERATION_COMMANDS: readonly Command[] = [
   command({
     syntax: 'BITOP (AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE) destination key ...',
     summary: 'Store the result of a bitwise operation on strings',
-    difference: '`DIFF`, `DIFF1`, `ANDOR` and `ONE` are from Redis 8.2, and need version 4',
+    difference: '`DIFF`, `DIFF1`, `ANDOR` and `ONE` are from Redis 8.2',
     group: 'bitmap',
     code: 434,
     since: 3,

@@ -28,8 +28,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
   command({
     syntax: 'DUMP key',
     summary: 'Serialize a value',
-    difference:
-      'From version 5 on, the setting `dump-format` selects the format. Redis cannot read earlier payloads',
+    difference: 'The setting `dump-format` selects the format',
     group: 'generic',
     code: 480,
     since: 3,
@@ -55,7 +54,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
   command({
     syntax: 'RESTORE key ttl payload [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]',
     summary: 'Create a key from a serialized value',
-    difference: 'Accepts PaxosKV payloads and, from version 4 on, Redis and Valkey payloads',
+    difference: 'Accepts PaxosKV, Redis and Valkey payloads',
     group: 'generic',
     code: 481,
     since: 3,

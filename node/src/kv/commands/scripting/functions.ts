@@ -64,8 +64,7 @@ export const FUNCTION_SUBCOMMANDS = {
   dump: storeCommand({
     syntax: 'kv.function.dump DUMP',
     summary: 'Serialize all libraries',
-    difference:
-      'From version 5 on, the setting `dump-format` selects the format. Redis cannot read earlier payloads',
+    difference: 'The setting `dump-format` selects the format',
     group: 'internal',
     code: 590,
     since: 3,
@@ -75,7 +74,7 @@ export const FUNCTION_SUBCOMMANDS = {
   restore: storeCommand({
     syntax: 'kv.function.restore RESTORE payload [FLUSH|APPEND|REPLACE]',
     summary: 'Load libraries from a dump',
-    difference: 'Redis and Valkey dumps need version 4',
+    difference: 'Accepts PaxosKV, Redis and Valkey dumps',
     group: 'internal',
     code: 591,
     since: 3,

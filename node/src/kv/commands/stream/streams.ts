@@ -29,7 +29,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
     syntax:
       'XADD key [NOMKSTREAM] [KEEPREF|DELREF|ACKED] [(MAXLEN|MINID) [=|~] threshold [LIMIT count]] (*|id) (field value) ...',
     summary: 'Append an entry',
-    difference: 'KEEPREF, DELREF and ACKED are from Redis 8.2, and need version 4',
+    difference: 'KEEPREF, DELREF and ACKED are from Redis 8.2',
     group: 'stream',
     code: 400,
     since: 3,
@@ -72,7 +72,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
     syntax: 'XTRIM key (MAXLEN|MINID) [=|~] threshold [LIMIT count] [KEEPREF|DELREF|ACKED]',
     summary: 'Delete the oldest entries',
     difference:
-      'With ~, block sizes are counted in entries, not in bytes. KEEPREF, DELREF and ACKED are from Redis 8.2, and need version 4',
+      'With ~, block sizes are counted in entries, not in bytes. KEEPREF, DELREF and ACKED are from Redis 8.2',
     group: 'stream',
     code: 405,
     since: 3,

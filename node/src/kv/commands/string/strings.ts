@@ -44,7 +44,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     syntax:
       'SET key value [NX|XX|IFEQ value|IFNE value|IFDEQ digest|IFDNE digest] [GET] [EX seconds|PX milliseconds|EXAT unix-seconds|PXAT unix-milliseconds|KEEPTTL]',
     summary: 'Set the value of a key',
-    difference: 'Conditions on the value are from Redis 8.4, and need version 4',
+    difference: 'Conditions on the value are from Redis 8.4',
     group: 'string',
     code: 2,
     since: 1,
