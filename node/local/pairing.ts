@@ -44,7 +44,13 @@ export class Pairing {
 
   observe(cluster: ClusterStatus): void {
     const status = cluster[leaderOf(cluster) ?? -1]?.replication;
-    if (status === undefined || status.ownership !== null) return;
+    if (status === undefined) return;
+    if (status.ownership !== null) {
+      // A shard has no other cluster, so an earlier replicator would only log failures.
+      void this.#replicator?.stop();
+      this.#replicator = undefined;
+      return;
+    }
     const recorded = status.peerEndpoints;
     const added = this.#named.filter((named) => !recorded.some((each) => isSameEndpoint(each, named)));
     const endpoints = [...added, ...recorded];
