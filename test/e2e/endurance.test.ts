@@ -18,6 +18,8 @@ const ROUNDS = 3;
 const EVENTS = 2 + ROUNDS * Object.keys(LEADER_FAULTS).length;
 const EVENT_EVERY_MS = (60 * 60_000) / EVENTS;
 const HEALED_MS = 420_000;
+/** The six replicas restart one after the other, and each replays its log under load. */
+const UPDATED_MS = 900_000;
 const FILLED = 'before the split';
 const GATEWAY = 'demo-gateway';
 /** The client keeps every key that it writes. At this pace, their size is small enough not to hide a leak. */
@@ -101,7 +103,7 @@ async function update({ shards }: Scene): Promise<void> {
   await shards[0].patch({ image: OTHER_NODE_IMAGE });
   const pods = await shards[0].gatewaysReady(HEALED_MS);
   for (const shard of shards) {
-    await shard.healthy(HEALED_MS);
+    await shard.healthy(UPDATED_MS);
     pods.push(...(await shard.pods()));
   }
   for (const { spec } of pods) assert.equal(spec.containers[0]?.image, OTHER_NODE_IMAGE);
