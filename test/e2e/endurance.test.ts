@@ -155,8 +155,6 @@ async function runRound(scene: Scene, round: number): Promise<Usage> {
 }
 
 async function longLivedContainers({ shards, operator, spared }: Scene): Promise<Container[]> {
-  const named = (name: string, pods: readonly Pod[]): Container[] =>
-    pods.map(({ metadata }) => ({ pod: metadata.name, name }));
   const replicas = await Promise.all(shards.map((shard) => replicaOn(shard, spared)));
   return [
     ...replicas.map(({ pod }) => ({ pod, name: 'node' })),
@@ -164,4 +162,8 @@ async function longLivedContainers({ shards, operator, spared }: Scene): Promise
     { pod: 'sidekiq', name: 'gateway' },
     ...named('operator', await operator.pods()),
   ];
+}
+
+function named(name: string, pods: readonly Pod[]): Container[] {
+  return pods.map(({ metadata }) => ({ pod: metadata.name, name }));
 }
