@@ -119,6 +119,13 @@ test('a recovered target without its take gets the range only if the source has 
   assert.equal(plan(DROPPED, recovered(DECLINED)), 'T2: join S 8192-16383');
 });
 
+test('a recovered target does not join while a second target may have taken the range since it was read', () => {
+  const second = recovered({ ...DECLINED, cluster: 'U' });
+  assert.equal(plan(DROPPED, second, FOLLOWING), 'T: decline');
+  assert.equal(plan(DROPPED, second, TAKEN), 'discard [1]');
+  assert.equal(plan(DROPPED, second, DECLINED), 'U2: join S 8192-16383');
+});
+
 test('only a copy of all shards gets a new lineage, even if its join is interrupted', () => {
   assert.equal(plan(restored(DROPPED), restored(TAKEN)), 'T2: join S2 8192-16383');
   assert.equal(plan(restored(DROPPED), { ...TAKEN, lineage: 'S2' }), 'S2: join S2 0-8191');

@@ -116,10 +116,14 @@ function rangeProblem(owners: readonly Group[]): string | undefined {
   return undefined;
 }
 
-/** A delayed `take` could otherwise follow the `join` of a source that has forgotten its `give`. */
+/**
+ * A target must decline before another group joins with its range: a source that has forgotten its `give`, or
+ * a second target that was recovered. Its `take` may be in flight, or may have happened since it was read.
+ */
 function declineSteps(group: Group, owners: readonly Group[]): JoinStep[] {
   const hasSource = owners.some(({ cluster }) => cluster === group.following?.primary);
-  if (group.target === null || hasSource || hasDeclined(group)) return [];
+  const hasRival = owners.some(({ shard, target }) => target !== null && shard === group.shard);
+  if (group.target === null || (hasSource && !hasRival) || hasDeclined(group)) return [];
   return [stepAt(group, { step: 'decline', number: group.target.number })];
 }
 
