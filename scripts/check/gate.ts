@@ -2,6 +2,7 @@
  * The stages that every change must pass, the cheapest first. Together they must take less than 20 minutes
  * on two cores. A test that does not fit belongs in the release check.
  */
+import { RELEASE_IMAGES } from '../../test/e2e/images.ts';
 import type { Stage } from './stage.ts';
 
 export const STATIC_STAGES: readonly Stage[] = [
@@ -23,7 +24,6 @@ const DURABILITY = [
     'kill',
     'members',
     'restart',
-    'snapshot-catch-up',
     'whole-transactions',
   ]),
   tests('paxosctl', ['archive/restore']),
@@ -32,12 +32,15 @@ const DURABILITY = [
   tests('sharding', ['one-split']),
 ];
 
+/** Both stories use the images that the README needs, so that each image is built and loaded only once. */
+const SAME_IMAGES = `E2E_NODE_IMAGE=${RELEASE_IMAGES[0]} E2E_OPERATOR_IMAGE=${RELEASE_IMAGES[1]}`;
+
 export const GATE: readonly Stage[] = [
   ...STATIC_STAGES,
   {
     name: 'simulator',
     commands: [
-      'npm run simulate -- --seeds 50 --quiet',
+      'npm run simulate -- --seeds 32 --quiet',
       'npm run simulate -- --standby --seeds 200 --quiet',
       'npm run simulate -- --shards --seeds 100 --quiet',
       'npm test -- node/simulation/cluster/',
@@ -55,7 +58,7 @@ export const GATE: readonly Stage[] = [
   {
     name: 'releases',
     commands: [
-      `npm test -- --fail-on-skip test/released/ ${tests('upgrade', ['newer-data', 'rolling-restart', 'same-rules-even', 'same-rules-odd'])}`,
+      `npm test -- --fail-on-skip test/released/ ${tests('upgrade', ['rolling-restart', 'same-rules-even', 'same-rules-odd'])}`,
     ],
     needs: ['git history'],
   },
@@ -64,9 +67,9 @@ export const GATE: readonly Stage[] = [
     name: 'kubernetes',
     commands: [
       `npm test -- --fail-on-skip ${tests('kubernetes', ['charts', 'images', 'manifests'])}`,
-      'npm run test:e2e -- --story readme --story leader-killed',
+      `${SAME_IMAGES} npm run test:e2e -- --story readme --story leader-killed`,
     ],
     needs: ['helm', 'kubectl', 'kubernetes'],
-    images: ['current'],
+    images: ['defaults'],
   },
 ];

@@ -104,7 +104,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
   },
   {
     ...script('e2e', ...KUBERNETES, 'bounded volumes', 'chromium', 'git history', 'prometheus', 'seaweedfs'),
-    images: ['current', 'update', 'earlier releases'],
+    images: ['current', 'defaults', 'update', 'earlier releases'],
     workers: 3,
   },
   {

@@ -3,8 +3,11 @@ import type { Requirement } from './requirements.ts';
 
 export type Environment = Readonly<Record<string, string>>;
 
-/** `update` is the target of rolling updates, and `jobs` contains Sidekiq and BullMQ. */
-export type ImageSet = 'current' | 'update' | 'earlier releases' | 'jobs';
+/**
+ * `defaults` has the current code under the names that the charts use by default. `update` is the target of
+ * rolling updates, and `jobs` contains Sidekiq and BullMQ.
+ */
+export type ImageSet = 'current' | 'defaults' | 'update' | 'earlier releases' | 'jobs';
 
 export interface Stage {
   readonly name: string;

@@ -19,16 +19,16 @@ import type { Provider } from './provider.ts';
 const ROOT = path.join(import.meta.dirname, '../..');
 
 export const IMAGE_BUILDERS: Readonly<Record<ImageSet, (provider: Provider) => Promise<void>>> = {
-  current: buildCurrentImages,
+  current: (provider) => buildBoth(provider, NODE_IMAGE, OPERATOR_IMAGE),
+  defaults: (provider) => buildBoth(provider, ...RELEASE_IMAGES),
   update: (provider) => provider.build(OTHER_NODE_IMAGE, 'node', ROOT),
   'earlier releases': buildEarlierImages,
   jobs: (provider) => provider.build(JOBS_IMAGE, 'jobs', path.join(ROOT, 'test/programs')),
 };
 
-async function buildCurrentImages(provider: Provider): Promise<void> {
-  const [defaultNodeImage, defaultOperatorImage] = RELEASE_IMAGES;
-  for (const tag of [NODE_IMAGE, defaultNodeImage]) await provider.build(tag, 'node', ROOT);
-  for (const tag of [OPERATOR_IMAGE, defaultOperatorImage]) await provider.build(tag, 'operator', ROOT);
+async function buildBoth(provider: Provider, node: string, operator: string, sources = ROOT): Promise<void> {
+  await provider.build(node, 'node', sources);
+  await provider.build(operator, 'operator', sources);
 }
 
 async function buildEarlierImages(provider: Provider): Promise<void> {
@@ -39,8 +39,8 @@ async function buildEarlierImages(provider: Provider): Promise<void> {
     const sources = mkdtempSync(path.join(tmpdir(), 'paxoskv-image-'));
     try {
       writeSources(commit, sources);
-      for (const image of ['node', 'operator'] as const)
-        await provider.build(imagesOfRelease(name)[image], image, sources);
+      const { node, operator } = imagesOfRelease(name);
+      await buildBoth(provider, node, operator, sources);
     } finally {
       rmSync(sources, { recursive: true });
     }

@@ -26,7 +26,7 @@ const summary: string[] = [];
 
 const sources = stories.map((story) => readFileSync(fileOf(story), 'utf8')).join('\n');
 const optional = OPTIONAL_IMAGES.filter(([, word]) => sources.includes(word)).map(([name]) => name);
-const images = ['current', ...optional] as const;
+const images = ['current', 'defaults', ...optional] as const;
 await succeeds(
   withKubernetes({ images, workers }, interruption, async (environment) => {
     for (const story of stories) {

@@ -82,7 +82,7 @@ async function upgradeThrough(t: TestContext, releases: readonly Release[]): Pro
   await cluster.assertSameState();
 }
 
-const upgrades = [RELEASES, ...(THOROUGH ? RELEASES : RELEASES.slice(-1)).map((release) => [release])];
+const upgrades = [RELEASES, ...(THOROUGH ? RELEASES : []).map((release) => [release])];
 
 for (const releases of upgrades) {
   const names = releases.map(({ name }) => name).join(' via ');

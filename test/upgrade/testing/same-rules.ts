@@ -145,7 +145,8 @@ function upgrade(machines: StateMachines, version: number): void {
 function casesAt(version: number): RuleCase[] {
   const cases: RuleCase[] = [
     ...STRING_CASES,
-    ...LIMIT_CASES,
+    // These cases are slow, so only the release check repeats them at the older versions.
+    ...(THOROUGH || version === RELEASED_VERSIONS.at(-1) ? LIMIT_CASES : []),
     ...PAYLOAD_CASES,
     ...COMMAND_CASES,
     ...VERSION_4_CASES,
