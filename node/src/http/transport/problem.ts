@@ -44,9 +44,7 @@ export function sendProblem(response: ServerResponse, problem: Problem): void {
   const body = problemBody(problem);
   if (problem.redirectTo !== undefined) {
     const { protocol, originalUrl } = response.req as Request;
-    // A request through a proxy may name the origin as well.
-    const target = originalUrl.replace(/^\w+:\/\/[^/]*/, '');
-    response.setHeader('Location', `${protocol}://${problem.redirectTo}${target}`);
+    response.setHeader('Location', `${protocol}://${problem.redirectTo}${originalUrl}`);
   }
   response.writeHead(problem.status, {
     'Content-Type': 'application/problem+json',
