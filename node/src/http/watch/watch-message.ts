@@ -83,9 +83,8 @@ function create(record: Readonly<Record<string, unknown>>, watch: number): Creat
   const database = record['db'] === undefined ? 0 : integer(record, 'db', 0);
   if (database >= DATABASES_MAX) throw new InvalidInput('db', database, `must be less than ${DATABASES_MAX}`);
   const scope = new Map<string, string>();
-  const { shard, slots } = record;
-  if (shard !== undefined) scope.set('shard', JSON.stringify(shard));
-  if (slots !== undefined) scope.set('slots', typeof slots === 'string' ? slots : JSON.stringify(slots));
+  if (record['shard'] !== undefined) scope.set('shard', String(integer(record, 'shard', 0)));
+  if (record['slots'] !== undefined) scope.set('slots', string(record, 'slots'));
   return {
     type: 'create',
     watch,
@@ -106,10 +105,15 @@ function integer(record: Readonly<Record<string, unknown>>, name: string, min: n
   return value;
 }
 
+function string(record: Readonly<Record<string, unknown>>, name: string): string {
+  const value = record[name];
+  if (typeof value !== 'string') throw new InvalidInput(name, value ?? null, 'must be a string');
+  return value;
+}
+
 function bytes(record: Readonly<Record<string, unknown>>, name: string): string {
-  const text = record[name];
+  const text = string(record, name);
   const encoding = record[`${name}Encoding`];
-  if (typeof text !== 'string') throw new InvalidInput(name, text ?? null, 'must be a string');
   if (encoding !== undefined && encoding !== 'base64') {
     throw new InvalidInput(`${name}Encoding`, encoding, 'must be base64, or absent for text');
   }

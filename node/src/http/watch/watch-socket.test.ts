@@ -103,6 +103,14 @@ test('bad messages are refused by member, value and rule, and the connection goe
       `{"type":${'['.repeat(100_000)}${']'.repeat(100_000)}}`,
       'type must be create, cancel or progress: it is too large to show',
     ],
+    [
+      `{"type":"create","watch":1,"prefix":"","shard":${'['.repeat(100_000)}${']'.repeat(100_000)}}`,
+      'shard must be an integer of at least 0: it is too large to show',
+    ],
+    [
+      `{"type":"create","watch":1,"prefix":"","slots":${'['.repeat(100_000)}${']'.repeat(100_000)}}`,
+      'slots must be a string: it is too large to show',
+    ],
     [{ type: 'make' }, 'type must be create, cancel or progress: it is "make"'],
     [{ type: 'create', watch: 1 }, 'key or prefix must be given, and not both: it is null'],
     [{ type: 'create', watch: 1, key: 'a', from: 1.5 }, 'from must be an integer of at least 1: it is 1.5'],
