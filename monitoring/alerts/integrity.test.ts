@@ -1,4 +1,5 @@
 import {
+  type AlertCase,
   type CaseSeries,
   CLUSTER_LABELS,
   ofReplica,
@@ -35,15 +36,30 @@ const clocks: CaseSeries[] = [
   },
 ];
 
-const expires = (well: number, fault: number, below: number): CaseSeries[] => [
-  {
-    series: ofReplica(0, 'paxoskv_certificate_expiry_timestamp_seconds'),
-    well,
-    fault: { is: fault },
-    below: { is: below },
-  },
-];
 const DAY = 86_400;
+
+function certificateCases(series: string, labels: Record<'namespace' | 'job' | 'pod', string>): AlertCase[] {
+  const expires = (well: number, fault: number, below: number): CaseSeries[] => [
+    { series, well, fault: { is: fault }, below: { is: below } },
+  ];
+  return [
+    {
+      name: 'PaxosKVCertificateExpiresSoon',
+      series: expires(90 * DAY, 5 * DAY, 8 * DAY),
+      labels,
+      summary: `The certificate of ${labels.pod} of shop/${labels.job} expires soon`,
+      description: 'The certificate expires in 4d 22h 36m 0s and has not been renewed in time.',
+    },
+    {
+      name: 'PaxosKVCertificateExpires',
+      series: expires(90 * DAY, DAY / 2, 2 * DAY),
+      labels,
+      summary: `The certificate of ${labels.pod} of shop/${labels.job} expires within a day or has expired`,
+      description:
+        'Time left: 10h 46m 0s. When the certificate has expired, new connections fail. If it is that of the replicas, the next restart takes the cluster down.',
+    },
+  ];
+}
 
 testAlerts('integrity', [
   {
@@ -70,19 +86,9 @@ testAlerts('integrity', [
     description:
       'The clocks are 30s apart. One wrong clock does no harm. If the clocks of a majority are wrong, keys expire at the wrong time.',
   },
-  {
-    name: 'PaxosKVCertificateExpiresSoon',
-    series: expires(90 * DAY, 5 * DAY, 8 * DAY),
-    labels: REPLICA_LABELS,
-    summary: 'The certificate of demo-0 of shop/demo-peers expires soon',
-    description: 'The certificate expires in 4d 22h 36m 0s and has not been renewed in time.',
-  },
-  {
-    name: 'PaxosKVCertificateExpires',
-    series: expires(90 * DAY, DAY / 2, 2 * DAY),
-    labels: REPLICA_LABELS,
-    summary: 'The certificate of demo-0 of shop/demo-peers expires within a day or has expired',
-    description:
-      'Time left: 10h 46m 0s. When the certificate has expired, replicas and clients cannot open new connections, so the next restart takes the cluster down.',
-  },
+  ...certificateCases(ofReplica(0, 'paxoskv_certificate_expiry_timestamp_seconds'), REPLICA_LABELS),
+  ...certificateCases(
+    'paxoskv_gateway_tls_certificate_expiry_timestamp_seconds{namespace="shop",job="demo-gateway",pod="a"}',
+    { namespace: 'shop', job: 'demo-gateway', pod: 'a' },
+  ),
 ]);

@@ -2,7 +2,9 @@
 import { type Alert, CLUSTER, REPLICA } from './alert.ts';
 
 const DAY_SECONDS = 86_400;
-const REMAINING = 'paxoskv_certificate_expiry_timestamp_seconds - time()';
+/** The seconds until the certificate of each replica and gateway expires. */
+const REMAINING =
+  '(paxoskv_certificate_expiry_timestamp_seconds or paxoskv_gateway_tls_certificate_expiry_timestamp_seconds) - time()';
 
 export const INTEGRITY_ALERTS: readonly Alert[] = [
   {
@@ -48,6 +50,6 @@ export const INTEGRITY_ALERTS: readonly Alert[] = [
     expr: `${REMAINING} < ${DAY_SECONDS}`,
     summary: `The certificate of ${REPLICA} expires within a day or has expired`,
     description:
-      'Time left: {{ $value | humanizeDuration }}. When the certificate has expired, replicas and clients cannot open new connections, so the next restart takes the cluster down.',
+      'Time left: {{ $value | humanizeDuration }}. When the certificate has expired, new connections fail. If it is that of the replicas, the next restart takes the cluster down.',
   },
 ];

@@ -274,7 +274,7 @@ groups:
           description: The clocks are {{ $value | humanizeDuration }} apart. One wrong clock does no harm. If the clocks of a majority are wrong, keys expire at the wrong time.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVClockSkew.md
       - alert: PaxosKVCertificateExpiresSoon
-        expr: paxoskv_certificate_expiry_timestamp_seconds - time() < 604800 and paxoskv_certificate_expiry_timestamp_seconds - time() >= 86400
+        expr: (paxoskv_certificate_expiry_timestamp_seconds or paxoskv_gateway_tls_certificate_expiry_timestamp_seconds) - time() < 604800 and (paxoskv_certificate_expiry_timestamp_seconds or paxoskv_gateway_tls_certificate_expiry_timestamp_seconds) - time() >= 86400
         for: 15m
         labels:
           severity: warning
@@ -283,13 +283,13 @@ groups:
           description: The certificate expires in {{ $value | humanizeDuration }} and has not been renewed in time.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVCertificateExpiresSoon.md
       - alert: PaxosKVCertificateExpires
-        expr: paxoskv_certificate_expiry_timestamp_seconds - time() < 86400
+        expr: (paxoskv_certificate_expiry_timestamp_seconds or paxoskv_gateway_tls_certificate_expiry_timestamp_seconds) - time() < 86400
         for: 5m
         labels:
           severity: critical
         annotations:
           summary: The certificate of {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} expires within a day or has expired
-          description: 'Time left: {{ $value | humanizeDuration }}. When the certificate has expired, replicas and clients cannot open new connections, so the next restart takes the cluster down.'
+          description: 'Time left: {{ $value | humanizeDuration }}. When the certificate has expired, new connections fail. If it is that of the replicas, the next restart takes the cluster down.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVCertificateExpires.md
       - alert: PaxosKVUnknownOutcomes
         expr: sum by (namespace, job, paxoskv_dev_cluster) (increase(paxoskv_unknown_outcomes_total[15m])) > 0
