@@ -27,8 +27,8 @@ export async function findCluster(kubectl: Kubectl, name: string): Promise<Paxos
   return cluster && withDefaults(cluster);
 }
 
-export async function listClusters(kubectl: Kubectl, selector: string): Promise<PaxosCluster[]> {
-  return (await kubectl.list<PaxosCluster>(RESOURCE, selector)).map(withDefaults);
+export async function listClusters(kubectl: Kubectl, ...options: string[]): Promise<PaxosCluster[]> {
+  return (await kubectl.list<PaxosCluster>(RESOURCE, ...options)).map(withDefaults);
 }
 
 /** A newly created cluster may not have these fields. */
@@ -43,7 +43,7 @@ function withDefaults(cluster: PaxosCluster): PaxosCluster {
 export async function readCluster(kubectl: Kubectl, name: string): Promise<PaxosCluster> {
   const cluster = await findCluster(kubectl, name);
   if (cluster !== undefined) return cluster;
-  const others = await kubectl.list<PaxosCluster>(RESOURCE).catch(asFailure);
+  const others = await listClusters(kubectl).catch(asFailure);
   const meant =
     others instanceof CommandFailure
       ? ''

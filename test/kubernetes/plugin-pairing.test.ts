@@ -1,7 +1,8 @@
-/** `kubectl paxoskv standby pair` for clusters whose specs do not show which standby the primary reads. */
+/** `kubectl paxoskv standby pair` must not replace credentials that a cluster still needs. */
 import assert from 'node:assert/strict';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { succeeded } from '../testing/paxosctl.ts';
 import { demo, StandInKubectl } from '../testing/stand-in-kubectl.ts';
 
@@ -12,29 +13,46 @@ cat >applied
 mv applied "answer get secret $(grep -o '[a-z]*-peer' applied)"
 `;
 
-function addCluster(kubectl: StandInKubectl, name: string, source: string, secret = name): void {
+const GET_CLUSTERS = 'get paxosclusters.paxoskv.dev';
+
+function addCluster(
+  kubectl: StandInKubectl,
+  name: string,
+  source: string,
+  { secret = name, secretName = `${name}-peer` } = {},
+): object {
   const standby = {
     access: {},
-    source: { endpoints: [`${source}.example.com:9379`], secretName: `${name}-peer` },
+    source: { endpoints: [`${source}.example.com:9379`], secretName },
   };
-  kubectl.answer(`get paxosclusters.paxoskv.dev ${name}`, {
+  const cluster = {
     ...demo({ standby }, { name, uid: name }),
     status: { tls: { secretName: 'certificate' }, ...(name === 'east' && { standby: { role: 'Primary' } }) },
-  });
+  };
+  kubectl.answer(`${GET_CLUSTERS} ${name}`, cluster);
   kubectl.answer(`get secret ${name}-replication`, {
     metadata: { uid: name },
     data: { secret: btoa(secret) },
   });
+  return cluster;
 }
 
-test('a primary keeps the credentials of its first standby until its source changes', async (t) => {
+function storingKubectl(t: TestContext): StandInKubectl {
   const kubectl = new StandInKubectl(t);
   renameSync(kubectl.file('kubectl'), kubectl.file('reading-kubectl'));
   writeFileSync(kubectl.file('kubectl'), STORING_KUBECTL, { mode: 0o755 });
   kubectl.secret('certificate', 'ca.crt', 'authority');
   kubectl.answer('get secret east-peer', '');
-  addCluster(kubectl, 'east', 'west');
-  for (const name of ['west', 'north']) addCluster(kubectl, name, 'east');
+  return kubectl;
+}
+
+test('a primary keeps the credentials of its first standby until its source changes', async (t) => {
+  const kubectl = storingKubectl(t);
+  kubectl.answer(GET_CLUSTERS, [
+    addCluster(kubectl, 'east', 'west'),
+    addCluster(kubectl, 'west', 'east'),
+    addCluster(kubectl, 'north', 'east'),
+  ]);
   const pair = async (peer: string): Promise<string> =>
     succeeded(await kubectl.run(`standby pair east --peer ${peer}`)).error;
   const secretOf = (name: string): string => {
@@ -47,11 +65,34 @@ test('a primary keeps the credentials of its first standby until its source chan
   assert.deepEqual(['east', 'west', 'north'].map(secretOf), ['west', 'east', 'east']);
   assert.match(note, /east-peer of shop\/east was not changed/);
 
-  addCluster(kubectl, 'west', 'east', 'rotated');
+  addCluster(kubectl, 'west', 'east', { secret: 'rotated' });
   await pair('west');
   assert.equal(secretOf('east'), 'rotated');
 
   addCluster(kubectl, 'east', 'north');
   await pair('north');
   assert.equal(secretOf('east'), 'north');
+});
+
+test('clusters in one namespace share a Secret only if they have the same source', async (t) => {
+  const kubectl = storingKubectl(t);
+  const east = addCluster(kubectl, 'east', 'west');
+  const pair = (secretOfWest: string, sourceOfNorth: string) => {
+    kubectl.answer(GET_CLUSTERS, [
+      east,
+      addCluster(kubectl, 'west', 'east', { secretName: secretOfWest }),
+      addCluster(kubectl, 'north', sourceOfNorth, { secretName: 'west-peer' }),
+    ]);
+    return kubectl.run('standby pair east --peer west');
+  };
+
+  const withinPair = await pair('east-peer', 'east');
+  assert.equal(withinPair.code, EXIT.refused);
+  assert.match(withinPair.error, /shop\/east shares the Secret east-peer with west/);
+  const acrossPairs = await pair('west-peer', 'south');
+  assert.equal(acrossPairs.code, EXIT.refused);
+  assert.match(acrossPairs.error, /shop\/west shares the Secret west-peer with north/);
+  assert.equal(readFileSync(kubectl.file('answer get secret east-peer'), 'utf8'), '');
+
+  succeeded(await pair('west-peer', 'east'));
 });

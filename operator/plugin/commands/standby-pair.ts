@@ -4,6 +4,7 @@ import { refused } from '../../../node/lib/cli/failure.ts';
 import { base64, CLUSTER_SECRET_KEY } from '../../src/desired/cluster-secret.ts';
 import { accessSecretName } from '../../src/desired/standby/access.ts';
 import type { Live } from '../../src/kube/kube-object.ts';
+import { listClusters } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
 import { asFailure } from '../kubectl.ts';
 import { mayRead, ownSite, PEER_OPTIONS, peerSite, type Site } from '../pair.ts';
@@ -64,6 +65,7 @@ async function copyFor(reader: Site, { kubectl, cluster, title }: Site): Promise
   const ofAccess = accessSecretName(cluster);
   // Pairing a further standby must not replace the credentials that the primary has for its first one.
   if (name === undefined || ofAccess === undefined || !mayRead(reader.cluster, cluster)) return undefined;
+  await refuseSharedSecret(reader, name, endpoints);
   const ofTls = cluster.status.tls?.secretName;
   if (ofTls === undefined)
     throw refused(`the operator has not set up TLS for ${title} yet`, 'try again in a few seconds');
@@ -79,6 +81,20 @@ async function copyFor(reader: Site, { kubectl, cluster, title }: Site): Promise
   const { metadata } = await kubectl.json<Live>(['get', 'secret', ofAccess]);
   const annotations = { [COPY_OF_ANNOTATION]: metadata.uid, [ENDPOINTS_ANNOTATION]: endpoints.join() };
   return { reader, name, annotations, data };
+}
+
+/** A copy has the credentials of one source, so only the readers of that source can share it. */
+async function refuseSharedSecret(reader: Site, name: string, endpoints: readonly string[]): Promise<void> {
+  const other = (await listClusters(reader.kubectl)).find(({ metadata, spec }) => {
+    const source = spec.standby?.source;
+    if (metadata.uid === reader.cluster.metadata.uid || source?.secretName !== name) return false;
+    return !(source.endpoints ?? []).some((endpoint) => endpoints.includes(endpoint));
+  });
+  if (other !== undefined)
+    throw refused(
+      `${reader.title} shares the Secret ${name} with ${other.metadata.name}, whose source has other endpoints`,
+      'give each cluster its own spec.standby.source.secretName',
+    );
 }
 
 /** The specs do not always show which standby a primary reads. The one that was paired first then stays. */
