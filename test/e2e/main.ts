@@ -7,26 +7,16 @@ import { interruptionSignal, runCommand, shellWords, StageFailure } from '../../
 import type { Environment } from '../../scripts/check/stage.ts';
 import { withKubernetes } from '../../scripts/kubernetes/test-cluster.ts';
 import { parseOptions } from './options.ts';
+import type { Story } from './stories.ts';
 
-/** The timeout of one story: more than the longest story takes on a slow machine. */
+/** The default timeout of a story, which is long enough for a slow machine. */
 const STORY_TIMEOUT_MS = 45 * 60_000;
-const ENDURANCE_TIMEOUT_MS = 90 * 60_000;
-
-const fileOf = (story: string): string => path.join(import.meta.dirname, `${story}.test.ts`);
-/** A story needs these images if its source contains the word. */
-const OPTIONAL_IMAGES = [
-  ['update', 'OTHER_NODE_IMAGE'],
-  ['earlier releases', 'imagesOfRelease'],
-  ['jobs', 'testing/jobs.ts'],
-] as const;
 
 const { stories, workers } = optionsOrExit(() => parseOptions(process.argv.slice(2)));
 const interruption = interruptionSignal();
 const summary: string[] = [];
 
-const sources = stories.map((story) => readFileSync(fileOf(story), 'utf8')).join('\n');
-const optional = OPTIONAL_IMAGES.filter(([, word]) => sources.includes(word)).map(([name]) => name);
-const images = ['current', 'defaults', ...optional] as const;
+const images = ['current', 'defaults', ...new Set(stories.flatMap((story) => story.images ?? []))] as const;
 await succeeds(
   withKubernetes({ images, workers }, interruption, async (environment) => {
     for (const story of stories) {
@@ -38,23 +28,23 @@ await succeeds(
 if (summary.length > 0) console.log(`\n${summary.join('\n')}`);
 
 /** Returns the story's line of the summary. */
-async function runStory(story: string, environment: Environment): Promise<string> {
+async function runStory(story: Story, environment: Environment): Promise<string> {
   using folder = mkdtempDisposableSync(path.join(tmpdir(), 'paxoskv-e2e-'));
   const report = path.join(folder.path, 'report.tap');
   const command = shellWords(
     process.execPath,
     '--test',
-    `--test-timeout=${story === 'endurance' ? ENDURANCE_TIMEOUT_MS : STORY_TIMEOUT_MS}`,
+    `--test-timeout=${story.timeoutMs ?? STORY_TIMEOUT_MS}`,
     '--test-reporter=spec',
     '--test-reporter-destination=stdout',
     '--test-reporter=tap',
     `--test-reporter-destination=${report}`,
-    fileOf(story),
+    path.join(import.meta.dirname, `${story.name}.test.ts`),
   );
   const startedAt = performance.now();
   const passed = await succeeds(runCommand(command, environment, interruption));
   const seconds = ((performance.now() - startedAt) / 1_000).toFixed(0);
-  const line = `${story.padEnd(24)}${seconds.padStart(5)} s`;
+  const line = `${story.name.padEnd(24)}${seconds.padStart(5)} s`;
   if (!passed) return `✖ ${line}`;
   const skipped = /# SKIP (.*)/.exec(readFileSync(report, 'utf8'))?.[1];
   return skipped === undefined ? `✔ ${line}` : `- ${line}  a test was skipped: ${skipped}`;

@@ -35,8 +35,8 @@ const SPECS: readonly OptionSpec[] = [
 ];
 
 export interface Options {
-  /** The names in the order of the run, including repetitions. */
-  readonly stories: readonly string[];
+  /** The stories in the order of the run, including repetitions. */
+  readonly stories: readonly Story[];
   readonly workers: number;
 }
 
@@ -59,13 +59,13 @@ export function parseOptions(argv: readonly string[]): Options | string {
       unknown,
       `must be a name or label that --list shows${suggestion(unknown, known)}`,
     );
-  const names = STORIES.filter((story) =>
+  const selected = STORIES.filter((story) =>
     wanted.length === 0
       ? !story.labels.includes('measure')
       : wordsOf(story).some((word) => wanted.includes(word)),
-  ).map(({ name }) => name);
+  );
   return {
-    stories: Array.from({ length: line.integer('times', 1, TIMES_MAX) }, () => names).flat(),
+    stories: Array.from({ length: line.integer('times', 1, TIMES_MAX) }, () => selected).flat(),
     workers: line.integer('workers', 0, WORKERS_MAX),
   };
 }

@@ -1,8 +1,13 @@
 /** All stories in the order in which they run. Each has a test file of this name. */
+import type { ImageSet } from '../../scripts/check/stage.ts';
+
 export interface Story {
   readonly name: string;
   /** `smoke` marks the quick stories. `measure` marks the long ones, which run only on request. */
   readonly labels: readonly ('smoke' | 'measure')[];
+  /** The images that the story needs in addition to those of the current code. */
+  readonly images?: readonly ImageSet[];
+  readonly timeoutMs?: number;
 }
 
 export const STORIES: readonly Story[] = [
@@ -11,15 +16,15 @@ export const STORIES: readonly Story[] = [
   { name: 'install', labels: ['smoke'] },
   { name: 'leader-killed', labels: ['smoke'] },
   { name: 'volume-lost', labels: ['smoke'] },
-  { name: 'rolling-update', labels: ['smoke'] },
+  { name: 'rolling-update', labels: ['smoke'], images: ['update'] },
   { name: 'scaled', labels: [] },
   { name: 'bad-image', labels: [] },
   { name: 'storage-class', labels: [] },
   { name: 'out-of-memory', labels: [] },
   { name: 'writes-refused', labels: [] },
   { name: 'all-pods-lost', labels: ['smoke'] },
-  { name: 'pods-deleted', labels: [] },
-  { name: 'operator-gone', labels: [] },
+  { name: 'pods-deleted', labels: [], images: ['update'] },
+  { name: 'operator-gone', labels: [], images: ['update'] },
   { name: 'quorum-lost', labels: [] },
   { name: 'alerts', labels: [] },
   { name: 'console', labels: [] },
@@ -33,7 +38,7 @@ export const STORIES: readonly Story[] = [
   { name: 'gateways-encrypted', labels: [] },
   { name: 'standby', labels: [] },
   { name: 'sharded', labels: [] },
-  { name: 'shards-grown', labels: [] },
+  { name: 'shards-grown', labels: [], images: ['earlier releases'] },
   { name: 'shards-power-loss', labels: [] },
   { name: 'shards-restored', labels: [] },
   { name: 'spread', labels: [] },
@@ -47,13 +52,13 @@ export const STORIES: readonly Story[] = [
   { name: 'operator-takeover', labels: [] },
   { name: 'operator-on-one-node', labels: [] },
   { name: 'operator-uninstalled', labels: [] },
-  { name: 'operator-upgraded', labels: [] },
-  { name: 'rolled-back', labels: [] },
+  { name: 'operator-upgraded', labels: [], images: ['earlier releases'] },
+  { name: 'rolled-back', labels: [], images: ['earlier releases'] },
   { name: 'openshift', labels: [] },
   { name: 'installed-cluster-wide', labels: [] },
   { name: 'at-rest', labels: [] },
   { name: 'hundred-clusters', labels: [] },
   { name: 'leader-kills', labels: ['measure'] },
   { name: 'soak', labels: ['measure'] },
-  { name: 'endurance', labels: ['measure'] },
+  { name: 'endurance', labels: ['measure'], images: ['update', 'jobs'], timeoutMs: 90 * 60_000 },
 ];

@@ -760,6 +760,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     // The end-to-end runner gets its cluster in the same way as the gate.
     'scripts/check/',
     'scripts/kubernetes/',
+    'bench/ratios.ts',
     'node/src/',
     'node/lib/',
     'node/local/',

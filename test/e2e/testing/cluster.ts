@@ -144,12 +144,12 @@ export class Cluster {
   }
 
   /** Transfers leadership to this pod, and waits until the status shows it. */
-  async makeLeader(pod: string, deadlineMs = 60_000): Promise<void> {
+  async makeLeader(pod: string): Promise<void> {
     const { status } = await this.read();
     const id = status?.members?.find((member) => member.pod === pod)?.id ?? '';
     if (status?.leader !== pod)
       await this.namespace.must('exec', pod, '--container=node', '--', 'paxosctl', 'transfer', id);
-    await untilTrue(`${pod} leads`, deadlineMs, async () => (await this.leader()) === pod);
+    await untilTrue(`${pod} leads`, 60_000, async () => (await this.leader()) === pod);
   }
 
   async condition(

@@ -20,8 +20,8 @@ export interface Target extends World {
 
 type Fault = (target: Target) => Promise<unknown>;
 
-function leaderReplaced({ cluster, pod }: Target, deadlineMs = NOTICED_MS): Promise<void> {
-  return untilTrue(`${pod} no longer leads`, deadlineMs, async () => (await cluster.leader()) !== pod);
+function leaderReplaced({ cluster, pod }: Target): Promise<void> {
+  return untilTrue(`${pod} no longer leads`, NOTICED_MS, async () => (await cluster.leader()) !== pod);
 }
 
 async function outage(target: Target, begin: 'kill' | 'isolate', end: 'start' | 'rejoin'): Promise<void> {

@@ -1,6 +1,7 @@
 /** Measures the memory, file descriptors and disk space of long-lived containers, to detect leaks. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
+import { medianOf } from '../../../bench/ratios.ts';
 import type { Namespace } from './kube.ts';
 
 const SAMPLE_EVERY_MS = 20_000;
@@ -42,7 +43,10 @@ export async function usageDuring(
     do rows.push(await measure(namespace, container));
     while (!(await Promise.race([ended, pause(SAMPLE_EVERY_MS, false)])));
     assert.equal(new Set(rows.map(([start]) => start)).size, 1, `${container.pod} does not restart`);
-    const medians = Object.keys(SCRIPTS).map((name, column) => [name, medianOf(rows, column)]);
+    const medians = Object.keys(SCRIPTS).map((name, column) => [
+      name,
+      medianOf(rows.map((row) => row[column])),
+    ]);
     return [container.pod, Object.fromEntries(medians) as Sample];
   };
   const watched = Promise.all(containers.map(watch));
@@ -57,11 +61,6 @@ async function measure(namespace: Namespace, { pod, name }: Container): Promise<
   const output = await namespace.must('exec', pod, `--container=${name}`, '--', 'sh', '-ec', script);
   assert.match(output, /^(?:[1-9]\d*\n){3}\d+\n$/);
   return output.trim().split('\n').map(Number);
-}
-
-function medianOf(rows: readonly (readonly number[])[], column: number): number | undefined {
-  const values = rows.flatMap((row) => row[column] ?? []).toSorted((one, other) => one - other);
-  return values[Math.floor(values.length / 2)];
 }
 
 export function assertLevel(earlier: Usage, later: Usage): void {
