@@ -21,7 +21,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/monitoring/dashboards.test.ts',
   'test/load/real-load.test.ts',
   'test/paxosctl/offline.test.ts',
-  'test/released/released.test.ts',
+  'test/released/data.test.ts',
   'test/paxosctl/migration.test.ts',
   'test/durability/copied-directory.test.ts',
   'test/upgrade/newer-data.test.ts',

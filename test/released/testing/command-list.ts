@@ -1,7 +1,6 @@
 /** The commands that a release can apply, by their codes in the log. */
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import { modulePath } from '../../testing/module-path.ts';
+import { recorded } from './recorded.ts';
 
 /** By code: the name, and `read` or `write`. */
 export type CommandList = Readonly<Record<string, string>>;
@@ -30,8 +29,7 @@ export interface RecordedCommand {
 }
 
 export function recordedCommands(release: string): RecordedCommand[] {
-  const file = path.join(import.meta.dirname, '..', release, 'commands.json');
-  return Object.entries(JSON.parse(readFileSync(file, 'utf8')) as CommandList).map(([code, text]) => {
+  return Object.entries(recorded(release, 'commands.json') as CommandList).map(([code, text]) => {
     const [name = '', access = ''] = text.split(' ');
     return { code: Number(code), name, access };
   });

@@ -1,10 +1,6 @@
-/**
- * Tests the two guarantees to users of a release: programs written against it keep working, and the data that
- * it stored is read completely. The replies and data of each release are in the folder with its name, as
- * recorded by `testing/record.ts`.
- */
+/** The data directories, backups and archives that each release wrote are read completely. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -15,17 +11,14 @@ import { execute } from '../testing/keys-of-all-types.ts';
 import { addressesFor, paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { type Release, RELEASES, releasesSupporting } from '../testing/releases.ts';
-import { type Answers, answersOf } from './testing/answers.ts';
 import { recordedCommands } from './testing/command-list.ts';
 import { type Content, contentOf, definitionsOf } from './testing/content.ts';
-import { MENDED } from './testing/mended.ts';
-import { type Names, namesOf } from './testing/names.ts';
 import { unpackDirectory, unpackFile } from './testing/packed-directory.ts';
+import { recorded } from './testing/recorded.ts';
 import { commandsOf, logTailOf, snapshotStateOf } from './testing/stored-state.ts';
 import { BLOCKED_CLIENTS } from './testing/stored-types.ts';
 import { CACHE_BYTES, CACHED_KEYS, CACHES, type Part } from './testing/stored-version-4.ts';
 
-const ROOT = path.join(import.meta.dirname, '../..');
 const DIRECTORIES = ['log-alone', 'trimmed', 'from-a-peer'];
 
 /**
@@ -49,10 +42,6 @@ const VERSION_4_ENTRIES = {
   'script that reaches a limit': /^kv.in 1 576 .*tail:undone.*while true/,
 };
 
-function recorded(release: string, name: string): unknown {
-  return JSON.parse(readFileSync(path.join(import.meta.dirname, release, name), 'utf8'));
-}
-
 /** 0.1.0 had only strings. */
 const hasTypes = ({ name }: Release): boolean => name !== '0.1.0';
 
@@ -64,34 +53,6 @@ function temporaryDirectory(t: TestContext): string {
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   return directory;
 }
-
-test('programs written against a release get the answers that they got', async (t) => {
-  const is = await answersOf(t);
-  const wrong: string[] = [];
-  for (const { name: release } of RELEASES) {
-    const was = recorded(release, 'answers.json') as Answers;
-    for (const port of Object.keys(was) as (keyof Answers)[]) {
-      for (const [request, answer] of Object.entries(was[port] ?? {})) {
-        const name = `${port} ${request}`;
-        if (isKept(answer, is[port]?.[request]) === name in (MENDED[release] ?? {}))
-          wrong.push(
-            `${release} ${name}: ${JSON.stringify(answer)} -> ${JSON.stringify(is[port]?.[request])}`,
-          );
-      }
-    }
-  }
-  assert.deepEqual(wrong, []);
-});
-
-test('the names that programs, charts and alerts of a release use still exist', () => {
-  const is = namesOf(ROOT);
-  for (const { name: release } of RELEASES) {
-    for (const [kind, names] of Object.entries(recorded(release, 'names.json') as Names)) {
-      const missing = names.filter((name) => is[kind]?.includes(name) !== true);
-      assert.deepEqual(missing, [], `${release}: ${kind}`);
-    }
-  }
-});
 
 for (const release of RELEASES) {
   for (const kept of DIRECTORIES) {
@@ -241,16 +202,6 @@ async function assertTypesWork(cluster: RealCluster, release: Release, kept: str
     return replies[0] !== null && replies;
   });
   assert.deepEqual(popped, ['awaited:list', 'job']);
-}
-
-/** Fields and names may be added but not removed. Everything else must stay the same. */
-function isKept(was: unknown, is: unknown, areFields = false): boolean {
-  if (Array.isArray(was) && areFields) return Array.isArray(is) && was.every((each) => is.includes(each));
-  if (typeof was !== 'object' || was === null) return was === is;
-  if (typeof is !== 'object' || is === null) return false;
-  return Object.entries(was).every(([name, value]) =>
-    isKept(value, (is as Record<string, unknown>)[name], name === 'fields' || name === 'body'),
-  );
 }
 
 function withoutEnded(keys: Content['keys']): Content['keys'] {

@@ -1,0 +1,18 @@
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { test } from 'node:test';
+import { RELEASES } from '../testing/releases.ts';
+import { type Names, namesOf } from './testing/names.ts';
+import { recorded } from './testing/recorded.ts';
+
+const ROOT = path.join(import.meta.dirname, '../..');
+
+test('the names that programs, charts and alerts of a release use still exist', () => {
+  const is = namesOf(ROOT);
+  for (const { name: release } of RELEASES) {
+    for (const [kind, names] of Object.entries(recorded(release, 'names.json') as Names)) {
+      const missing = names.filter((name) => is[kind]?.includes(name) !== true);
+      assert.deepEqual(missing, [], `${release}: ${kind}`);
+    }
+  }
+});
