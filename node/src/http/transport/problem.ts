@@ -125,6 +125,7 @@ export function refused(reply: ErrorReply): Problem {
   if (reply.message === CROSS_SLOT.message) return SEVERAL_SLOTS;
   if (reply.message === NO_SUCH_DATABASE.message) return DATABASE_OUT_OF_RANGE;
   const word = reply.message.slice(0, reply.message.indexOf(' '));
+  if (word === 'CLUSTERDOWN') return notDone(reply.message);
   const refusal = REFUSALS.get(word) ?? { status: 400, name: 'refused', title: 'Refused by the store' };
   const { outcome = 'not-done', ...problem } = refusal;
   return { ...problem, detail: reply.message, more: { outcome } };
@@ -159,7 +160,6 @@ const SESSION_GONE = { status: 410, name: 'session-gone', title: 'No such sessio
 
 const REFUSALS: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
   ['WRONGTYPE', { status: 409, name: 'wrong-type', title: 'The key holds another type' }],
-  ['CLUSTERDOWN', { status: 503, name: 'not-done', title: 'Not done' }],
   ['NOAUTH', { status: 401, name: 'unauthorized', title: 'Unauthorized' }],
   ['NOPERM', { status: 403, name: 'no-permission', title: 'Permission denied' }],
   ['OOM', { status: 507, name: 'out-of-space', title: 'Data quota exceeded' }],
