@@ -45,6 +45,20 @@ test('a thread that breaks is a failure of its seed', async () => {
   assert.match(JSON.stringify(failure), /"seed":12,"text":"TypeError/);
 });
 
+test('an infinite loop fails its seed, but time without a processor does not', async () => {
+  const worker = threadThat(`(() => {
+    while (seed === 2);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 700);
+  })()`);
+  assert.deepEqual(
+    await runSeeds({ first: 1, count: 2, threads: 1, worker, cpuMsMax: 300 }, () => undefined),
+    {
+      seed: 2,
+      text: 'Endless: the run took more than 0.3 s of CPU time',
+    },
+  );
+});
+
 test('a thread that does not load is no failure of a seed', async () => {
   await assert.rejects(run(5, new URL('data:text/javascript,throw new Error("broken")')), /broken/);
 });

@@ -8,8 +8,12 @@ import { Worker } from 'node:worker_threads';
 import type { ResultOf, Subject } from './subjects.ts';
 import type { SeedOutcome } from './seed-worker.ts';
 
-/** The time limit of a run, a hundred times its typical duration. Exceeding it indicates an infinite loop. */
-const SEED_MS_MAX = 120_000;
+/**
+ * The CPU time limit of a run, a hundred times the typical figure. Exceeding it indicates an infinite loop.
+ * A limit on elapsed time would fail correct runs on a busy machine.
+ */
+const SEED_CPU_MS_MAX = 120_000;
+const CPU_CHECK_MS = 250;
 
 export interface SeedRange<Of extends Subject = Subject> {
   /** The default is `replicas`. */
@@ -19,6 +23,7 @@ export interface SeedRange<Of extends Subject = Subject> {
   readonly threads: number;
   /** The worker's file: `seed-worker.ts` of this checkout, or of a changed copy. */
   readonly worker?: URL;
+  readonly cpuMsMax?: number;
 }
 
 export interface SeedFailure {
@@ -63,7 +68,7 @@ class SeedRun<Result extends { readonly seed: number }> {
     while (this.failure === undefined && this.#next < this.#range.first + this.#range.count) {
       const seed = this.#next;
       this.#next += 1;
-      const outcome = await outcomeOf<Result>(worker, seed);
+      const outcome = await outcomeOf<Result>(worker, seed, this.#range.cpuMsMax ?? SEED_CPU_MS_MAX);
       if (outcome.failure === undefined) this.#note(outcome.result);
       else this.#noteFailure({ seed, text: outcome.failure });
     }
@@ -95,18 +100,25 @@ async function loaded(file: URL, subject: Subject): Promise<Worker> {
 }
 
 /** A crash or timeout of the thread also counts as a failure of the seed. */
-function outcomeOf<Result>(worker: Worker, seed: number): Promise<SeedOutcome<Result>> {
-  return new Promise((resolve) => {
+async function outcomeOf<Result>(
+  worker: Worker,
+  seed: number,
+  cpuMsMax: number,
+): Promise<SeedOutcome<Result>> {
+  const start = await worker.cpuUsage();
+  return await new Promise((resolve) => {
     const finish = (outcome: SeedOutcome<Result>): void => {
-      clearTimeout(deadline);
+      clearInterval(timer);
       worker.off('message', finish);
       worker.off('error', fail);
       resolve(outcome);
     };
     const fail = (error: Error): void => finish({ seed, failure: error.stack ?? error.message });
-    const deadline = setTimeout(() => {
-      finish({ seed, failure: `Endless: the run took longer than ${SEED_MS_MAX / 1000} s` });
-    }, SEED_MS_MAX);
+    const check = ({ user, system }: NodeJS.CpuUsage): void => {
+      if ((user + system) / 1_000 > cpuMsMax)
+        finish({ seed, failure: `Endless: the run took more than ${cpuMsMax / 1_000} s of CPU time` });
+    };
+    const timer = setInterval(() => void worker.cpuUsage(start).then(check, fail), CPU_CHECK_MS);
     worker.once('message', finish);
     worker.once('error', fail);
     worker.postMessage(seed, []);
