@@ -10,6 +10,7 @@ import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { THOROUGH } from '../../src/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
+import type { ClusterOptions } from './cluster-options.ts';
 import type { Machine } from './machine.ts';
 
 const STORIES = THOROUGH ? 5 : 1;
@@ -17,10 +18,13 @@ const STORIES = THOROUGH ? 5 : 1;
 const REPLACED_MS = 3_000;
 const FOREVER_MS = 600_000;
 
-function stories(tell: (story: SmallStory, random: Random) => void): void {
+function stories(
+  tell: (story: SmallStory, random: Random) => void,
+  options: Partial<ClusterOptions> = {},
+): void {
   for (let seed = 1, told = 0; told < STORIES; seed += 1) {
     const random = new Random(seed);
-    const story = new SmallStory(random);
+    const story = new SmallStory(random, options);
     const { timing, version } = story.cluster.options;
     if (version < VERSION || timing.electionMaxMs !== TIMING.electionMaxMs) continue;
     tell(story, random.fork('story'));
@@ -134,6 +138,8 @@ function whileFollowersAreBusy(
 }
 
 test('a change of members and a transfer of leadership wait for busy replicas', () => {
+  // With a window of a few bytes, the follower that wakes up last has to catch up, so a removal is refused.
+  const smallestRealWindow = { windowBytes: 2 * 1024 * 1024 };
   stories((story) => {
     const answers: AdminAnswer[] = [];
     const old = story.leader().replica?.clients.status().id ?? assert.fail();
@@ -143,7 +149,7 @@ test('a change of members and a transfer of leadership wait for busy replicas', 
       answers.map((answer) => (answer.kind === 'done' ? 'done' : answer.reason)),
       ['done', 'done'],
     );
-  });
+  }, smallestRealWindow);
 });
 
 test('a leader that shuts down while its followers are busy still transfers its leadership', () => {

@@ -14,7 +14,10 @@ import type { Machine } from './machine.ts';
 const SEEDS = THOROUGH ? 40 : 1;
 const CHANNEL = 'news';
 /** Replicas that are behind catch up from the log, because a snapshot would disconnect their subscribers. */
-const WINDOW_BYTES = 16 * 1024 * 1024;
+const LONG_LOG = {
+  windowBytes: 16 * 1024 * 1024,
+  snapshotSizes: { everyBytes: 10_000, logRetainedBytes: 16 * 1024 * 1024, pieceBytes: 1_000 },
+};
 /** A gateway never gets the output of a replica's last moments. */
 const OUTPUT_DELAY_MS = 30;
 
@@ -26,7 +29,7 @@ class Story extends SmallStory {
   published = 0;
 
   constructor(seed: number) {
-    super(new Random(seed), { version: VERSION, timing: TIMING, windowBytes: WINDOW_BYTES });
+    super(new Random(seed), { version: VERSION, timing: TIMING, ...LONG_LOG });
   }
 
   /** A message's number, modulo 3, is the place of its publisher. */
