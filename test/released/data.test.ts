@@ -59,19 +59,11 @@ for (const release of RELEASES) {
     test(`data that ${release.name} stored opens whole: ${kept}`, async (t) => {
       const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-released-'));
       unpackDirectory(dataOf(release, kept), path.join(directory, 'replica-0'));
-      if (hasTypes(release))
-        assert.equal(await blockedClientsIn(path.join(directory, 'replica-0')), BLOCKED_CLIENTS.length);
       const was = recorded(release.name, `data/${kept}.json`) as Content;
+      await assertReplay(path.join(directory, 'replica-0'), release, was.digest);
       const cluster = await RealCluster.start(t, 1, { directory });
 
       const is = await contentOf(cluster, 0);
-      const { digests } = (await (
-        await fetch(`http://127.0.0.1:${cluster.address(0).adminPort}/v1/digests`)
-      ).json()) as { digests: Content['digest'][] };
-      assert.deepEqual(
-        digests.find(({ slot }) => slot === was.digest.slot),
-        was.digest,
-      );
       assert.deepEqual(
         { ...is, keys: undefined },
         { ...was, keys: undefined, revision: is.revision, digest: is.digest },
@@ -180,10 +172,19 @@ async function assertRestored(t: TestContext, release: Release, source: readonly
   await assertTypesWork(cluster, release, 'log-alone');
 }
 
-async function blockedClientsIn(name: string): Promise<number> {
-  const state = await snapshotStateOf(name);
-  for (const entry of await logTailOf(name)) state.apply(entry);
-  return state.applier.store.state.waits.size;
+/**
+ * A running replica cannot show these: it releases the blocked clients, and its configuration changes at
+ * startup soon push the slot out of its history of digests.
+ */
+async function assertReplay(directory: string, release: Release, digest: Content['digest']): Promise<void> {
+  const state = await snapshotStateOf(directory);
+  const digests = new Map<number, string>();
+  for (const entry of await logTailOf(directory)) {
+    state.apply(entry);
+    digests.set(entry.slot, state.applier.digest);
+  }
+  assert.equal(digests.get(digest.slot), digest.value);
+  assert.equal(state.applier.store.state.waits.size, hasTypes(release) ? BLOCKED_CLIENTS.length : 0);
 }
 
 async function assertTypesWork(cluster: RealCluster, release: Release, kept: string): Promise<void> {
