@@ -1,10 +1,18 @@
 /** Installs pinned versions of third-party programs once, separately from the product's dependencies. */
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import {
+  type DirectoryLock,
+  DirectoryNotLocked,
+  lockDirectory,
+  LockUnavailable,
+} from '../../node/src/storage/files/lock.ts';
 
 export const CACHE = path.join(import.meta.dirname, '../../node_modules/.cache');
+const LOCK_RETRY_MS = 500;
 
 /** Throws with the program's output if it fails. */
 export async function runIn(cwd: string, file: string, ...args: readonly string[]): Promise<string> {
@@ -18,9 +26,28 @@ export async function whenChanged(
   make: () => Promise<void>,
 ): Promise<void> {
   const copy = path.join(target, '.installed');
-  if (existsSync(copy) && readFileSync(copy, 'utf8') === versions) return;
-  await make();
-  writeFileSync(copy, versions);
+  const lock = await waitForLock(target);
+  try {
+    if (existsSync(copy) && readFileSync(copy, 'utf8') === versions) return;
+    await make();
+    writeFileSync(copy, versions);
+  } finally {
+    lock.release();
+  }
+}
+
+/** Test files run concurrently. The lock is outside of `target`, because installers empty that directory. */
+async function waitForLock(target: string): Promise<DirectoryLock> {
+  const directory = path.join(CACHE, 'locks', path.basename(target));
+  mkdirSync(directory, { recursive: true });
+  for (;;) {
+    try {
+      return lockDirectory(directory);
+    } catch (error) {
+      if (!(error instanceof DirectoryNotLocked) || error instanceof LockUnavailable) throw error;
+    }
+    await pause(LOCK_RETRY_MS);
+  }
 }
 
 export function pythonOf(environment: string): string {
