@@ -30,8 +30,7 @@ export class SmallStory {
     network.calm();
     this.network = network;
     const own = random.fork('cluster');
-    this.cluster = new Cluster(3, 3, this.time, own, network, drawDiskOptions(random), trace);
-    Object.assign(this.cluster.options, chosen);
+    this.cluster = new Cluster(3, 3, this.time, own, network, drawDiskOptions(random), trace, chosen);
     // All wall clocks agree at the start.
     for (const { clock } of this.cluster.machines) clock.jump(WALL_EPOCH_MS - clock.wallMs());
     this.cluster.begin();

@@ -81,6 +81,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     network: Network,
     diskOptions: DiskOptions,
     trace: Trace,
+    fixed: Partial<ClusterOptions> = {},
   ) {
     this.#time = time;
     this.#random = random;
@@ -89,7 +90,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
       .integer(0, 2 ** 32 - 1)
       .toString(16)
       .padStart(32, '0');
-    this.options = drawClusterOptions(random);
+    this.options = { ...drawClusterOptions(random), ...fixed };
     this.#founders = founders;
     this.#slowSlots = new SlowSlots(random.fork('slow slots'));
     this.#losses = new DiskLosses(this.machines, this.placement, this.chosen, this.#voteChecker, time);
@@ -104,7 +105,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     for (let place = 0; place < machineCount; place += 1) {
       const own = random.fork(`machine ${place}`);
       const disk = new Disk(time, own.fork('disk'), diskOptions, trace);
-      this.#snapshotSizes.push(drawSnapshotSizes(own.fork('snapshots'), this.options));
+      const sizes = drawSnapshotSizes(own.fork('snapshots'), this.options);
+      this.#snapshotSizes.push(fixed.snapshotSizes ?? sizes);
       const clock = new Clock(time, own.fork('clock'), this.options.lease);
       this.machines.push(new Machine(place, disk, clock, time, own, network, this));
     }
