@@ -41,8 +41,13 @@ export class SmallStory {
     this.time.runUntil(this.time.now + durationMs);
   }
 
+  /** Returns after `limitMs` even if the condition does not hold. */
+  passUntil(condition: () => boolean, limitMs: number, stepMs = 100): void {
+    for (let passedMs = 0; !condition() && passedMs < limitMs; passedMs += stepMs) this.pass(stepMs);
+  }
+
   leader(): Machine {
-    for (let waited = 0; this.cluster.leader === undefined && waited < 100; waited += 1) this.pass(100);
+    this.passUntil(() => this.cluster.leader !== undefined, 10_000);
     return this.cluster.leader ?? assert.fail('Liveness: no leader');
   }
 
@@ -52,7 +57,7 @@ export class SmallStory {
     const answers: Outcome[] = [];
     const sink = { settle: (_token: number, outcome: Outcome) => void answers.push(outcome) };
     replica?.clients[command.access](command.code, args, sink, 1);
-    for (let waited = 0; answers.length === 0 && waited < 500; waited += 1) this.pass(10);
+    this.passUntil(() => answers.length > 0, 5_000, 10);
     const [answer] = answers;
     assert.ok(answer !== undefined, `${name} got no reply`);
     return answer;

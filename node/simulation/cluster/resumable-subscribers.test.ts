@@ -172,7 +172,7 @@ test('turning message logging on and off loses, repeats and reorders no message'
       story.write(machines[change % 3] as Machine, INTERNAL.logMessages, [String(change % 2)]);
       story.publishFor(100, 2);
     }
-    for (let waited = 0; story.replies.size < story.published && waited < 100; waited += 1) story.pass(100);
+    story.passUntil(() => story.replies.size >= story.published, 10_000);
     story.pass(2_000);
     for (const heard of heardAt) {
       assertOnceAndInOrder(heard);
