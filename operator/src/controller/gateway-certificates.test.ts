@@ -12,7 +12,7 @@ import { dataOf } from './secret-data.ts';
 import { SharedSecrets } from './shared-secrets.ts';
 import { CurrentObjects } from './testing/current-objects.ts';
 
-const HOSTS = { replicaHost: 'demo-0.demo-peers.shop.svc', servedHost: 'demo-gateway.shop.svc' };
+const HOSTS = { peerDomain: 'demo-peers.shop.svc', servedHost: 'demo-gateway.shop.svc' };
 
 test('the managed certificate is only for serving gateways, is renewed, and follows a new authority', async () => {
   const server = new FakeApiServer();
@@ -63,5 +63,10 @@ test('a certificate of the user must fit the gateways, and no replica', { skip: 
   assert.match(faultOf(own, 'serverAuth', {}, new Authority(t, 'other')), /not signed/);
   const asClient = { servedHost: undefined };
   assert.equal(faultOf(own, 'clientAuth', asClient), '');
-  assert.match(faultOf('DNS:*.demo-peers.shop.svc', 'clientAuth', asClient), /pose as a replica/);
+  for (const pod of ['*', 'demo-0', 'DEMO-7'])
+    assert.match(
+      faultOf(`${own},DNS:${pod}.demo-peers.shop.svc`, 'clientAuth', asClient),
+      /pose as a replica/,
+    );
+  assert.equal(faultOf('DNS:*.shop.svc', 'clientAuth', asClient), '');
 });

@@ -1,7 +1,7 @@
 /** Issues or checks the certificates of the gateways. A fault in them never holds up the replicas. */
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import { gatewayCertificateName } from '../desired/gateway/gateway-tls.ts';
-import { gatewayName, managedCertificateName, podHost, podName, serviceHost } from '../desired/names.ts';
+import { gatewayName, managedCertificateName, peerServiceName, serviceHost } from '../desired/names.ts';
 import { whyUnusableForGateway } from '../pki/certificates.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { ManagedCertificates } from './managed-certificates.ts';
@@ -25,7 +25,7 @@ export async function gatewayCertificates(
   const { metadata, spec, tls } = cluster;
   if (spec.gateway === undefined || tls.pods === undefined) return {};
   const { name, namespace } = metadata;
-  const replicaHost = podHost(podName(name, 0), name, namespace);
+  const peerDomain = serviceHost(peerServiceName(name), namespace);
   const faultOf = (
     secret: string,
     files: SecretData | undefined,
@@ -33,7 +33,7 @@ export async function gatewayCertificates(
   ): string | undefined => {
     const why = whyUnusableForGateway(
       { ...files, 'ca.crt': tls.authority ?? '' },
-      { replicaHost, servedHost },
+      { peerDomain, servedHost },
       nowMs,
     );
     return lackingText(secret, ['tls.crt', 'tls.key'], files) ?? (why && `in the Secret ${secret}, ${why}`);

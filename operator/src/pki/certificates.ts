@@ -78,16 +78,18 @@ export function whyUnusable(files: PemFiles, host: string, nowMs: number): strin
 
 /**
  * Says why gateways must not get these files, whose `ca.crt` is that of the replicas. Without `servedHost`,
- * they are a client certificate.
+ * they are a client certificate. The hosts of all present and future replicas are below `peerDomain`.
  */
 export function whyUnusableForGateway(
   files: PemFiles,
-  { replicaHost, servedHost }: { readonly replicaHost: string; readonly servedHost: string | undefined },
+  { peerDomain, servedHost }: { readonly peerDomain: string; readonly servedHost: string | undefined },
   nowMs: number,
 ): string | undefined {
   const leaf = leafOf(files);
   if (leaf === undefined || !isValidAt(leaf, nowMs)) return invalidText(leaf);
-  if (leaf.checkHost(replicaHost) !== undefined)
+  // With a leading dot, OpenSSL matches every name below the domain.
+  const replicaHost = leaf.checkHost(`.${peerDomain}`);
+  if (replicaHost !== undefined)
     return `the certificate is valid for ${replicaHost}, so a gateway could pose as a replica: issue one without that name`;
   if (servedHost === undefined)
     return allows(leaf, CLIENT_AUTH) ? undefined : 'the certificate does not allow client authentication';
