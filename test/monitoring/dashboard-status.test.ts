@@ -100,7 +100,14 @@ test(
     const tests = cases.map(([shown, second]) =>
       statusTest(shown, second, [...others, ...seriesOf('demo-s1', second)]),
     );
+    const copying = { ...half, shard_hash_slots: '0 0 0', standby_lag_seconds: '0 1 61' };
     tests.push(
+      statusTest(
+        'green: standby',
+        copying,
+        [...others, ...seriesOf('demo-s1', half), ...seriesOf('demo-s2', copying, 'standby')],
+        'demo-s2',
+      ),
       statusTest(
         'green: serving',
         { selected: 'demo-s1' },

@@ -14,6 +14,7 @@ interface State {
 
 const DURABLE = ofClusters('paxoskv_durable_slot');
 const CHOSEN = ofClusters('paxoskv_chosen_slot');
+const SHARDED = `${ofClusters('paxoskv_shards')} > 0`;
 const DATA = ofClusters('paxoskv_data_bytes');
 
 function atLeader(expression: string): string {
@@ -49,7 +50,7 @@ const STATES: readonly State[] = [
   {
     text: 'shard down',
     color: CRITICAL,
-    when: `${SERVED_HASH_SLOTS} < 16384 and on (${PER_CLUSTER}) ${ofClusters('paxoskv_shards')} > 0`,
+    when: `${SERVED_HASH_SLOTS} < 16384 and on (${PER_CLUSTER}) ${SHARDED}`,
   },
   { text: 'fenced', color: CRITICAL, when: inRole('fenced') },
   { text: 'switching over', color: WARNING, when: inRole('giving') },
@@ -69,7 +70,8 @@ const STATES: readonly State[] = [
   {
     text: 'standby lags',
     color: WARNING,
-    when: atLeader(`${ofClusters('paxoskv_standby_lag_seconds')} > 60`),
+    // A new shard begins as a standby, and lags until it has copied its keys.
+    when: atLeader(`${ofClusters('paxoskv_standby_lag_seconds')} > 60 unless on (${PER_CLUSTER}) ${SHARDED}`),
   },
   { text: 'standby', color: OK, when: `${ALL_READY} and on (${PER_CLUSTER}) (${inRole('standby')})` },
   { text: 'serving', color: OK, when: ALL_READY },
