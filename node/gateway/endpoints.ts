@@ -1,5 +1,6 @@
 /** Lists of Redis addresses, from an option or from a file. */
 import { existsSync } from 'node:fs';
+import { counted } from '../lib/counted.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import { FileReloader, type Report } from '../src/config-files/file-reloader.ts';
 import { readSmallFile } from '../src/config-files/small-files.ts';
@@ -32,7 +33,7 @@ export function watchEndpoints(
       const list = existsSync(file) ? readSmallFile(option, file, FILE_BYTES_MAX).toString().trim() : '';
       return list === '' ? [] : parseEndpoints(option, list, listen);
     },
-    describe: ({ length }) => (length === 1 ? '1 endpoint' : `${length} endpoints`),
+    describe: ({ length }) => counted(length, 'endpoint'),
     report: (text, isValid) => report(`${option} ${text}`, isValid),
     pollIntervalMs: POLL_INTERVAL_MS,
   });

@@ -238,7 +238,7 @@ test('paxosctl snapshot and backup: from any serving replica, checked, and never
   const other = path.join(directory, 'other');
   assert.match(
     (await succeeds(() => paxosctlAt(cluster, [0], ['backup', other, '--replica', leader]))).out,
-    /1 keys at slot/,
+    /1 key at slot/,
   );
   const unknown = await paxosctlAt(cluster, [0], ['backup', path.join(directory, 'no'), '--replica', 'zz']);
   assert.equal(unknown.code, 4);

@@ -35,7 +35,7 @@ test('paxosctl import restores an export: bytes, TTLs and keys of any name; it c
   assert.equal(succeeded(await run(['export', file])).out, 'exported 5 keys\n');
   const piped = succeeded(await run(['export', '--prefix', 'session']));
   assert.match(piped.out, /^\{"key":"session","value":"ends","expiresAtMs":\d+\}\n$/);
-  assert.equal(piped.error, 'exported 1 keys\n');
+  assert.equal(piped.error, 'exported 1 key\n');
 
   for (const key of ['..', '', '%FF', 'century']) await fetch(`${base}key=${key}`, { method: 'DELETE' });
   await put('key=session&ttl=1000', 'changed');
@@ -48,7 +48,7 @@ test('paxosctl import restores an export: bytes, TTLs and keys of any name; it c
   const late =
     '{"key":"late","value":"x","expiresAtMs":1}\n{"key":"a","value":"1"}\n{"key":"a","value":"2"}\n';
   const again = await run(['import'], { input: `${late}${readFileSync(file, 'utf8')}` });
-  assert.equal(succeeded(again).out, '1 keys created, 6 replaced, 0 skipped, 1 expired\n');
+  assert.equal(succeeded(again).out, '1 key created, 6 replaced, 0 skipped, 1 expired\n');
   assert.equal(await (await fetch(`${base}key=a`)).text(), '2', 'the last line counts');
   await fetch(`${base}key=a`, { method: 'DELETE' });
   assert.deepEqual(await listing(), before);

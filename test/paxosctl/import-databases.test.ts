@@ -181,13 +181,13 @@ const STORIES: Readonly<Record<string, (servers: Servers) => Promise<void>>> = {
   async 'one database is followed into another, beside keys that stay untouched'(servers) {
     await servers.ours.pipeline(commandsOf('SELECT 9; SET own 1; SELECT 0'));
     const from = ['import', '--from', servers.url];
-    assert.match((await servers.run(from)).error, /database 9 has 1 keys, and must be empty/);
+    assert.match((await servers.run(from)).error, /database 9 has 1 key, and must be empty/);
     const following = await servers.follow('--database', '1', '--to-database', '5');
     await servers.write(following, `FLUSHALL; SET other 1; SELECT 1; SET new 1 PXAT ${LATER_MS}`);
     following.kill();
     assert.match((await servers.run(['import', '--keep'])).error, /no unfinished copy.*\n.*--to-database/);
     const { out } = succeeded(await servers.run(['import', '--keep', '--to-database', '5']));
-    assert.match(out, /database 5 has 1 keys/);
+    assert.match(out, /database 5 has 1 key/);
     assert.deepEqual(await servers.keys(), ['5 new', '9 own']);
     await servers.assertCopied(1, 5);
   },

@@ -99,7 +99,7 @@ test('--db chooses the database of keys, listings and watches, and status counts
     },
   ]);
   await out('del b --db 2');
-  assert.equal(await out('del a --prefix --yes --db 2'), 'deleted 1 keys\n');
+  assert.equal(await out('del a --prefix --yes --db 2'), 'deleted 1 key\n');
   assert.deepEqual([await out('list'), await out('list --db 2')], ['a\n', 'list\n']);
   assert.equal((await run(['get', 'a', '--db', 'one'])).code, 2);
   const { code, error } = await run(['get', 'a', '--db', '16']);

@@ -4,6 +4,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { shardOf } from '../../lib/admin-api/shards.ts';
+import { counted } from '../../lib/counted.ts';
 import { backoffMs, type BackoffPolicy } from '../../lib/retry/backoff.ts';
 import type { ArchiveStatus, ArchiveTask, RunningBackup } from '../../lib/admin-api/archive-status.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
@@ -276,13 +277,18 @@ export class Archiver {
       const { name, slot, keys, bytes, contentDigest, confirmedBy } = backup;
       await this.#hurryLog(archive, slot);
       await archive.publishBackup(backup);
-      logger.log('info', 'backup-verified', `backup ${name} is verified: ${keys} keys, ${bytesText(bytes)}`, {
-        name,
-        keys,
-        bytes,
-        contentDigest,
-        confirmedBy,
-      });
+      logger.log(
+        'info',
+        'backup-verified',
+        `backup ${name} is verified: ${counted(keys, 'key')}, ${bytesText(bytes)}`,
+        {
+          name,
+          keys,
+          bytes,
+          contentDigest,
+          confirmedBy,
+        },
+      );
       this.#backupBeganMs = beganMs;
       this.#sources.succeeded();
       this.#succeeded('backup');

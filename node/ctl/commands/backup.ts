@@ -4,6 +4,7 @@ import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { checkOutputFile, printSummary, STANDARD_STREAM } from '../../lib/cli/output-file.ts';
 import { bytesText } from '../../lib/cli/output.ts';
+import { counted } from '../../lib/counted.ts';
 import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
 import { type Download, downloadBackup, finishDownloads } from '../backup/download.ts';
 import { downloadAllShards, downloadSibling } from '../backup/shard-backups.ts';
@@ -38,7 +39,7 @@ export const BACKUP: Command = {
     const rows = downloads.map(rowOf);
     const lines = rows.map(
       (row) =>
-        `${row.file}: ${row.keys} keys at slot ${row.slot} (revision ${row.revision}) of cluster ${row.cluster}, ` +
+        `${row.file}: ${counted(row.keys, 'key')} at slot ${row.slot} (revision ${row.revision}) of cluster ${row.cluster}, ` +
         `${bytesText(row.bytes)}, from ${row.replica}`,
     );
     printSummary(output, file, rows.find((row) => row.file === file) ?? { shards: rows }, lines.join('\n'));

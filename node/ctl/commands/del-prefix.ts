@@ -2,6 +2,7 @@
 import { decodeBytes, type EntryJson } from '../../client/entry.ts';
 import { slotOf } from '../../client/hash-slots.ts';
 import { KeyApi } from '../../client/key-api.ts';
+import { counted } from '../../lib/counted.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { refused } from '../../lib/cli/failure.ts';
@@ -28,14 +29,15 @@ export async function deletePrefix(invocation: Invocation, prefix: Buffer, text:
     for await (const { items, slots } of api.pages(prefix)) {
       if (isConfirmed) await (slots === undefined ? deleteAll(api, items) : deleteBySlot(api, items));
       keys += items.length;
-      progress.show(undefined, `${keys} keys`);
+      progress.show(undefined, counted(keys, 'key'));
     }
   } finally {
     progress.end();
   }
-  const begin = `begin with ${JSON.stringify(text)}`;
-  if (!isConfirmed) throw refused(`${keys} keys ${begin}: none was deleted`, 'add --yes to delete them');
-  output.result({ prefix: text, deleted: keys }, `deleted ${keys} keys`);
+  const begin = `${keys === 1 ? 'begins' : 'begin'} with ${JSON.stringify(text)}`;
+  if (!isConfirmed)
+    throw refused(`${counted(keys, 'key')} ${begin}: none was deleted`, 'add --yes to delete them');
+  output.result({ prefix: text, deleted: keys }, `deleted ${counted(keys, 'key')}`);
   return keys === 0 ? EXIT.no : EXIT.ok;
 }
 

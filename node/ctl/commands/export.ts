@@ -1,6 +1,7 @@
 /** `paxosctl export`: writes keys, values and expiry times as JSON lines, Redis commands or an RDB file. */
 import { decodeBytes, type EntryJson } from '../../client/entry.ts';
 import { KeyApi, PAGE_ITEMS_MAX } from '../../client/key-api.ts';
+import { counted } from '../../lib/counted.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
 import { refused } from '../../lib/cli/failure.ts';
@@ -160,7 +161,7 @@ export const EXPORT: Command = {
       for (const database of chosen) {
         for await (const { items } of new KeyApi(client, 'query', database).pages(prefix, { values: true })) {
           await exporter.add(database, items);
-          progress.show(undefined, `${exporter.keys} keys`);
+          progress.show(undefined, counted(exporter.keys, 'key'));
         }
       }
       await target.finish();
@@ -181,10 +182,10 @@ export const EXPORT: Command = {
     const origin =
       highest === 0 ? '' : ` from database${databases.length > 1 ? 's' : ''} ${databases.join(', ')}`;
     if (torn.length === 0) {
-      printSummary(output, file, result, `exported ${keys} keys${origin}`);
+      printSummary(output, file, result, `exported ${counted(keys, 'key')}${origin}`);
       return EXIT.ok;
     }
-    const text = `exported ${keys} keys${origin}, but these changed while they were read, and may lack or repeat elements: ${torn.join(', ')}. Use paxosctl backup for a consistent copy`;
+    const text = `exported ${counted(keys, 'key')}${origin}, but these changed while they were read, and may lack or repeat elements: ${torn.join(', ')}. Use paxosctl backup for a consistent copy`;
     printSummary(output, file, { ...result, changed: torn }, text);
     return EXIT.no;
   },

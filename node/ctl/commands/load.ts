@@ -4,6 +4,7 @@
  */
 import { randomBytes, randomInt } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
+import { counted } from '../../lib/counted.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { clientEndpoints } from '../client/client-endpoint.ts';
 import type { Command, Invocation } from '../cli/command.ts';
@@ -217,8 +218,8 @@ function report({ output }: Invocation, run: Run, seconds: number, unread: numbe
   const errorTexts = [...run.errors].map(([name, count]) => `${name}: ${count}`);
   output.print(`errors: ${errorTexts.length === 0 ? 'none' : errorTexts.join('; ')}\n`);
   const lostText = run.lost.length === 0 ? 'no acknowledged write is lost' : `LOST: ${run.lost.join('; ')}`;
-  const unreadText = unread === 0 ? '' : `; ${unread} keys could not be read`;
-  output.print(`${checked} keys read back: ${lostText}${unreadText}\n`);
+  const unreadText = unread === 0 ? '' : `; ${counted(unread, 'key')} could not be read`;
+  output.print(`${counted(checked, 'key')} read back: ${lostText}${unreadText}\n`);
 }
 
 function rounded(milliseconds: number): number {

@@ -5,6 +5,7 @@
  */
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
+import { counted } from '../../lib/counted.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { type ReplicaId, replicaText } from '../../src/paxos/ballot.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
@@ -122,7 +123,7 @@ export const RECOVER: Command = {
           revision: next ?? state.applier.store.state.revision,
         },
         `${consequences.join('\n')}\n\n${into}: replica ${replicaText(made.replica)} of the new cluster ${made.cluster}, ` +
-          `${state.applier.store.databases.size - found.omissions.omittedKeys.size} keys at slot ${plan.through}.${continuation}\n` +
+          `${counted(state.applier.store.databases.size - found.omissions.omittedKeys.size, 'key')} at slot ${plan.through}.${continuation}\n` +
           'Start it, check the data, take a backup, then add replicas with empty directories.',
       );
       return EXIT.ok;

@@ -5,6 +5,7 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { shardOf } from '../../lib/admin-api/shards.ts';
+import { counted } from '../../lib/counted.ts';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { Corruption, InvalidInput } from '../../lib/errors.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
@@ -124,7 +125,7 @@ export const RESTORE: Command = {
       MEMBER_COLUMNS,
     );
     output.note(
-      `Cluster ${cluster}: ${keys} keys at slot ${state.applier.applied} (revision ${revision}), from ${origin}.\n` +
+      `Cluster ${cluster}: ${counted(keys, 'key')} at slot ${state.applier.applied} (revision ${revision}), from ${origin}.\n` +
         `Its revisions continue at ${revisions.next}, so that no revision known to clients is reused.`,
     );
     for (const paragraph of [...restoreNotes(state.applier.replication), ...(omissions?.report ?? [])])

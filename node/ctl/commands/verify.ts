@@ -1,5 +1,6 @@
 /** `paxosctl verify`: compares the data of running replicas, or checks the checksums of directories. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { counted } from '../../lib/counted.ts';
 import { NewerData, NodeError } from '../../lib/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import { SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
@@ -238,7 +239,7 @@ async function verifyDirectory(directory: string, progress: Progress): Promise<R
           progress.show(done / of, `${name} ${bytesText(done)}`),
         );
         const { cluster, store, applier } = summary.header;
-        return `slot ${applier.applied}, ${store.keys} keys, ${summary.bytes} bytes, cluster ${cluster}`;
+        return `slot ${applier.applied}, ${counted(store.keys, 'key')}, ${summary.bytes} bytes, cluster ${cluster}`;
       }),
     );
   }

@@ -1,5 +1,6 @@
 /** Imports the keys of a file or of a Redis server, each atomically, and keeps the cluster's other keys. */
 import { KeyApi } from '../../client/key-api.ts';
+import { counted } from '../../lib/counted.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { checkReply, CollectionImporter, type ImportCounts } from './collection-importer.ts';
 import { CommandBatch } from '../redis/command-batch.ts';
@@ -206,7 +207,7 @@ export async function importKeys(
   const cluster = new ClusterDatabases((database) => sessions.home.hasDatabase(database));
   const progress = new Progress(output.streams, 'import');
   const summary = (): string =>
-    `${counts.created} keys created, ${counts.replaced} replaced, ${counts.skipped} skipped, ${counts.expired} expired`;
+    `${counted(counts.created, 'key')} created, ${counts.replaced} replaced, ${counts.skipped} skipped, ${counts.expired} expired`;
   for (const warning of warnings) output.note(warning);
   const shownWarnings = warnings.length;
   try {

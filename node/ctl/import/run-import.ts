@@ -1,5 +1,6 @@
 /** Runs `paxosctl import`: checks its options, and imports from the source that they name. */
 import { createReadStream, statSync } from 'node:fs';
+import { counted } from '../../lib/counted.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { appendOnlyWarning } from './append-only-files.ts';
 import type { SplitPolicy } from '../redis/batch-execution.ts';
@@ -146,7 +147,7 @@ async function migrate(source: Source | undefined, invocation: Invocation): Prom
     await copy.finish(checkpoint, await targets.of(copied), signal);
     const keys = (await targets.keyCounts(copied)).values().reduce((sum, count) => sum + count, 0);
     const place = home === 0 ? 'the cluster' : `database ${home}`;
-    reporter.show('switched', `${place} has ${keys} keys and is ready for clients`, { keys });
+    reporter.show('switched', `${place} has ${counted(keys, 'key')} and is ready for clients`, { keys });
   } finally {
     reporter.end();
     await copy.close();

@@ -2,6 +2,7 @@
  * Copies a running Redis server by acting as its replica, and follows its writes until Ctrl-C or the switch.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { counted } from '../../lib/counted.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, Interrupted, refused } from '../../lib/cli/failure.ts';
@@ -132,7 +133,7 @@ export class Follower {
   async #replicate(connection: SourceConnection, keys: number): Promise<void> {
     const { source, copy, reporter, signal } = this.#parts;
     if (copy.stored === undefined)
-      reporter.show('copying', `${source.name} has ${keys} keys`, { keys: 0, total: keys });
+      reporter.show('copying', `${source.name} has ${counted(keys, 'key')}`, { keys: 0, total: keys });
     const link = await ReplicationLink.open(connection, copy.stored?.position);
     if (link instanceof ErrorReply)
       throw refused(
@@ -167,7 +168,8 @@ export class Follower {
           await copy.add(this.#translator.rewrite(words).map((each) => commandIn(part.database, each)));
         if (typeof part.value !== 'string' && part.value.more) continue;
         keys += 1;
-        if (keys % REPORTED_KEYS === 0) reporter.show('copying', `${keys} of ${total} keys`, { keys, total });
+        if (keys % REPORTED_KEYS === 0)
+          reporter.show('copying', `${keys} of ${counted(total, 'key')}`, { keys, total });
       }
     } catch (error) {
       if (this.#parts.signal.aborted)
@@ -294,7 +296,10 @@ function continuedChoice(given: DatabaseChoice, found: Checkpoint): DatabaseChoi
 
 function requireEmpty(keyCounts: ReadonlyMap<number, number>): void {
   if (keyCounts.size === 0) return;
-  const counts = Array.from(keyCounts, ([database, keys]) => `database ${database} has ${keys} keys`);
+  const counts = Array.from(
+    keyCounts,
+    ([database, keys]) => `database ${database} has ${counted(keys, 'key')}`,
+  );
   throw refused(
     `in the cluster, ${counts.join(', ')}, and must be empty to follow a Redis`,
     `if the switch is complete, nothing is left to do. Otherwise choose an empty database with --to-database, or copy with --once, which replaces keys of the same name. If an unfinished copy has lost ${STATE_KEY}: ${START_OVER}`,

@@ -3,6 +3,7 @@
  * changed, so the replay starts again from the snapshot and does not begin that command at all. A transaction
  * or script is one command of the log, and is dropped as a whole.
  */
+import { counted } from '../../lib/counted.ts';
 import { splitQualifiedKey } from '../../src/kv/keyspace/qualified-key.ts';
 import {
   comparePositions,
@@ -153,7 +154,7 @@ export class Omissions implements ApplyGate {
     if (unlisted > 0) lines.push(`Dropped: ${unlisted} more commands, which --output json lists.`);
     if (this.#cleared !== undefined) {
       const { omitted, unreadable } = this.#cleared;
-      lines.push(`Removed ${omitted.size - unreadable.length} keys whose TTL had already passed.`);
+      lines.push(`Removed ${counted(omitted.size - unreadable.length, 'key')} whose TTL had already passed.`);
       for (const { database, key } of unreadable.map(splitQualifiedKey)) {
         const place = database === 0 ? '' : ` of database ${database}`;
         lines.push(

@@ -2,6 +2,7 @@
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { bytesText } from '../../lib/cli/output.ts';
+import { counted } from '../../lib/counted.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { memoryLimitBytes } from '../../lib/memory-limit.ts';
 import type { Invocation } from '../cli/command.ts';
@@ -63,5 +64,5 @@ export async function seedStandby({
 
 export function seededText({ cluster, primary, keys, slot, bytes, shard }: Seeded): string {
   const role = shard === undefined ? 'is a standby' : `will become shard ${shard}. It is a copy`;
-  return `Cluster ${cluster} ${role} of cluster ${primary}, with ${keys} ${keys === 1 ? 'key' : 'keys'} (${bytesText(bytes)}) at slot ${slot}.`;
+  return `Cluster ${cluster} ${role} of cluster ${primary}, with ${counted(keys, 'key')} (${bytesText(bytes)}) at slot ${slot}.`;
 }

@@ -1,4 +1,5 @@
 /** The sentence with which `paxosctl restore` tells people and the operator which shards to restore. */
+import { counted } from '../counted.ts';
 
 /** The shards have the numbers from 0 to `count` - 1. */
 export interface RestoredShards {
@@ -7,7 +8,7 @@ export interface RestoredShards {
 }
 
 export function restoredShardsText({ count, time }: RestoredShards): string {
-  return `The cluster had ${count} ${count === 1 ? 'shard' : 'shards'} at ${time}.`;
+  return `The cluster had ${counted(count, 'shard')} at ${time}.`;
 }
 
 /** Returns undefined if the output is that of a cluster without shards. */

@@ -2,6 +2,7 @@
  * A file with one or two secrets, one per line. Two are valid while a secret is being replaced: first both
  * are in the file, then only the new one, so that no client is locked out.
  */
+import { counted } from '../../lib/counted.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { FileReloader, type Report } from '../config-files/file-reloader.ts';
 import { readSmallFile } from '../config-files/small-files.ts';
@@ -47,7 +48,7 @@ export class SecretFile {
       names: [name],
       read: (previous) => secretsOf(readLines(options), noun, previous),
       describe: ({ current, doubt }) =>
-        `${current.length} ${noun}${current.length === 1 ? '' : 's'} of ${name}${doubt === undefined ? '' : `; ${doubt}`}`,
+        `${counted(current.length, noun)} of ${name}${doubt === undefined ? '' : `; ${doubt}`}`,
       report: (text, isValid) => report(`${option} ${text}`, isValid),
       ...(pollIntervalMs === undefined ? {} : { pollIntervalMs }),
     });

@@ -1,6 +1,7 @@
 /**
  * The recent events of this replica that matter to an operator, as sentences whose subject is the replica.
  */
+import { counted } from '../../../lib/counted.ts';
 import { replicaText } from '../../paxos/ballot.ts';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
 import { escapeControls } from '../../../lib/control-characters.ts';
@@ -61,7 +62,7 @@ function sentenceOf(event: ReplicaEvent): string | undefined {
     case 'refusedLink':
       return `refused a connection from a peer: ${event.reason}`;
     case 'caughtUp':
-      return `caught up to slot ${event.slot} (${event.slots} ${event.slots === 1 ? 'slot' : 'slots'})`;
+      return `caught up to slot ${event.slot} (${counted(event.slots, 'slot')})`;
     case 'snapshotTaken':
       return `took a snapshot of slot ${event.slot}: ${sizeText(event.bytes)} in ${secondsText(event.durationMs)}`;
     case 'snapshotInstalled':
