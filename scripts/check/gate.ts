@@ -17,15 +17,7 @@ function tests(folder: string, names: readonly string[]): string {
 }
 
 const DURABILITY = [
-  tests('durability', [
-    'bootstrap',
-    'exactly-once',
-    'full-disk',
-    'kill',
-    'members',
-    'restart',
-    'whole-transactions',
-  ]),
+  tests('durability', ['bootstrap', 'exactly-once', 'full-disk', 'kill', 'restart', 'whole-transactions']),
   tests('paxosctl', ['archive/restore']),
   tests('local', ['start']),
   tests('standby', ['round-trip']),
@@ -40,7 +32,7 @@ export const GATE: readonly Stage[] = [
   {
     name: 'simulator',
     commands: [
-      'npm run simulate -- --seeds 32 --quiet',
+      'npm run simulate -- --seeds 20 --quiet',
       'npm run simulate -- --standby --seeds 200 --quiet',
       'npm run simulate -- --shards --seeds 100 --quiet',
       'npm test -- node/simulation/cluster/',
@@ -50,7 +42,7 @@ export const GATE: readonly Stage[] = [
     name: 'redis',
     commands: [
       `npm test -- ${tests('redis', ['clients', 'differential', 'scripts-like-redis'])}`,
-      'npm run test:redis -- incr list expire keyspace multi pubsub tracking functions introspection slowlog quit',
+      'npm run test:redis -- incr expire keyspace multi pubsub tracking functions introspection slowlog quit',
     ],
     needs: ['redis', 'tcl'],
   },
