@@ -1,5 +1,6 @@
 /** A cluster of random size and its faults, for the simulations of replicas and of gateways. */
 import { Violation } from './checkers/violation.ts';
+import type { ClusterOptions } from './cluster/cluster-options.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { drawDiskOptions } from './disk/disk.ts';
 import { drawFaultOptions } from './faults/fault-options.ts';
@@ -30,12 +31,12 @@ interface ClusterWorld extends RunContext {
   readonly founders: number;
 }
 
-export function drawClusterWorld(random: Random, { time, trace, count }: RunContext): ClusterWorld {
+export function drawClusterWorld(random: Random, { time, trace, count }: RunContext, fixed?: Partial<ClusterOptions>): ClusterWorld {
   const shape = random.fork('shape');
   const [founders, machines] = shape.pick(SIZES);
   const network = new Network(time, random.fork('network'), machines, drawNetworkOptions(shape), trace);
   const own = random.fork('cluster');
-  const cluster = new Cluster(machines, founders, time, own, network, drawDiskOptions(shape), trace);
+  const cluster = new Cluster(machines, founders, time, own, network, drawDiskOptions(shape), trace, fixed);
   return { time, trace, count, network, cluster, founders };
 }
 

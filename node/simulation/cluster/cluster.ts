@@ -65,8 +65,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   leaderChanges = 0;
   deaths = 0;
   readonly #clusterId: string;
-  /** A run may replace them before `begin`. */
-  options: ClusterOptions;
+  readonly options: ClusterOptions;
   /** Indexed by place. */
   readonly #snapshotSizes: SnapshotSizes[] = [];
   snapshotsTaken = 0;

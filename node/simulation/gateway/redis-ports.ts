@@ -71,14 +71,8 @@ export class RedisPorts {
 function loopOf({ clock }: Machine, process: Process): EventLoop {
   return {
     nowMs: () => clock.monotonicMs(),
-    after(delayMs, callback) {
-      let isCancelled = false;
-      // As in Node.js, a timer takes at least a millisecond. A paused process may hold it after it is due.
-      process.after(clock.worldMs(Math.max(1, delayMs)), () => {
-        if (!isCancelled) callback();
-      });
-      return () => void (isCancelled = true);
-    },
+    // As in Node.js, a timer takes at least a millisecond.
+ after: (delayMs, callback) => process.startTimer(clock.worldMs(Math.max(1, delayMs)), callback),
     defer: (callback) => void process.after(0, callback),
     sliceEndMs: (minimumMs) => clock.monotonicMs() + minimumMs,
   };

@@ -3,6 +3,7 @@
  * it does not affect the run of the same seed in `../run.ts`.
  */
 import { RENEW_INTERVAL_MS } from '../../src/gateway-protocol/limits.ts';
+import { SESSION_LIMITS } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { History } from '../checkers/history.ts';
 import { Violation } from '../checkers/violation.ts';
@@ -33,14 +34,10 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   const random = new Random(seed).fork('gateways');
   const options = drawGatewayRunOptions(random.fork('options'));
   const context = beginRun(readable);
-  const clusterWorld = drawClusterWorld(random, context);
-  const { time, trace, cluster } = clusterWorld;
-  cluster.options = {
-    ...cluster.options,
-    version: VERSION,
-    dataQuotaBytes: undefined,
-    sessionLimits: { ...cluster.options.sessionLimits, gatewayBytesMax: options.keptBytes },
-  };
+  const clusterWorld = drawClusterWorld(random, context, {
+version: VERSION, dataQuotaBytes: undefined, sessionLimits: { ...SESSION_LIMITS, gatewayBytesMax: options.keptBytes },
+});
+const { time, trace, cluster } = clusterWorld;
   trace.event(JSON.stringify(options));
   form(clusterWorld);
 

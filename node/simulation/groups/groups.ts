@@ -1,4 +1,4 @@
-/** All groups of a run, with their true states, which only checkers and faults may rely on. */
+/** All groups of a run, with their true states. `AdminLink` gives a delayed view of them. */
 import assert from 'node:assert/strict';
 import { type ReplicationStatus, termText } from '../../lib/admin-api/replication.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';

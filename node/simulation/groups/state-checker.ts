@@ -1,4 +1,5 @@
 /** Compares the states of all groups, as their replicas apply slots. */
+import assert from 'node:assert/strict';
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { contentDigestOf } from '../../src/snapshot/format/content-digest.ts';
@@ -40,7 +41,7 @@ export class StateChecker {
 
   checkContents(group: Group, replica: AssembledReplica, position: string): void {
     const backup = replica.backups.openBackup(() => undefined);
-    if (backup === undefined) return;
+    assert(backup !== undefined, 'a replica that has applied a slot can open a backup');
     this.#compare(group, 'contents', position, contentDigestOf(backup));
     backup.close();
   }

@@ -334,13 +334,15 @@ export class Workload {
       this.#lock = { ...sent, branch: connection.branch };
       if (held?.branch !== connection.branch) return;
       const handovers = this.#scope.handovers - held.handovers;
-      if (handovers > 0) count('lock held across a handover');
       const skewMs = Math.min(
         this.#world.options.skewMs,
         handovers * (HANDOVER_SKEW_MS + 2 * this.#world.uncertaintyMs),
       );
+      const earlyMsMax = skewMs + clocks.steppedMs + CLOCK_REPORT_MS;
+      // With a larger tolerance, even a lock that ended at once would pass.
+      if (handovers > 0 && earlyMsMax < LOCK_MS) count('lock held across a handover');
       const earlyMs = Math.floor(held.sentAtMs + LOCK_MS - time.now);
-      if (earlyMs > skewMs + clocks.steppedMs + CLOCK_REPORT_MS)
+      if (earlyMs > earlyMsMax)
         throw new Violation(
           `LockLastsItsTime: a lock ended ${earlyMs} ms early, after ${handovers} handovers`,
         );
