@@ -215,6 +215,7 @@ export class SteppedSplit {
     const { signal } = this.#ended;
     while (!signal.aborted) {
       const delayMs = await attempt(work());
+      if (delayMs instanceof Error && !signal.aborted) this.target.replicatorLines.push(delayMs.message);
       await attempt(pause(delayMs instanceof Error ? 100 : delayMs, undefined, { signal }));
     }
   }

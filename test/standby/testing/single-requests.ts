@@ -1,16 +1,23 @@
 /** Sends requests to a port, or to the first replica of a cluster. */
 import assert from 'node:assert/strict';
 import type { RealCluster } from '../../testing/real-cluster.ts';
-import { type ReplyValue, RespConnection, valueOf } from '../../testing/resp-connection.ts';
+import { type RawReply, type ReplyValue, RespConnection, valueOf } from '../../testing/resp-connection.ts';
+
+async function repliesOf(
+  target: RealCluster | number,
+  requests: readonly (readonly string[])[],
+): Promise<RawReply[]> {
+  const port = typeof target === 'number' ? target : target.address(0).redisPort;
+  const connection = await RespConnection.open(port);
+  return await connection.pipeline(requests).finally(() => connection.close());
+}
 
 /** Sends the requests on a new connection, and returns the last reply. An error becomes its text. */
 export async function replyOf(
   target: RealCluster | number,
   ...requests: readonly (readonly string[])[]
 ): Promise<Exclude<ReplyValue, Error>> {
-  const port = typeof target === 'number' ? target : target.address(0).redisPort;
-  const connection = await RespConnection.open(port);
-  const replies = await connection.pipeline(requests).finally(() => connection.close());
+  const replies = await repliesOf(target, requests);
   const value = valueOf(replies.at(-1) ?? '-the connection closed\r\n');
   return value instanceof Error ? value.message : value;
 }
@@ -25,8 +32,6 @@ export async function assertRefusesWrites(target: RealCluster | number): Promise
 }
 
 export async function storeMebibytes(target: RealCluster | number, length: number): Promise<void> {
-  await replyOf(
-    target,
-    ...Array.from({ length }, (_, index) => ['SET', `large:${index}`, 'x'.repeat(2 ** 20)]),
-  );
+  const requests = Array.from({ length }, (_, index) => ['SET', `large:${index}`, 'x'.repeat(2 ** 20)]);
+  for (const reply of await repliesOf(target, requests)) assert.equal(reply, '+OK\r\n');
 }
