@@ -31,7 +31,11 @@ interface ClusterWorld extends RunContext {
   readonly founders: number;
 }
 
-export function drawClusterWorld(random: Random, { time, trace, count }: RunContext, fixed?: Partial<ClusterOptions>): ClusterWorld {
+export function drawClusterWorld(
+  random: Random,
+  { time, trace, count }: RunContext,
+  fixed?: Partial<ClusterOptions>,
+): ClusterWorld {
   const shape = random.fork('shape');
   const [founders, machines] = shape.pick(SIZES);
   const network = new Network(time, random.fork('network'), machines, drawNetworkOptions(shape), trace);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runStandbySeed } from '../standby/run.ts';
+import { missingEvents } from '../testing/missing-events.ts';
 
 /** The rarest event occurs in about one run out of fifty. */
 const SEEDS_MAX = 500;
@@ -33,10 +34,7 @@ const EVENTS = [
 ];
 
 test('runs with standbys reach every step and fault', () => {
-  const missing = new Set(EVENTS);
-  for (let seed = 1; seed <= SEEDS_MAX && missing.size > 0; seed += 1)
-    for (const event of Object.keys(runStandbySeed(seed).counts)) missing.delete(event);
-  assert.deepEqual([...missing], []);
+  assert.deepEqual(missingEvents(runStandbySeed, EVENTS, SEEDS_MAX), []);
 });
 
 test('a seed with standbys repeats exactly, with or without a readable trace', () => {

@@ -29,6 +29,8 @@ const VALUES: ValueBuilder<Value> = {
 /** Moving cannot cure a full disk, so the application gets this refusal. The request has had no effect. */
 const DISK_FULL = /^-.*disk is full[:;] this request was not executed/;
 const UNAVAILABLE = /^-(?:TRYAGAIN|TIMEOUT|UNKNOWN|CLUSTERDOWN|LOADING)|was not executed|may or may not/;
+/** Matches the reasons for which a replica closes a subscriber instead of leaving a gap in its messages. */
+const MISSED_MESSAGES = /may have missed messages|cannot provide all messages/;
 
 export class ApplicationConnection implements TransportListener {
   readonly name: string;
@@ -36,10 +38,12 @@ export class ApplicationConnection implements TransportListener {
   readonly unanswered: Request[] = [];
   /** Called when all requests have been answered, and when the connection has closed. */
   onIdle: () => void = () => undefined;
-  /** Set for a subscriber, which may be disconnected at any time. */
+  /** Set for a subscriber, which is disconnected if it may have missed messages. */
   onMessage: ((payload: string) => void) | undefined;
   /** The application has sent `QUIT` or ended its output, and expects all replies and then the end. */
   isLeaving = false;
+  /** Set for a connection that writes during the faults, when a disk may be full. */
+  mayFindDiskFull = false;
   isClosed = false;
   /** Set if the gateway has given up waiting for a quorum. */
   timedOutAtMs: number | undefined;
@@ -122,12 +126,18 @@ export class ApplicationConnection implements TransportListener {
     return this.#world.cluster.copies.wereAllCopies && this.record.end?.detail === SESSION_GONE.message;
   }
 
+  get #isEndedByMissedMessages(): boolean {
+    const detail = this.record.end?.detail;
+    // If the reason is lost with its link, the next replica finds only that the session has ended.
+    const cause = detail === SESSION_GONE.message ? this.#world.ports.closingNoticeOf(this.name) : detail;
+    return this.onMessage !== undefined && MISSED_MESSAGES.test(cause ?? '');
+  }
+
   #mayClose(): boolean {
     const { time, options } = this.#world;
     const { reason, detail = '' } = this.record.end ?? {};
-    if (this.#isAborted || this.onMessage !== undefined || this.#gateway.isDraining || reason === 'killed')
-      return true;
-    if (this.#isEndedByRestore) return true;
+    if (this.#isAborted || this.#gateway.isDraining || reason === 'killed') return true;
+    if (this.#isEndedByRestore || this.#isEndedByMissedMessages) return true;
     // The application may have read its last reply late.
     if (reason === 'quorum_timeout') return time.now - this.#answeredAtMs >= 0.75 * options.quorumTimeoutMs;
     if (reason === 'memory' || detail.includes('did not fit'))
@@ -144,7 +154,7 @@ export class ApplicationConnection implements TransportListener {
     trace.event(text);
     count('reply');
     this.#answeredAtMs = time.now;
-    if (typeof reply === 'string' && DISK_FULL.test(reply)) count('write refused');
+    if (this.mayFindDiskFull && typeof reply === 'string' && DISK_FULL.test(reply)) count('write refused');
     else if (typeof reply === 'string' && UNAVAILABLE.test(reply))
       throw new Violation(`FailuresAreHidden: ${text}`);
     else {

@@ -3,8 +3,8 @@ import type { Random } from '../random.ts';
 import { ApplicationConnection, type Request, type Value } from './application-connection.ts';
 import type { GatewayFleet } from './gateway-fleet.ts';
 import type { SimulatedGateway } from './gateway-process.ts';
-import { Ledger } from './ledger.ts';
-import { CHANNEL, DATABASES, fixed, PASSWORD, Program, QUEUE, USERS } from './program.ts';
+import { LAST_MESSAGE, Ledger } from './ledger.ts';
+import { announcing, CHANNEL, DATABASES, fixed, PASSWORD, Program, QUEUE, USERS } from './program.ts';
 import type { GatewayWorld } from './world.ts';
 
 /** Pipelines are cut anywhere, so that transactions stay open between them. */
@@ -57,7 +57,7 @@ export class Applications {
     if (this.#random.chance(0.5)) this.#startSubscriber();
   }
 
-  /** Reads the counters and the remaining jobs. No other request may be open. */
+  /** Reads the counters and the jobs, and publishes the last message. No other request may be open. */
   audit(): ApplicationConnection {
     const connection = this.connect();
     const takeAll = (jobs: Value): Value => {
@@ -71,6 +71,8 @@ export class Applications {
         { words: ['LRANGE', QUEUE, '0', '-1'], invariant: 'NoJobIsLost', expect: takeAll },
       ]);
     }
+    const message = this.ledger.addMessage(connection.name, LAST_MESSAGE);
+    connection.send([announcing(['PUBLISH', CHANNEL, LAST_MESSAGE], message)]);
     return connection;
   }
 
@@ -83,6 +85,7 @@ export class Applications {
 
   #startProgram(): void {
     const connection = this.connect();
+    connection.mayFindDiskFull = true;
     const program = new Program(connection, this.#random, this.#world, this.ledger);
     this.#programs.push(program);
     const drawn: Request[] = [];
@@ -120,9 +123,9 @@ export class Applications {
 
   #startSubscriber(): void {
     const connection = this.connect();
-    const heard = this.ledger.addSubscriber(connection.name);
+    const heard = this.ledger.addSubscriber(connection);
     connection.onMessage = (text) => {
-      this.#world.count('message delivered');
+      this.#world.count(text === LAST_MESSAGE ? 'last message delivered' : 'message delivered');
       heard.push(text);
     };
     connection.onIdle = () => {

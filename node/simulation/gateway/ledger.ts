@@ -1,6 +1,14 @@
 /** Checks what no single connection can check: the jobs and the messages that connections exchange. */
 import { Violation } from '../checkers/violation.ts';
 
+/** It is published after all other messages have been acknowledged or are in doubt. */
+export const LAST_MESSAGE = 'last';
+
+interface Subscriber {
+  readonly name: string;
+  readonly isClosed: boolean;
+}
+
 /** A job or a message. Its text is unique. */
 interface Item {
   /** While it is `sent`, and if it stays so, nothing says that its request was executed. */
@@ -14,7 +22,7 @@ export class Ledger {
   readonly #taken = new Set<string>();
   /** The messages of each publisher, in order. */
   readonly #published = new Map<string, Map<string, Item>>();
-  readonly #heard = new Map<string, string[]>();
+  readonly #heard = new Map<Subscriber, string[]>();
 
   addJob(text: string): Item {
     const job: Item = { state: 'sent' };
@@ -38,10 +46,19 @@ export class Ledger {
   }
 
   /** Returns the list to which the subscriber appends its messages. */
-  addSubscriber(name: string): string[] {
+  addSubscriber(subscriber: Subscriber): string[] {
     const heard: string[] = [];
-    this.#heard.set(name, heard);
+    this.#heard.set(subscriber, heard);
     return heard;
+  }
+
+  /** Describes an open subscriber that still waits for the last message. */
+  get fault(): string | undefined {
+    for (const [{ name, isClosed }, heard] of this.#heard) {
+      if (!isClosed && !heard.includes(LAST_MESSAGE))
+        return `SubscriberMissesNothing: ${name} never got the last message`;
+    }
+    return undefined;
   }
 
   check(): void {
@@ -56,21 +73,36 @@ export class Ledger {
       throw new Violation(
         `NoJobIsLost: ${lost.map(([text]) => text).join(', ')} vanished, with ${this.popsInDoubt} pops in doubt`,
       );
-    for (const [name, heard] of this.#heard)
-      for (const messages of this.#published.values()) checkSequence(name, heard, messages);
+    for (const [{ name }, heard] of this.#heard) this.#checkMessages(name, heard);
+  }
+
+  #checkMessages(name: string, heard: readonly string[]): void {
+    const publishers = [...this.#published.values()];
+    for (const text of heard) {
+      if (publishers.every((messages) => (messages.get(text)?.state ?? 'sent') === 'sent'))
+        throw new Violation(`RunsExactlyOnce: ${name} got message ${text}, which was refused or never sent`);
+    }
+    for (const messages of publishers) checkSequence(name, heard, messages);
   }
 }
 
-/** Between its first and its last message from a publisher, a subscriber gets each one once and in order. */
+/**
+ * From its first message of a publisher on, a subscriber gets each one once and in order. The sequence may
+ * end early only if the subscriber was closed before the last message.
+ */
 function checkSequence(name: string, all: readonly string[], messages: ReadonlyMap<string, Item>): void {
   const heard = all.filter((text) => messages.has(text));
+  const [first] = heard;
+  if (first === undefined) return;
   const order = [...messages.keys()].filter(
     (text) => messages.get(text)?.state === 'acknowledged' || heard.includes(text),
   );
-  const due = order.slice(order.indexOf(heard[0] ?? ''));
+  const due = order.slice(order.indexOf(first));
   const wrong = heard.findIndex((text, index) => text !== due[index]);
   if (wrong >= 0)
     throw new Violation(
       `SubscriberMissesNothing: ${name} got message ${heard[wrong]} instead of ${due[wrong]}`,
     );
+  if (all.includes(LAST_MESSAGE) && heard.length < due.length)
+    throw new Violation(`SubscriberMissesNothing: ${name} never got message ${due[heard.length]}`);
 }

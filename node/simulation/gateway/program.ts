@@ -258,7 +258,7 @@ export class Program {
 }
 
 /** A request that sends a job or a message, and replies with a count that depends on other connections. */
-function announcing(words: readonly string[], item: ReturnType<Ledger['addJob']>): Request {
+export function announcing(words: readonly string[], item: ReturnType<Ledger['addJob']>): Request {
   return {
     words,
     invariant: 'ReplayIsFaithful',

@@ -1,4 +1,5 @@
 /** Gives each replica process the production code of the Redis port, on its own virtual clock. */
+import type { Observer } from '../../src/events/replica-events.ts';
 import type { EventLoop } from '../../src/flow/event-loop.ts';
 import { ClientMemory } from '../../src/flow/memory/client-memory.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
@@ -17,6 +18,7 @@ export interface PortOwner extends Pick<MachineOwner, 'observe'> {
 }
 
 export class RedisPorts {
+  readonly #closingNotices: string[] = [];
   readonly #cluster: PortOwner;
   readonly #clientsBytes: number;
   readonly #ports = new WeakMap<AssembledReplica, RespPort>();
@@ -35,13 +37,22 @@ export class RedisPorts {
     return port;
   }
 
+  /** The notice of the first replica that closed this client. Its gateway may not have learned the reason. */
+  closingNoticeOf(client: string): string | undefined {
+    return this.#closingNotices.find((text) => text.includes(`client ${client} `));
+  }
+
   #create(
     machine: Machine,
     { clients, sessions, snapshots, backups, replication }: AssembledReplica,
     loop: EventLoop,
   ): RespPort {
     const clock = (): number => machine.clock.wallMs();
-    const observer = this.#cluster.observe(machine);
+    const observe = this.#cluster.observe(machine);
+    const observer: Observer = (event) => {
+      if (event.kind === 'notice' && event.name === 'closing-client') this.#closingNotices.push(event.text);
+      observe(event);
+    };
     const { directory } = this.#cluster;
     return new RespPort(
       {
@@ -72,7 +83,7 @@ function loopOf({ clock }: Machine, process: Process): EventLoop {
   return {
     nowMs: () => clock.monotonicMs(),
     // As in Node.js, a timer takes at least a millisecond.
- after: (delayMs, callback) => process.startTimer(clock.worldMs(Math.max(1, delayMs)), callback),
+    after: (delayMs, callback) => process.startTimer(clock.worldMs(Math.max(1, delayMs)), callback),
     defer: (callback) => void process.after(0, callback),
     sliceEndMs: (minimumMs) => clock.monotonicMs() + minimumMs,
   };

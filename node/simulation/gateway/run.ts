@@ -35,9 +35,11 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   const options = drawGatewayRunOptions(random.fork('options'));
   const context = beginRun(readable);
   const clusterWorld = drawClusterWorld(random, context, {
-version: VERSION, dataQuotaBytes: undefined, sessionLimits: { ...SESSION_LIMITS, gatewayBytesMax: options.keptBytes },
-});
-const { time, trace, cluster } = clusterWorld;
+    version: VERSION,
+    dataQuotaBytes: undefined,
+    sessionLimits: { ...SESSION_LIMITS, gatewayBytesMax: options.keptBytes },
+  });
+  const { time, trace, cluster } = clusterWorld;
   trace.event(JSON.stringify(options));
   form(clusterWorld);
 
@@ -89,6 +91,7 @@ function checkOutcome(world: GatewayWorld<Cluster>, fleet: GatewayFleet, applica
   for (const gateway of fleet.running) applications.connect(gateway);
   within(time, 4 * RENEW_INTERVAL_MS, 100, () => leakOfRunning(world, fleet.running));
   complete(time, applications.audit());
+  within(time, ANSWERS_MS_MAX, 50, () => applications.ledger.fault);
   applications.ledger.check();
   for (const gateway of fleet.running) gateway.drain();
   within(time, EXPIRY_MS_MAX, 500, () => leakAfterStop(world, fleet.all));

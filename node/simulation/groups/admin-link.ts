@@ -96,11 +96,12 @@ export class AdminLink {
     );
   }
 
-  follow(group: Group, run: FollowedRun, done: () => void = () => undefined): void {
+  /** The run is meant for `group`, but reaches `receiver`. */
+  follow(group: Group, run: FollowedRun, done: () => void = () => undefined, receiver = group): void {
     this.#sentTo(group).runs.push(run);
-    this.#request(group, done, ({ replication }, respond) =>
+    this.#request(receiver, done, ({ replication }, respond) =>
       replication.follow(group.id, run, (outcome) => {
-        this.#note(group, 'run', `run of G${Number(run.primary)} through ${run.through}`, outcome);
+        this.#note(receiver, 'run', `run of G${Number(run.primary)} through ${run.through}`, outcome);
         respond(undefined);
       }),
     );
@@ -111,7 +112,7 @@ export class AdminLink {
     const { steps, runs } = this.#sentTo(group);
     for (const step of this.#random.shuffle([...steps.values()]).slice(0, 3))
       this.#deliver(receiver, group.id, step, () => undefined);
-    if (runs.length > 0) this.follow(group, this.#random.pick(runs));
+    if (runs.length > 0) this.follow(group, this.#random.pick(runs), undefined, receiver);
   }
 
   #sentTo(group: Group): Sent {

@@ -18,6 +18,7 @@ import type { Random } from '../random.ts';
 import type { Connection } from './connection.ts';
 import type { Group } from './group.ts';
 import { Ledger, type Lengths } from './ledger.ts';
+import { WaitingConnections } from './waiting-connections.ts';
 import type { World } from './world.ts';
 
 const LOCK_MS = 250;
@@ -58,7 +59,7 @@ export class Workload {
   readonly #random: Random;
   readonly #world: World;
   readonly #scope: KeyScope;
-  #connections: Connection[] = [];
+  readonly #connections = new WaitingConnections();
   #isStopped = false;
   #isAudited = false;
   #tokens = 0;
@@ -122,16 +123,13 @@ export class Workload {
   }
 
   get fault(): string | undefined {
-    for (const connection of this.#connections) connection.review();
-    this.#connections = this.#connections.filter(({ names }) => names.length > 0);
-    const [waiting] = this.#connections;
-    return waiting && `Liveness: ${waiting.names.join(', ')} at ${waiting.group.name} never got a reply`;
+    return this.#connections.fault;
   }
 
   /** Like `fault`, but first pushes a job if clients are still blocked at the primary. */
   drain(): string | undefined {
     const { fault } = this;
-    const blocked = this.#connections.find(({ group }) => group === this.#scope.primary);
+    const blocked = this.#connections.firstAt(this.#scope.primary);
     if (blocked?.names.every((name) => name === 'BLPOP') === true) this.#push(blocked, this.#newToken());
     return fault;
   }
@@ -189,7 +187,7 @@ export class Workload {
   #connect(group: Group, machine = this.#random.pick(group.machines)): Connection | undefined {
     if (machine.replica?.peerRegistry.cluster === undefined) return undefined;
     const connection = this.#scope.connect(group, machine, machine.replica);
-    this.#connections.push(connection);
+    this.#connections.add(connection);
     return connection;
   }
 

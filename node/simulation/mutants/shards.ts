@@ -242,6 +242,18 @@ const RECOVERY: readonly Mutant[] = [
     why: 'a delayed take follows the join of a source that has forgotten its give',
   },
   {
+    name: 'recovered target ignores a second target',
+    file: JOIN_PLAN,
+    replace: '(hasSource && !hasRival)',
+    by: 'hasSource',
+    why: 'both targets serve the range',
+    // The split must complete between the reads for one join, which is very rare in simulations.
+    seenBy: {
+      file: 'lib/sharding/join-plan.test.ts',
+      name: 'a recovered target does not join while a second target may have taken the range since it was read',
+    },
+  },
+  {
     name: 'steps ignore their cluster',
     file: 'src/replica/standby/replication-service.ts',
     replace: 'return named === cluster ?',
@@ -299,6 +311,18 @@ const GATEWAYS: readonly Mutant[] = [
     replace: 'if (reply instanceof ErrorReply && isRerouted(reply)) return reply;',
     by: '',
     why: 'later requests of the connection overtake the redirected one',
+  },
+  {
+    name: 'id of a resumed connection assigned again',
+    file: 'src/resp/port.ts',
+    replace: 'while (this.clusterClients.local.has(id))',
+    by: 'while (false)',
+    why: 'a new client replaces the resumed one in the list of clients, so its request is never released',
+    // An id must recur while its replica is still starting, which few seeds reach.
+    seenBy: {
+      file: 'simulation/shards/run.test.ts',
+      name: 'a resumed connection is served although its restarted replica would assign its id again',
+    },
   },
 ];
 

@@ -90,6 +90,7 @@ export class GatewayClients implements ServingMachines, PortOwner {
     time.runUntil(Math.max(time.now, this.#endMs));
     eventually(this.#world, () => this.#applications.fault);
     this.#complete(this.#applications.audit());
+    eventually(this.#world, () => this.#applications.ledger.fault);
     this.#applications.ledger.check();
   }
 

@@ -4,6 +4,7 @@ import { keySlot } from '../../src/redis/key-slot.ts';
 import { Violation } from '../checkers/violation.ts';
 import { call } from '../clients/collection-calls.ts';
 import type { Group } from '../groups/group.ts';
+import { WaitingConnections } from '../groups/waiting-connections.ts';
 import { isReply, resultOf } from '../groups/workload.ts';
 import type { Random } from '../random.ts';
 import { HASH_TAGS } from './hash-tags.ts';
@@ -18,6 +19,7 @@ const FLUSH_SHARE = 0.15;
 export class ListingClients {
   branch = 0;
   readonly #census = new KeyCensus();
+  readonly #connections = new WaitingConnections();
   readonly #random: Random;
   readonly #world: ShardWorld;
   readonly #shards: Shards;
@@ -42,6 +44,10 @@ export class ListingClients {
 
   stop(): void {
     this.#isStopped = true;
+  }
+
+  get fault(): string | undefined {
+    return this.#connections.fault;
   }
 
   burst(group: Group): void {
@@ -73,13 +79,17 @@ export class ListingClients {
 
   #connect(group: Group): ShardConnection | undefined {
     const machine = this.#random.pick(group.machines);
-    return machine.replica && new ShardConnection(group, machine, machine.replica, this);
+    if (machine.replica === undefined) return undefined;
+    const connection = new ShardConnection(group, machine, machine.replica, this);
+    this.#connections.add(connection);
+    return connection;
   }
 
   /** `DBSIZE` includes expired keys, so it is compared with the records instead of a listing. */
   #checkSize(group: Group): void {
     const connection = this.#connect(group);
-    const size = connection?.readStale(call('DBSIZE'));
+    const { code, args } = call('DBSIZE');
+    const size = connection?.replica.clients.readStale(code, args);
     if (connection === undefined || typeof size !== 'number') return;
     const { byKey, heap } = connection.replica.applier.store.databases.open(0).storage.records;
     const own = [...byKey.from('')].filter((id) => containsSlot(connection.slots, keySlot(heap.keyOf(id))));

@@ -11,10 +11,7 @@ test('a seed with shards and gateways repeats exactly, with or without a readabl
   );
 });
 
+// The mutant "id of a resumed connection assigned again" survives if this seed no longer reaches the case.
 test('a resumed connection is served although its restarted replica would assign its id again', () => {
   assert.doesNotThrow(() => runShardsSeed(1521));
-});
-
-test('a range has one owner although a split completes while the groups are read for a join', () => {
-  assert.doesNotThrow(() => runShardsSeed(487_263));
 });

@@ -109,6 +109,7 @@ class ShardsRun {
     this.#listings.stop();
     for (const { workload } of this.#slots) workload.stop();
     for (const { workload } of this.#slots) eventually(world, () => workload.drain());
+    eventually(world, () => this.#listings.fault);
   }
 
   checkOutcome(): void {
