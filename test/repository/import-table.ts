@@ -223,6 +223,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/',
     'node/src/redis/',
     'node/src/replica/replica-api.ts',
+    'node/lib/counted.ts',
     'node/lib/errors.ts',
     'node/src/config-files/file-reloader.ts',
     'node/src/config-files/small-files.ts',
@@ -289,7 +290,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // What the replica, paxosctl and the operator share. It imports from none of them.
   'node/lib': ['node:'],
   'node/lib/memory': [],
-  'node/lib/sharding': ['node/lib/admin-api/replication.ts'],
+  'node/lib/sharding': ['node/lib/counted.ts', 'node/lib/admin-api/replication.ts'],
 
   // The thread that reports a busy replica as alive, to peers and probes.
   'node/src/liveness': [
@@ -500,6 +501,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/admin': [
     'node/src/sharding/',
+    'node/lib/counted.ts',
     'node/lib/sharding/',
     'node/lib/installed-files.ts',
     'node/lib/addresses.ts',
