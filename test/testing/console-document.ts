@@ -127,6 +127,7 @@ function comparable(lines: readonly string[], perhaps: readonly string[]): strin
         .replaceAll(/\b(?=[a-f]*\d)[0-9a-f]{8,}\b/g, 'HEX')
         .replaceAll(/\d+(?:\.\d+)?(?: [KMG]i?B\b)?/g, 'N')
         .replaceAll(/\bslots N to N\b/g, 'slot N')
+        .replaceAll(/\bN keys\b/g, 'N key')
         .replaceAll(/\s+/g, ' ')
         .trim(),
     )
