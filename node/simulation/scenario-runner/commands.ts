@@ -18,6 +18,7 @@
  *     propose A x=1 · read A  requests
  *     configure A ABC D       A proposes other members: voters, and perhaps learners
  *     transfer A B            A is asked to transfer leadership to B
+ *     probe A B               A asks B to confirm what is on its disk
  *     show A                  prints A's state
  */
 import assert from 'node:assert/strict';
@@ -83,6 +84,7 @@ const COMMANDS: Readonly<Record<string, (world: World, words: readonly string[])
   configure: (world, words) =>
     world.configure(world.replica(id(words[0])), ids(words[1] ?? ''), ids(words[2] ?? '')),
   transfer: (world, words) => world.transfer(world.replica(id(words[0])), id(words[1])),
+  probe: (world, words) => world.probe(world.replica(id(words[0])), id(words[1])),
   read: (world, words) => world.read(world.replica(id(words[0]))),
   show: (world, words) => {
     for (const name of words) for (const line of world.replica(id(name)).show()) world.say(line);

@@ -273,6 +273,15 @@ export class World {
     );
   }
 
+  probe(replica: ScenarioReplica, member: ReplicaId): void {
+    this.#step(
+      replica,
+      { kind: 'confirmDurable', member },
+      `${replica.name} probes the disk of ${nameOf(member)}`,
+      'always',
+    );
+  }
+
   read(replica: ScenarioReplica): void {
     this.#reads += 1;
     this.#step(

@@ -86,6 +86,8 @@ function supersedes(later: Envelope, earlier: Envelope): boolean {
     later.message.kind === 'accepted' &&
     earlier.message.kind === 'accepted' &&
     sameBallot(later.message.ballot, earlier.message.ballot) &&
-    later.message.mark >= earlier.message.mark
+    later.message.mark >= earlier.message.mark &&
+    // The reply to a disk probe reports no gap, even if the gap is still there.
+    (!earlier.message.gap || later.message.gap || later.message.mark > earlier.message.mark)
   );
 }
