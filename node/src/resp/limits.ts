@@ -95,6 +95,9 @@ export const AWAIT_QUIET_MS = 500;
 /** At a shutdown, this is the time that a client has to complete a pipeline or a transaction. */
 export const CLOSING_SERVICE_MS_MAX = 1_000;
 
+/** Within this time, the clients of a replica that shuts down can see that their connections have ended. */
+export const JOB_DELAY_MS = CLOSING_SERVICE_MS_MAX + 250;
+
 /** How long a silent client has to close its side after the last reply. A proxy forwards it meanwhile. */
 export const HALF_CLOSED_MS = 500;
 

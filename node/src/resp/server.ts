@@ -46,6 +46,8 @@ export interface RespServerOptions extends RespPortOptions {
 export class RespServer extends RespPort {
   readonly #options: RespServerOptions;
   readonly #server: Server;
+  /** The number of requests to delay jobs that some replica has not answered yet. */
+  #unconfirmedDelays = 0;
 
   constructor(options: RespServerOptions) {
     const { limiter = new ConnectionLimiter(), tls } = options;
@@ -104,6 +106,7 @@ export class RespServer extends RespPort {
    */
   close(done: () => void, startTimer = startRealTimer): void {
     this.links?.close();
+    this.#delayRemoteJobs();
     const sinceMs = performance.now();
     const sweep = setInterval(
       () => this.#sweepClosing([...this.clients.values()], performance.now() - sinceMs),
@@ -126,6 +129,7 @@ export class RespServer extends RespPort {
   async disconnectClients(): Promise<number> {
     const count = this.clients.size;
     this.links?.disconnect('this replica was asked to disconnect its clients');
+    this.#delayRemoteJobs();
     await this.#disconnect([...this.clients.values()], 0);
     return count;
   }
@@ -154,8 +158,18 @@ export class RespServer extends RespPort {
     for (const connection of open) connection.kill();
   }
 
+  /** See `JobDeliveries`. */
+  #delayRemoteJobs(): void {
+    if (this.clients.values().every(({ client }) => client.isBehindGateway)) return;
+    this.#unconfirmedDelays += 1;
+    this.clusterClients.delayRemoteJobs(() => {
+      this.#unconfirmedDelays -= 1;
+    });
+  }
+
   #sweepClosing(connections: readonly Connection[], elapsedMs: number): void {
-    for (const connection of connections) connection.closeGracefully(elapsedMs);
+    const mayDeliverJob = this.#unconfirmedDelays > 0 || connections.some(({ awaitsJob }) => awaitsJob);
+    for (const connection of connections) connection.closeGracefully(elapsedMs, mayDeliverJob);
     for (const connection of connections) connection.closeIfAbandoned();
   }
 }

@@ -8,6 +8,7 @@
  *     lines · id ...                        lines
  *     kill · filter                         number of clients, or nothing if none matches
  *     unblock · id · `timeout` or `error`   number of clients, or nothing if the client is not there
+ *     delay-jobs                            nothing
  */
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { PeerQueryApi } from '../../replica/replica-api.ts';
@@ -19,12 +20,14 @@ import {
 } from '../limits.ts';
 import { type ClientFilter, filterOfWords, filterWords } from './client-filter.ts';
 import { idInLine } from './client-line.ts';
+import { JobDeliveries } from './job-deliveries.ts';
 import { killAll, LocalClients, type Unblocking } from './local-clients.ts';
 
 type TextListener = (text: string) => void;
 
 export class ClusterClients {
   readonly local: LocalClients;
+  readonly jobs = new JobDeliveries();
   readonly #queries: PeerQueryApi;
   /** For each type whose list is being collected: the requests that wait for the next collection. */
   readonly #waiting = new Map<string | undefined, TextListener[]>();
@@ -73,8 +76,17 @@ export class ClusterClients {
     else this.#count(['unblock', String(id), how], true, done);
   }
 
+  /** See `JobDeliveries`. Calls back when the other replicas have answered. */
+  delayRemoteJobs(done: () => void): void {
+    this.#count(['delay-jobs'], false, done);
+  }
+
   #handleQueries(): void {
     const { local } = this;
+    this.#queries.handle('delay-jobs', () => {
+      this.jobs.delay();
+      return [];
+    });
     this.#queries.handle('list', ([afterId, ...filter]) => {
       const { text, lastId } = local.page(filterOfWords(filter), Number(afterId), CLIENT_PAGE_BYTES);
       return lastId === undefined ? [text] : [text, String(lastId)];

@@ -15,6 +15,7 @@ import { UNREAD_PUSHES_BYTES_MAX } from '../../pubsub/limits.ts';
 import type { StreamSetup } from '../resumable/session-holder.ts';
 import { Backpressure } from './backpressure.ts';
 import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
+import { JOB_COMMAND } from '../client/job-deliveries.ts';
 import { Dispatcher } from '../dispatch/dispatcher.ts';
 import type { ClientTransport, TransportListener } from './client-transport.ts';
 import { GracefulClose } from './graceful-close.ts';
@@ -207,17 +208,27 @@ export class Connection implements DispatcherOwner, TransportListener {
     this.work();
   }
 
-  /** Called every `CLOSE_SWEEP_MS` while the server closes. See `GracefulClose`. */
-  closeGracefully(elapsedMs: number): void {
+  /** Whether the next reply may deliver a job. See `JobDeliveries`. */
+  get awaitsJob(): boolean {
+    return !this.#closed && this.#replies.length > 0 && this.client.lastCommand === JOB_COMMAND;
+  }
+
+  /**
+   * Called every `CLOSE_SWEEP_MS` while the server closes. See `GracefulClose`. The client does not count as
+   * idle while it `mayGetJob` on another connection.
+   */
+  closeGracefully(elapsedMs: number, mayGetJob = false): void {
     // The client must get the replies to the requests that ran before its connection moved.
     if (this.#closed || this.#resumable?.isReplaying === true) return;
     const closing = (this.#closing ??= new GracefulClose());
     const isIdle = this.#ending
       ? this.#transport.isOutputFinished
-      : this.#output.isEmpty && this.#isBetweenRequests();
+      : !mayGetJob && this.#output.isEmpty && this.#isBetweenRequests();
     closing.sweep(elapsedMs, isIdle);
     if (this.#transport.isOutputEnded) return;
     if (this.#dispatcher.cancelWait() || closing.endsNow) this.drain();
+    // A job that was withheld is sent now, while its worker can still record it.
+    else if (this.awaitsJob) this.workLater();
   }
 
   /** Closes the connection if it is half-closed, and its client has all replies and has been silent since. */
@@ -361,8 +372,15 @@ export class Connection implements DispatcherOwner, TransportListener {
     return this.#mayTake() && !(this.#hasWaitingRequest && this.#dispatcher.mustWait());
   }
 
+  #withholdsJob(): boolean {
+    const { jobs } = this.#server.clusterClients;
+    if (!jobs.areDelayed || this.#closing !== undefined || this.client.isBehindGateway) return false;
+    const next = this.#replies.ready();
+    return next !== undefined && jobs.withholds(next.name, next.value, () => this.workLater());
+  }
+
   #sendReplies(): void {
-    if (this.#closed) return;
+    if (this.#closed || this.#withholdsJob()) return;
     if (this.#closing !== undefined && this.#replies.hasRefusal) {
       // Programs treat an error as fatal, but send the request elsewhere if the connection closes instead.
       this.#ending = true;

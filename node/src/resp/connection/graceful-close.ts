@@ -3,7 +3,8 @@
  * connection best if they find it closed before they send a request, so the connection is served as usual
  * until one of these moments:
  *
- * 1. The client is blocked, or has been idle for `QUIET_MS`.
+ * 1. The client is blocked, or has been idle for `QUIET_MS`. That time begins when no replica delivers a
+ *    further job that the client would record on this connection: see `JobDeliveries`.
  * 2. The client sends a blocking pop, which is not executed. A worker holds no job at that moment, whereas RQ
  *    abandons a job if the connection closes during the requests that follow the pop.
  * 3. After `AWAIT_QUIET_MS`, the client has sent a complete pipeline or transaction.
