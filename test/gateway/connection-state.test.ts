@@ -26,6 +26,14 @@ test('the state of a connection moves with it', async (t) => {
     assert.match(String(await scene.direct(`CLIENT LIST ID ${id}`)), /name=worker .*db=3 .*lib-name=lib/);
   });
 
+  await scene.test('the options of SYNC carry over', async (client) => {
+    await client.ask(lines('REPLCONF rdb-only 1', 'INCR synced'), lines('+OK', ':1'));
+    links.cut();
+    await client.ask(lines('INCR synced'), lines(':2'));
+    client.send(lines('SYNC'));
+    await client.expectMatch(/REDIS\d{4}/);
+  });
+
   await scene.test('a repeated request runs in the database that it was sent to', async (client) => {
     await scene.direct('SET k zero');
     await scene.loseReplies(client, lines('GET k', 'SELECT 1', 'GET k'), '$-1');

@@ -6,6 +6,7 @@ import type { CutReason } from '../../events/replica-events.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { Protocol } from '../wire/client-reply.ts';
 import type { SubscriberMode, TrackingMode } from './push-modes.ts';
+import type { SyncOptions } from './sync-options.ts';
 
 /** `skipNext` suppresses the reply to the command after `CLIENT REPLY SKIP`, which itself has no reply. */
 export type ReplyMode = 'on' | 'off' | 'skipNext';
@@ -35,6 +36,7 @@ export class Client {
   replyMode: ReplyMode = 'on';
   /** After `READONLY`, this replica answers reads from its local data, which may be stale. */
   readOnly = false;
+  syncOptions: SyncOptions | undefined;
   /** False until the client has given a password, if the server requires one. */
   authenticated = true;
   login: ClientLogin = ANONYMOUS;

@@ -7,9 +7,8 @@ import { ArgumentReader, refuse } from '../../kv/declaration/argument-reader.ts'
 import { DUMP_FORMAT_SETTING, rdbTargetOf } from '../../kv/dump/dump-format.ts';
 import { quotable } from '../../kv/error-replies.ts';
 import { settingOf } from '../../kv/state/settings.ts';
-import type { RdbTarget } from '../../redis/rdb/versions.ts';
 import { ErrorReply, OK } from '../../redis/reply.ts';
-import type { Client } from '../client/client.ts';
+import { type SyncOptions, valuesOfSyncOption } from '../client/sync-options.ts';
 import { NO_REPLICATION_STREAM } from '../dispatch/missing-commands.ts';
 import { SYNC_OF_FOREIGN_KEYS, SYNC_OF_ONE_SHARD } from '../sharding/port-refusals.ts';
 import { type ClientReply, type CommandResult, LaterReply, RawReply } from '../wire/client-reply.ts';
@@ -45,34 +44,23 @@ export const SYNC_COMMANDS: readonly ConnectionCommand[] = [
   }),
 ];
 
-interface SyncOptions {
-  isRdbOnly?: boolean;
-  /** If it is set, the file has no keys. */
-  filter?: '' | 'functions';
-  target?: RdbTarget;
-}
-
-/** Few clients have options, so they are not a field of every client. */
-const OPTIONS = new WeakMap<Client, SyncOptions>();
-
 /** With these, a client only describes itself. */
 const IGNORED_OPTIONS: ReadonlySet<string> = new Set(['capa', 'listening-port', 'ip-address', 'version']);
 
 function configure({ client }: Caller, args: readonly string[]): ClientReply {
-  const options = { ...OPTIONS.get(client) };
+  let options = client.syncOptions;
   for (const reader = new ArgumentReader(args); reader.remaining > 0;) {
     const [name, value] = [reader.next().toLowerCase(), reader.next().toLowerCase()];
-    if (name === 'rdb-only') options.isRdbOnly = oneOf(name, value, ['0', '1']) === '1';
-    else if (name === 'rdb-filter-only') options.filter = oneOf(name, value, ['functions', '']);
-    else if (name === 'rdb-target') options.target = oneOf(name, value, ['redis', 'valkey']);
+    const values = valuesOfSyncOption(name);
+    if (values !== undefined) options = { ...options, [name]: oneOf(name, value, values) };
     else if (!IGNORED_OPTIONS.has(name))
       return new ErrorReply(`ERR Unrecognized REPLCONF option: ${quotable(name)}`);
   }
-  OPTIONS.set(client, options);
+  client.syncOptions = options;
   return OK;
 }
 
-function oneOf<const Word extends string>(name: string, value: string, words: readonly Word[]): Word {
+function oneOf(name: string, value: string, words: readonly string[]): string {
   return (
     words.find((word) => word === value) ??
     refuse(new ErrorReply(`ERR REPLCONF ${name} must be '${words.join("' or '")}', not '${quotable(value)}'`))
@@ -81,9 +69,9 @@ function oneOf<const Word extends string>(name: string, value: string, words: re
 
 function sync(caller: Caller): CommandResult {
   const { client, server } = caller;
-  const options = OPTIONS.get(client);
+  const options = client.syncOptions;
   // A replica would load the file, and then serve it as if it were current.
-  if (options?.isRdbOnly !== true) return NOT_FOR_REPLICAS;
+  if (options?.['rdb-only'] !== '1') return NOT_FOR_REPLICAS;
   return new LaterReply((reply) => {
     // The replica must not be re-entered from its callback, and has no consistent view within a slot.
     const attempt = (): void => {
@@ -98,7 +86,8 @@ function sync(caller: Caller): CommandResult {
   });
 }
 
-function beginTransfer(caller: Caller, { filter, target }: SyncOptions): ClientReply {
+function beginTransfer(caller: Caller, options: SyncOptions): ClientReply {
+  const { 'rdb-filter-only': filter, 'rdb-target': target } = options;
   const { client, connection, server } = caller;
   const denial = denialOf(caller);
   if (denial !== undefined) {

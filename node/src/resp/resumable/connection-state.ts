@@ -10,6 +10,7 @@ import { keySlot } from '../../redis/key-slot.ts';
 import { ErrorReply, OK } from '../../redis/reply.ts';
 import type { Client, ReplyMode } from '../client/client.ts';
 import type { TrackingMode } from '../client/push-modes.ts';
+import { isSyncOptions, type SyncOptions } from '../client/sync-options.ts';
 import { refuseName } from '../commands/client-name.ts';
 import type { Caller } from '../commands/connection-command.ts';
 import { commandEntry } from '../dispatch/command-table.ts';
@@ -29,6 +30,7 @@ export interface ConnectionState {
   readonly libraryVersion: string;
   readonly replyMode: ReplyMode;
   readonly readOnly: boolean;
+  readonly syncOptions: SyncOptions | undefined;
   /** The options of `CLIENT TRACKING ON`, or null if tracking is off. */
   readonly tracking: readonly string[] | null;
   /** `CLIENT CACHING` applies to the next command. */
@@ -61,6 +63,7 @@ export function captureState(client: Client, transaction: Transaction): Connecti
     libraryVersion: client.libraryVersion,
     replyMode: client.replyMode,
     readOnly: client.readOnly,
+    syncOptions: client.syncOptions,
     tracking: tracking === undefined ? null : trackingWords(tracking),
     isCachingException: tracking?.isException === true,
     isWatching: transaction.isWatching,
@@ -110,6 +113,7 @@ export function restoreModes(caller: Caller, state: ConnectionState): string | u
   client.libraryVersion = state.libraryVersion;
   client.replyMode = state.replyMode;
   client.readOnly = state.readOnly;
+  client.syncOptions = state.syncOptions;
   client.database = 0;
   if (client.tracking !== undefined) client.tracking.isException = state.isCachingException;
   const database = String(state.database);
@@ -173,6 +177,7 @@ const FIELD_CHECKS: Readonly<Record<keyof SavedState, (value: unknown) => boolea
   libraryVersion: isName,
   replyMode: (value) => value === 'on' || value === 'off' || value === 'skipNext',
   readOnly: isBoolean,
+  syncOptions: (value) => value === undefined || isSyncOptions(value),
   tracking: (value) => value === null || isWords(value),
   isCachingException: isBoolean,
   isWatching: isBoolean,
