@@ -249,7 +249,7 @@ test('without an operator', async (t) => {
 
   await t.test('backup saves what the last replica has, and restore refuses half of that file', async () => {
     const { out, error } = succeeded(await kubectl.run('backup demo --file last'));
-    assert.match(error + out, /may lack.*last: 1 key/s);
+    assert.match(error + out, /may lack.*last: 1 key\b/s);
     truncateSync(kubectl.file('last'), statSync(kubectl.file('last')).size >> 1);
     assertFails(await kubectl.run('restore copy --file last'), 1, /last is damaged/);
   });

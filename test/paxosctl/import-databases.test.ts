@@ -187,7 +187,7 @@ const STORIES: Readonly<Record<string, (servers: Servers) => Promise<void>>> = {
     following.kill();
     assert.match((await servers.run(['import', '--keep'])).error, /no unfinished copy.*\n.*--to-database/);
     const { out } = succeeded(await servers.run(['import', '--keep', '--to-database', '5']));
-    assert.match(out, /database 5 has 1 key/);
+    assert.match(out, /database 5 has 1 key\b/);
     assert.deepEqual(await servers.keys(), ['5 new', '9 own']);
     await servers.assertCopied(1, 5);
   },

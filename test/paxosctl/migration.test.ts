@@ -484,7 +484,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     await migration.redis.ask('CONFIG', 'SET', 'repl-backlog-size', '16384');
     await migration.redis.pipeline([['MULTI'], ['CLIENT', 'KILL', 'TYPE', 'replica'], ...overflow, ['EXEC']]);
     assert.match((await following.ended).error, /does not have the writes that the copy lacks.*\n.*--keep/);
-    assert.match(succeeded(await paxosctlAt(cluster, [0], ['import', '--keep'])).out, /has 1 key/);
+    assert.match(succeeded(await paxosctlAt(cluster, [0], ['import', '--keep'])).out, /has 1 key\b/);
     assert.equal(await call(ours, 'PEXPIRETIME', 'a'), LATER_MS);
   },
 
@@ -568,7 +568,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     const second = await migration.follow();
     await migration.redis.ask('SET', 'huge', 'x'.repeat(17_000_000));
     assert.match((await second.ended).error, /SET "huge" cannot be copied/);
-    assert.match(succeeded(await paxosctlAt(cluster, [0], ['import', '--keep'])).out, /has 1 key/);
+    assert.match(succeeded(await paxosctlAt(cluster, [0], ['import', '--keep'])).out, /has 1 key\b/);
   },
 
   async 'the silence of a master that has become a replica does not end the copy'(t, cluster) {

@@ -118,7 +118,7 @@ test('with two running shards', async (t) => {
   });
 
   await t.test('backup, report and switchover reach the second shard', async () => {
-    assertSays(await kubectl.run('backup demo --file a'), 0, /a.shard-0: 1 key.*\na.shard-1: 1 key/);
+    assertSays(await kubectl.run('backup demo --file a'), 0, /a.shard-0: 1 key\b.*\na.shard-1: 1 key\b/);
     assertSays(await kubectl.run('restore copy --file a.shard-0'), 4, /backup of one shard/);
     assertSays(await kubectl.run('switchover demo demo-s1-0'), 0, /demo-s1-0 is already the leader/);
     kubectl.answer('logs demo-s1-0 node', '2026-03-01T10:00:00Z PLANTED-secret\n');

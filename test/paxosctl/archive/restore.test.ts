@@ -127,7 +127,7 @@ test('an archive with a backup, a write, another backup and two more writes', as
     ];
     beginRestore(directory);
     writeFileSync(log, 'half');
-    assert.match(succeeded(await paxosctl([...restore, '--if-empty'])).error, /: 1 key/);
+    assert.match(succeeded(await paxosctl([...restore, '--if-empty'])).error, /: 1 key\b/);
     assert.ok(!existsSync(marker));
     const written = readFileSync(log);
     succeeded(await paxosctl([...restore, '--if-empty']));

@@ -221,7 +221,7 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
     const said = succeeded(
       await paxosctl(['restore', '--from', url, '--dir', scratchDirectory()], { environment: direct }),
     );
-    assert.match(said.error, /: 1 key/);
+    assert.match(said.error, /: 1 key\b/);
     assert.ok(!archiver.printed.includes(keys.AWS_SECRET_ACCESS_KEY));
   });
 });

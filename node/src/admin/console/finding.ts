@@ -32,8 +32,3 @@ export function namesOf(replicas: readonly ReplicaView[]): string {
   const last = names.pop() ?? '';
   return names.length === 0 ? last : `${names.join(', ')} and ${last}`;
 }
-
-/** `1 slot`, `3,000 slots`. */
-export function count(amount: number, noun: string): string {
-  return `${amount.toLocaleString('en')} ${noun}${amount === 1 ? '' : 's'}`;
-}

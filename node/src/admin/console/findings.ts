@@ -3,7 +3,8 @@ import { haltAdvice, haltText } from '../../../lib/admin-api/halt.ts';
 import { quotaNearlyReached, refusedWrites, safeQuotaNearlyReached } from './capacity-findings.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { ReplicaView } from './replica-view.ts';
-import { count, type Finding, type Level, namesOf, type Rule } from './finding.ts';
+import { groupedCount } from '../../../lib/counted.ts';
+import { type Finding, type Level, namesOf, type Rule } from './finding.ts';
 import {
   blockedWrites,
   lostQuorum,
@@ -77,18 +78,20 @@ function healthy(view: ClusterView): Finding {
   const group = shard === undefined ? 'The cluster' : `Shard ${shard}`;
   const serving = shards.filter(({ health }) => health === 'serving').length;
   const whole =
-    shard === undefined ? '' : `${serving} of ${count(shards.length, 'shard')} serving. In shard ${shard}, `;
+    shard === undefined
+      ? ''
+      : `${serving} of ${groupedCount(shards.length, 'shard')} serving. In shard ${shard}, `;
   const spare = votersAnswering - quorum;
   const loss =
     spare === 0
       ? voters === 1
         ? `${group} has a single replica and is unavailable if that replica fails.`
         : `${group} does not tolerate the loss of a voter.`
-      : `${group} tolerates the loss of ${count(spare, 'voter')}.`;
+      : `${group} tolerates the loss of ${groupedCount(spare, 'voter')}.`;
   return {
     code: 'healthy',
     level: 'healthy',
-    sentence: `Healthy: ${whole}${leader?.name ?? 'a replica'} leads, ${votersAnswering} of ${count(voters, 'voter')} reachable (quorum: ${quorum}).`,
+    sentence: `Healthy: ${whole}${leader?.name ?? 'a replica'} leads, ${votersAnswering} of ${groupedCount(voters, 'voter')} reachable (quorum: ${quorum}).`,
     advice: `No action needed. ${loss}`,
     document: undefined,
   };
@@ -186,7 +189,7 @@ function laggingMembers({ replicas }: ClusterView): Finding[] {
       code: 'lagging',
       level: 'warning',
       subject: id,
-      sentence: `${name} is ${count(lagSlots, 'slot')} behind the leader.`,
+      sentence: `${name} is ${groupedCount(lagSlots, 'slot')} behind the leader.`,
       advice:
         'If the number falls, wait: the replica is catching up. If it grows, the disk, CPU or network of the replica is too slow.',
       document: 'operate/operations.md#reading-status',
@@ -253,7 +256,7 @@ function learner(id: string, name: string, lagSlots: number): Finding {
     level: 'notice',
     subject: id,
     sentence: isBehind
-      ? `${name} is a learner and is catching up: ${count(lagSlots, 'slot')} behind the leader.`
+      ? `${name} is a learner and is catching up: ${groupedCount(lagSlots, 'slot')} behind the leader.`
       : `${name} is a learner and has caught up.`,
     advice: isBehind
       ? 'No action needed. A learner can be promoted to a voter when it has caught up.'

@@ -4,7 +4,8 @@
  */
 import type { ClusterView } from './cluster-view.ts';
 import type { ReplicaView } from './replica-view.ts';
-import { count, type Finding, namesOf } from './finding.ts';
+import { groupedCount } from '../../../lib/counted.ts';
+import { type Finding, namesOf } from './finding.ts';
 
 /** An election takes at most half of this. */
 const ELECTION_MS_MAX = 5_000;
@@ -27,7 +28,7 @@ export function lostQuorum({ here, voters, votersAlive, quorum, replicas }: Clus
     {
       code: 'no-quorum',
       level: 'critical',
-      sentence: `No quorum: this replica reaches ${votersAlive} of ${count(voters, 'voter')} (quorum: ${quorum}). It refuses writes and serves only stale reads.`,
+      sentence: `No quorum: this replica reaches ${votersAlive} of ${groupedCount(voters, 'voter')} (quorum: ${quorum}). It refuses writes and serves only stale reads.`,
       advice: `First look at the console of another replica (${consoles}): if it shows a quorum, only this replica is cut off. If ${namesOf(away)} ${away.length === 1 ? 'is' : 'are'} down, ${silenceAdvice(away)}; no data is lost in the meantime. Recover by force only if a majority is permanently lost.`,
       document: 'operate/operations.md#recovering-from-a-lost-quorum',
     },
@@ -111,7 +112,7 @@ export function silentMembers(view: ClusterView): Finding[] {
   const rest =
     spare === 0
       ? 'The cluster still works, but does not tolerate the loss of another voter.'
-      : `The cluster still works, and tolerates the loss of ${count(spare, 'more voter')}.`;
+      : `The cluster still works, and tolerates the loss of ${groupedCount(spare, 'more voter')}.`;
   return [
     {
       code: 'replica-down',

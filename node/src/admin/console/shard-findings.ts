@@ -4,7 +4,8 @@ import { shardOf } from '../../../lib/admin-api/shards.ts';
 import { hotShards } from '../../../lib/sharding/hot-shard.ts';
 import { rangeText } from '../../../lib/sharding/ownership.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { count, type Finding, type Level } from './finding.ts';
+import { groupedCount } from '../../../lib/counted.ts';
+import type { Finding, Level } from './finding.ts';
 import type { ShardHealth, ShownShard } from './shard-meter.ts';
 
 /** A handover normally takes less than a second, and an election in between a few seconds more. */
@@ -129,7 +130,7 @@ function hot({ shard, changesPerSecond }: ShownShard): Finding {
     code: 'shard-hot',
     level: 'notice',
     subject: `shard ${shard}`,
-    sentence: `Shard ${shard} is much busier than the others, with ${count(changesPerSecond ?? 0, 'change')} per second.`,
+    sentence: `Shard ${shard} is much busier than the others, with ${groupedCount(changesPerSecond ?? 0, 'change')} per second.`,
     advice: 'If its requests are slow, divide the work between more keys or hash tags.',
     document: 'runbooks/PaxosKVShardHot.md',
   };

@@ -1,4 +1,5 @@
 /** Describes what a member is waiting for, for the table of members. */
+import { groupedCount } from '../../../lib/counted.ts';
 import type { ReplicaView } from './replica-view.ts';
 
 /** A healthy cluster can have this many slots in flight. */
@@ -22,18 +23,14 @@ export function waitsFor({
   else if (status.leader === undefined) waits.push('a leader');
   if (linked === false) waits.push('a connection to the leader');
   if (lagSlots !== undefined && lagSlots > LAG_SLOTS_NOTABLE)
-    waits.push(`${slots(lagSlots)} from the leader`);
+    waits.push(`${groupedCount(lagSlots, 'slot')} from the leader`);
   const unapplied = status.chosen - status.applied;
-  if (unapplied > LAG_SLOTS_NOTABLE) waits.push(`CPU time to apply ${slots(unapplied)}`);
+  if (unapplied > LAG_SLOTS_NOTABLE) waits.push(`CPU time to apply ${groupedCount(unapplied, 'slot')}`);
   const inFlight = status.durable - status.chosen;
   if (status.role === 'leader' && inFlight > LAG_SLOTS_NOTABLE) {
-    waits.push(`a quorum to accept ${slots(inFlight)}`);
+    waits.push(`a quorum to accept ${groupedCount(inFlight, 'slot')}`);
   }
   if (!voter && waits.length === 0 && lagSlots !== undefined) waits.push('its promotion to voter');
   if (!status.ready && waits.length === 0) waits.push(...status.unreadyReasons);
   return waits;
-}
-
-function slots(count: number): string {
-  return count === 1 ? '1 slot' : `${count.toLocaleString('en')} slots`;
 }
