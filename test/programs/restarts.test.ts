@@ -23,6 +23,8 @@ const CONTROL_CLOSES_MAX = 60;
 const RESTART_MS_MAX = 180_000;
 /** This is several times the timeout of the `BRPOP` of Celery and Sidekiq, and includes their heartbeats. */
 const OUTAGE_MS = 12_000;
+/** Unless jobs are withheld, Celery loses one in about 15 of these disconnections. */
+const DISCONNECTIONS = 60;
 
 const missing = await installAll(DEFAULT_QUEUES.map(({ language }) => language));
 const skip =
@@ -37,7 +39,7 @@ class Queues {
 
   static async start(t: TestContext, readyPorts: () => readonly number[]): Promise<Queues> {
     const queues = new Queues();
-    const port = await startService(t, readyPorts, (error) => queues.errors.add(error));
+    const port = await startService(t, readyPorts, { onError: (error) => queues.errors.add(error) });
     t.after(() => queues.stop());
     queues.runs.push(...DEFAULT_QUEUES.map((program) => new ProgramRun(program, port, () => queues.isRush)));
     await queues.work();
@@ -146,4 +148,29 @@ test(`job queues with default settings, through ${ROLLS} rolling restarts`, { sk
       [],
     );
   });
+});
+
+test('Celery loses no job if it learns late that a connection has ended', { skip }, async (t) => {
+  const cluster = await RealCluster.start(t);
+  let ready = cluster.indexes;
+  let isRush = false;
+  const port = await startService(t, () => ready.map((index) => cluster.address(index).redisPort), {
+    endDelayMs: 150,
+  });
+  const celery = DEFAULT_QUEUES.find(({ name }) => /celery/i.test(name)) ?? assert.fail('Celery is listed');
+  const run = new ProgramRun(celery, port, () => isRush);
+  t.after(() => run.stop());
+  for (let round = 0; round < DISCONNECTIONS; round += 1) {
+    await run.works();
+    const index = round % cluster.indexes.length;
+    isRush = round % 2 === 1;
+    ready = cluster.indexes.filter((other) => other !== index);
+    const url = `http://127.0.0.1:${cluster.address(index).adminPort}/v1/clients/disconnect`;
+    const response = await fetch(url, { method: 'POST' });
+    assert.equal(response.status, 200, await response.text());
+    isRush = false;
+    ready = cluster.indexes;
+  }
+  await run.drain(0);
+  t.diagnostic(`${run.figures}; ${celery.guarantee.check(run, DISCONNECTIONS)}`);
 });

@@ -7,11 +7,18 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { TestContext } from 'node:test';
 import { endOfReply } from '../../testing/resp-connection.ts';
 
-/** Returns the port of the service. `onError` gets each error reply that passes through it. */
+interface ServiceOptions {
+  /** Gets each error reply that passes through the service. */
+  readonly onError?: (error: string) => void;
+  /** How long the end of a connection takes to reach its client. */
+  readonly endDelayMs?: number;
+}
+
+/** Returns the port of the service. */
 export async function startService(
   t: TestContext,
   readyPorts: () => readonly number[],
-  onError?: (error: string) => void,
+  { onError, endDelayMs }: ServiceOptions = {},
 ): Promise<number> {
   let connections = 0;
   const server = createServer({ noDelay: true, allowHalfOpen: true }, (client) => {
@@ -19,7 +26,8 @@ export async function startService(
     const port = ports[connections % ports.length] as number;
     connections += 1;
     const replica = connect({ host: '127.0.0.1', port, noDelay: true, allowHalfOpen: true });
-    client.pipe(replica).pipe(client);
+    client.pipe(replica).pipe(client, { end: endDelayMs === undefined });
+    if (endDelayMs !== undefined) replica.on('end', () => setTimeout(() => client.end(), endDelayMs));
     // The client sees any failure as a closed connection.
     replica.on('error', () => client.destroy());
     client.on('error', () => replica.destroy());
