@@ -98,6 +98,12 @@ export const CLOSING_SERVICE_MS_MAX = 1_000;
 /** Within this time, the clients of a replica that shuts down can see that their connections have ended. */
 export const JOB_DELAY_MS = CLOSING_SERVICE_MS_MAX + 250;
 
+/** The limit for overlapping delays. A Celery worker that reconnects waits 5 s for its pending job. */
+export const JOB_DELAY_MS_MAX = 3_000;
+
+/** A silent peer must leave idle clients the time to be disconnected before `AWAIT_QUIET_MS`. */
+export const AWAIT_JOB_DELAY_MS = 300;
+
 /** How long a silent client has to close its side after the last reply. A proxy forwards it meanwhile. */
 export const HALF_CLOSED_MS = 500;
 

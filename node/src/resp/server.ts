@@ -13,6 +13,7 @@ import type { Connection } from './connection/connection.ts';
 import { closeIdleClients } from './connection/idle-timeout.ts';
 import { SocketTransport } from './connection/socket-transport.ts';
 import {
+  AWAIT_JOB_DELAY_MS,
   CLIENTS_MAX,
   CLOSE_SWEEP_MS,
   CLOSE_TIMEOUT_MS,
@@ -106,7 +107,7 @@ export class RespServer extends RespPort {
    */
   close(done: () => void, startTimer = startRealTimer): void {
     this.links?.close();
-    this.#delayRemoteJobs();
+    this.#delayJobs();
     const sinceMs = performance.now();
     const sweep = setInterval(
       () => this.#sweepClosing([...this.clients.values()], performance.now() - sinceMs),
@@ -129,7 +130,7 @@ export class RespServer extends RespPort {
   async disconnectClients(): Promise<number> {
     const count = this.clients.size;
     this.links?.disconnect('this replica was asked to disconnect its clients');
-    this.#delayRemoteJobs();
+    this.#delayJobs();
     await this.#disconnect([...this.clients.values()], 0);
     return count;
   }
@@ -159,16 +160,17 @@ export class RespServer extends RespPort {
   }
 
   /** See `JobDeliveries`. */
-  #delayRemoteJobs(): void {
+  #delayJobs(): void {
     if (this.clients.values().every(({ client }) => client.isBehindGateway)) return;
     this.#unconfirmedDelays += 1;
-    this.clusterClients.delayRemoteJobs(() => {
+    this.clusterClients.delayJobs(() => {
       this.#unconfirmedDelays -= 1;
     });
   }
 
   #sweepClosing(connections: readonly Connection[], elapsedMs: number): void {
-    const mayDeliverJob = this.#unconfirmedDelays > 0 || connections.some(({ awaitsJob }) => awaitsJob);
+    const awaitsPeers = this.#unconfirmedDelays > 0 && elapsedMs < AWAIT_JOB_DELAY_MS;
+    const mayDeliverJob = awaitsPeers || connections.some(({ awaitsJob }) => awaitsJob);
     for (const connection of connections) connection.closeGracefully(elapsedMs, mayDeliverJob);
     for (const connection of connections) connection.closeIfAbandoned();
   }

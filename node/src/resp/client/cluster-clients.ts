@@ -77,7 +77,9 @@ export class ClusterClients {
   }
 
   /** See `JobDeliveries`. Calls back when the other replicas have answered. */
-  delayRemoteJobs(done: () => void): void {
+  delayJobs(done: () => void): void {
+    // A replica that only disconnects its clients serves them again when they reconnect.
+    this.jobs.delay();
     this.#count(['delay-jobs'], false, done);
   }
 

@@ -1,12 +1,14 @@
 /** A Celery worker gets no job while a replica closes the connection on which it would record that job. */
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
 import type { QueryHandler } from '../../replica/replica-api.ts';
 import type { RespServer } from '../server.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { ScriptedReplica } from '../testing/scripted-replica.ts';
 import { ClusterClients } from './cluster-clients.ts';
+import { JobDeliveries } from './job-deliveries.ts';
 
 const JOB = '{"body": "e30=", "properties": {"delivery_tag": "1"}}';
 const JOB_REPLY = `*2\r\n$1\r\nq\r\n$${JOB.length}\r\n${JOB}\r\n`;
@@ -82,6 +84,19 @@ it('a server that closes sends the jobs that it has withheld', async (t) => {
   await celery.expect(JOB_REPLY);
 });
 
+it('overlapping delays withhold a job for at most three seconds', (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  const jobs = new JobDeliveries({ ...REAL_LOOP, nowMs: () => Date.now() });
+  const releasedAtMs: number[] = [];
+  jobs.delay();
+  assert.ok(jobs.withholds('brpop', ['q', JOB], () => releasedAtMs.push(Date.now())));
+  for (let second = 0; second < 6; second += 1) {
+    t.mock.timers.tick(1_000);
+    jobs.delay();
+  }
+  assert.deepEqual(releasedAtMs, [3_000]);
+});
+
 for (const cause of ['a peer has not answered', 'a pop is in flight']) {
   it(`an idle connection stays open while ${cause}`, async (t) => {
     const { replica, leaving, deliverQuery } = await startPeers(t);
@@ -92,9 +107,11 @@ for (const cause of ['a peer has not answered', 'a pop is in flight']) {
       await replica.called(1);
     }
     t.mock.timers.enable({ apis: ['setInterval'] });
+    const clock = t.mock.method(performance, 'now', () => 0);
     leaving.close(() => undefined);
     if (isPopping) deliverQuery();
-    t.mock.timers.tick(300);
+    t.mock.timers.tick(250);
+    clock.mock.restore();
     await pooled.ask('PING\n', '+PONG\r\n');
   });
 }

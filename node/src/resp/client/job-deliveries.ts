@@ -6,7 +6,8 @@
  * closes during the request. A replica cannot know when a request is on its way, so it asks its peers to
  * withhold the replies that cause one. Other programs are not delayed, because their reads may time out.
  */
-import { JOB_DELAY_MS } from '../limits.ts';
+import { type EventLoop, REAL_LOOP } from '../../flow/event-loop.ts';
+import { JOB_DELAY_MS, JOB_DELAY_MS_MAX } from '../limits.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import { ClientPause } from './client-pause.ts';
 
@@ -17,14 +18,23 @@ export const JOB_COMMAND = 'brpop';
 const JOB_MARKER = '"delivery_tag"';
 
 export class JobDeliveries {
-  readonly #pause = new ClientPause();
+  readonly #loop: EventLoop;
+  readonly #pause: ClientPause;
+  #latestEndMs = 0;
+
+  constructor(loop = REAL_LOOP) {
+    this.#loop = loop;
+    this.#pause = new ClientPause(loop);
+  }
 
   get areDelayed(): boolean {
     return this.#pause.mode !== undefined;
   }
 
   delay(): void {
-    this.#pause.begin('all', JOB_DELAY_MS);
+    const nowMs = this.#loop.nowMs();
+    if (!this.areDelayed) this.#latestEndMs = nowMs + JOB_DELAY_MS_MAX;
+    this.#pause.begin('all', Math.min(JOB_DELAY_MS, this.#latestEndMs - nowMs));
   }
 
   /** Returns true if the reply must not be sent yet. In that case, `resume` is called when the delay ends. */
