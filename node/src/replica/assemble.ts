@@ -425,7 +425,7 @@ function buildSnapshotKeeper(options: ReplicaOptions, turn: Turn, base: Base): S
     outbox,
     cluster: () => identity.joined,
     sizes: options.snapshotSizes ?? SNAPSHOT_SIZES,
-    grownBytes: options.replayedBytes,
+    replayed: options.replayed,
     memory: options.memory,
     memoryPressure: options.memoryPressure,
     onLoading: options.onLoading,

@@ -12,6 +12,7 @@ import type { Timing } from '../paxos/timing.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { SnapshotParts } from '../snapshot/parts.ts';
 import type { Snapshots } from '../snapshot/snapshots.ts';
+import type { LogGrowth } from '../snapshot/taker.ts';
 import type { Applier } from './apply/applier.ts';
 import type { LargeScripts } from './writes/large-scripts.ts';
 import type { ApplyFailure } from './apply/apply-failure.ts';
@@ -34,8 +35,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly startedAtMs: number;
   readonly log: WriteAheadLog;
   readonly snapshots: Snapshots;
-  /** The size of the entries that were replayed after the newest snapshot. */
-  readonly replayedBytes: number;
+  /** The entries after the newest snapshot that were replayed at startup. */
+  readonly replayed: LogGrowth;
   /** Called when the disk has failed. The process must exit. */
   readonly fatal: (error: Error) => void;
   /**

@@ -32,7 +32,7 @@ export type StartOptions = Omit<
   | 'startedAtMs'
   | 'log'
   | 'snapshots'
-  | 'replayedBytes'
+  | 'replayed'
   | 'fatal'
   | 'applier'
   | 'largeScripts'
@@ -98,7 +98,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
               applier,
               largeScripts,
               pendingWrites,
-              replayedBytes: replay.bytes,
+              replayed: replay.replayed,
               startedAtMs,
             };
             done(undefined, begin(options, identity, configurations, parts));
@@ -116,7 +116,7 @@ function begin(
   configurations: ConfigurationHistory,
   parts: Pick<
     ReplicaOptions,
-    'log' | 'snapshots' | 'applier' | 'largeScripts' | 'pendingWrites' | 'replayedBytes' | 'startedAtMs'
+    'log' | 'snapshots' | 'applier' | 'largeScripts' | 'pendingWrites' | 'replayed' | 'startedAtMs'
   >,
 ): Started {
   const { applier, log } = parts;
@@ -198,8 +198,7 @@ class Replay {
   readonly #log: WriteAheadLog;
   readonly #applier: Applier;
   readonly #configurations: ConfigurationHistory;
-  /** The total size of the replayed entries. */
-  bytes = 0;
+  readonly replayed = { bytes: 0, work: 0 };
 
   constructor(log: WriteAheadLog, applier: Applier, configurations: ConfigurationHistory) {
     this.#log = log;
@@ -220,12 +219,14 @@ class Replay {
     this.#log.read(this.#applier.applied + 1, slot, REPLAY_BYTES, (error, entries) => {
       if (error !== undefined) return done(error);
       for (const entry of entries) {
+        const workBefore = this.#applier.store.work.total;
         try {
           this.#applier.apply(entry);
         } catch (applyError) {
           return done(applyError as Error);
         }
-        this.bytes += entry.record?.length ?? 0;
+        this.replayed.bytes += entry.record?.length ?? 0;
+        this.replayed.work += this.#applier.store.work.total - workBefore;
         const { value } = entry;
         if (value.kind === 'configuration') this.#configurations.learn(entry.slot, value.configuration);
       }

@@ -25,7 +25,7 @@ import { LogRetention, type RetentionLimits } from './log-retention.ts';
 import type { SnapshotParts } from './parts.ts';
 import { SnapshotFetcher } from './fetcher.ts';
 import { SnapshotServer } from './server.ts';
-import { type SnapshotHistory, SnapshotTaker } from './taker.ts';
+import { type LogGrowth, type SnapshotHistory, SnapshotTaker } from './taker.ts';
 
 /** The simulator uses tiny sizes, so that snapshots are taken and needed constantly. */
 export interface SnapshotSizes {
@@ -49,8 +49,8 @@ export const SNAPSHOT_SIZES: SnapshotSizes = {
 export interface SnapshotKeeperOptions extends Omit<SnapshotParts, 'failed'> {
   readonly log: WriteAheadLog;
   readonly sizes: SnapshotSizes;
-  /** The size of the log after the newest snapshot, at startup. */
-  readonly grownBytes: number;
+  /** The log after the newest snapshot, at startup. */
+  readonly replayed: LogGrowth;
   readonly fatal: (error: Error) => void;
   /** Called when a peer has sent a snapshot that only a newer release can read. */
   readonly outdated: (error: NewerData) => void;
@@ -85,7 +85,7 @@ export class SnapshotKeeper {
     this.retention = new LogRetention(clock, (text) =>
       observe({ kind: 'notice', name: 'retention-ended', text }),
     );
-    this.#taker = new SnapshotTaker(parts, sizes, options.grownBytes, () => this.#compact());
+    this.#taker = new SnapshotTaker(parts, sizes, options.replayed, () => this.#compact());
     this.#server = new SnapshotServer(parts, sizes.pieceBytes);
     this.#fetcher = new SnapshotFetcher(parts, sizes.pieceBytes, {
       // This must happen before the replica can report these slots as chosen.

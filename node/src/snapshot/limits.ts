@@ -2,17 +2,23 @@
 
 /**
  * The minimum growth of the log between two snapshots. With more data than this, the interval grows with the
- * data. A start replays this much in a second, so rewriting a small store more often would gain nothing.
+ * data. A start replays this much in seconds, so rewriting a small store more often would gain little.
  */
 export const SNAPSHOT_EVERY_BYTES_MIN = 64 * 1024 * 1024;
 
 /**
+ * A short entry, such as the call of a script, can take long to replay. A snapshot is therefore also due
+ * after this much work (see `WorkMeter`), which equals about two million simple writes.
+ */
+export const SNAPSHOT_EVERY_WORK_MIN = 4_000_000;
+/** With more data, that work grows in this proportion, so that snapshots take a bounded share of the time. */
+export const SNAPSHOT_BYTES_PER_WORK = 16;
+
+/**
  * Clients that overwrite the same keys quickly would cause a snapshot every second or two. Such a snapshot is
- * postponed until the log since the previous one reaches this size or this work (see `WorkMeter`). A start
- * replays either in a few seconds.
+ * postponed until the log since the previous one reaches this size.
  */
 export const SNAPSHOT_POSTPONED_BYTES_MAX = 512 * 1024 * 1024;
-export const SNAPSHOT_POSTPONED_WORK_MAX = 4_000_000;
 /** One snapshot per minute costs little, and a longer log would only slow down the next start. */
 export const SNAPSHOT_POSTPONED_MS_MAX = 60_000;
 

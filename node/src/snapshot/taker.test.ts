@@ -13,7 +13,7 @@ import { THOROUGH_ONLY } from '../testing/thorough.ts';
 import { Snapshots } from './snapshots.ts';
 import { Applier } from '../replica/apply/applier.ts';
 import { Outbox } from '../replica/peers/outbox.ts';
-import { SnapshotTaker } from './taker.ts';
+import { type LogGrowth, SnapshotTaker } from './taker.ts';
 
 const MEMBERS: readonly ReplicaId[] = [1, 2, 3];
 const EVERY_BYTES = 10_000;
@@ -44,13 +44,13 @@ class Cluster {
   rest = (resume: () => void): void => resume();
   #grownBytes = 0;
 
-  static async start(): Promise<Cluster> {
+  static async start(replayed = { bytes: 0, work: 0 }): Promise<Cluster> {
     const cluster = new Cluster();
-    for (const self of MEMBERS) cluster.members.push(await cluster.#member(self));
+    for (const self of MEMBERS) cluster.members.push(await cluster.#member(self, replayed));
     return cluster;
   }
 
-  async #member(self: ReplicaId): Promise<Member> {
+  async #member(self: ReplicaId, replayed: LogGrowth): Promise<Member> {
     const applier = new Applier(self, () => undefined);
     const parts = {
       self,
@@ -80,7 +80,7 @@ class Cluster {
     const taker = new SnapshotTaker(
       parts,
       { everyBytes: EVERY_BYTES, postponedBytesMax: 4 * EVERY_BYTES },
-      0,
+      replayed,
       () => {
         this.taken.get(self)?.push(this.#grownBytes);
       },
@@ -90,7 +90,7 @@ class Cluster {
   }
 
   /** Grows the log equally on all replicas. If `isKept` is true, the data grows too. */
-  async grow(bytes: number, isKept = false): Promise<void> {
+  async grow(bytes: number, isKept = false, stepWork = 0): Promise<void> {
     for (const end = this.#grownBytes + bytes; this.#grownBytes < end;) {
       this.#grownBytes += STEP_BYTES;
       const state = {
@@ -101,7 +101,7 @@ class Cluster {
       };
       for (const { applier, taker, emptyStore } of this.members) {
         applier.takeOver(state, isKept ? storeOf(this.#grownBytes) : emptyStore);
-        taker.noteApplied(STEP_BYTES);
+        taker.noteApplied(STEP_BYTES, stepWork);
         taker.takeIfDue(0);
       }
       await settle();
@@ -136,6 +136,19 @@ test('replicas take their snapshots one after the other, each as often as the lo
   await cluster.grow(6 * EVERY_BYTES);
   for (const taken of cluster.taken.values()) assert.ok(taken.length >= 5 && taken.length <= 6);
   assert.ok(cluster.nearest(0) >= EVERY_BYTES / 4);
+});
+
+test('entries that are short but slow make snapshots due, one replica after the other', async () => {
+  const cluster = await Cluster.start();
+  await cluster.grow(EVERY_BYTES, false, 150_000);
+  for (const taken of cluster.taken.values()) assert.ok(taken.length >= 3 && taken.length <= 4);
+  assert.ok(cluster.nearest(0) >= 5 * STEP_BYTES);
+});
+
+test('the work that a start has replayed counts towards the next snapshot', async () => {
+  const cluster = await Cluster.start({ bytes: STEP_BYTES, work: 3_900_000 });
+  await cluster.grow(5 * STEP_BYTES, false, 150_000);
+  for (const taken of cluster.taken.values()) assert.equal(taken.length, 1);
 });
 
 test('the pieces of an upload make a snapshot due only when the upload has finished', async () => {

@@ -2,7 +2,8 @@
  * Takes snapshots of this replica's state in the background. A snapshot is due when the log has grown by the
  * size of the newest one. Writing snapshots then costs about as much as writing the log, or twice as much
  * while the data grows, and a start replays no more than it loads. A small store that is overwritten quickly
- * is the exception: see `#postponedBytes`.
+ * is one exception: see `#postponedBytes`. Entries that are short but slow are another: see
+ * `#workLimitBytes`.
  *
  * The log grows equally on all replicas, so they could all take snapshots, and slow down, at the same time.
  * Several events synchronize them: the first snapshot, a requested one, one fetched from a peer, and a large
@@ -22,15 +23,22 @@ import type { Done } from '../storage/files/files.ts';
 import { CopyAllowance } from './copy-allowance.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
 import {
+  SNAPSHOT_BYTES_PER_WORK,
+  SNAPSHOT_EVERY_WORK_MIN,
   SNAPSHOT_LATE_WRITE_BYTES_MAX,
   SNAPSHOT_LATE_WRITE_MS_MAX,
   SNAPSHOT_MARGIN_BYTES,
   SNAPSHOT_POSTPONED_MS_MAX,
-  SNAPSHOT_POSTPONED_WORK_MAX,
   SNAPSHOT_SPACE_RETRY_MS,
   SNAPSHOT_WRITE_BYTES,
 } from './limits.ts';
 import type { SnapshotParts } from './parts.ts';
+
+/** The size of some log entries, and the work of applying them. */
+export interface LogGrowth {
+  readonly bytes: number;
+  readonly work: number;
+}
 
 /** A snapshot that is being written. */
 interface SnapshotInProgress {
@@ -45,8 +53,9 @@ interface SnapshotInProgress {
   peakDataBytes: number;
   /** The bytes that had been written when memory became tight. */
   tightFromBytes: number | undefined;
-  /** The value of `#grownBytes` when it began. */
+  /** The values of `#grownBytes` and `#grownWork` when it began. */
   readonly grownBytes: number;
+  readonly grownWork: number;
   /** True if it began at about the moment at which it became due. */
   readonly isOnTime: boolean;
   /** The buffer that combines several chunks into one write. */
@@ -101,11 +110,13 @@ export class SnapshotTaker {
   readonly #parts: SnapshotParts;
   readonly #everyBytes: number;
   readonly #postponedBytesMax: number;
-  /** The newest snapshot that this process has begun, and the work of the entries that were applied since. */
-  #newest: { readonly startedAtMs: number; readonly dataBytes: number; work: number } | undefined;
+  /** The newest snapshot that this process has begun. */
+  #newest: { readonly startedAtMs: number; readonly dataBytes: number } | undefined;
   readonly #onTaken: (slot: Slot) => void;
   /** The size of the entries applied since the newest snapshot. */
   #grownBytes: number;
+  /** The work of those entries. */
+  #grownWork: number;
   /** Infinity while it is unknown. */
   #peakDataBytes: number;
   /**
@@ -129,21 +140,22 @@ export class SnapshotTaker {
    */
   #triedDataBytes = Infinity;
 
-  /** `grownBytes` is the size of the log after the newest snapshot, at startup. */
+  /** `replayed` describes the log after the newest snapshot, at startup. */
   constructor(
     parts: SnapshotParts,
     {
       everyBytes,
       postponedBytesMax = 0,
     }: { readonly everyBytes: number; readonly postponedBytesMax?: number },
-    grownBytes: number,
+    replayed: LogGrowth,
     onTaken: (slot: Slot) => void,
   ) {
     this.#parts = parts;
     this.#everyBytes = everyBytes;
     this.#postponedBytesMax = postponedBytesMax;
-    this.#grownBytes = grownBytes;
-    this.#peakDataBytes = grownBytes === 0 ? parts.applier.store.quota.usedBytes : Infinity;
+    this.#grownBytes = replayed.bytes;
+    this.#grownWork = replayed.work;
+    this.#peakDataBytes = replayed.bytes === 0 ? parts.applier.store.quota.usedBytes : Infinity;
     this.#isSynchronized = parts.snapshots.newest === undefined;
     this.#onTaken = onTaken;
   }
@@ -178,7 +190,7 @@ export class SnapshotTaker {
 
   /** Records that an entry of this size and work has been applied. */
   noteApplied(bytes: number, work = 0): void {
-    if (this.#newest !== undefined) this.#newest.work += work;
+    this.#grownWork += work;
     this.#grownBytes += bytes;
     const { usedBytes } = this.#parts.applier.store.quota;
     this.#peakDataBytes = Math.max(this.#peakDataBytes, usedBytes);
@@ -190,6 +202,7 @@ export class SnapshotTaker {
   noteInstalled(): void {
     this.#newest = undefined;
     this.#grownBytes = 0;
+    this.#grownWork = 0;
     this.#peakDataBytes = this.#parts.applier.store.quota.usedBytes;
     this.#isSynchronized = true;
   }
@@ -249,7 +262,10 @@ export class SnapshotTaker {
     // Cap the interval at the newest snapshot's size. Otherwise, if every write added data, the log would
     // never outgrow the data and no snapshot would become due.
     const snapshotBytes = Math.min(applier.store.quota.usedBytes, snapshots.newest?.bytes ?? 0);
-    const bytes = Math.max(this.#everyBytes, snapshotBytes, this.#postponedBytes(snapshotBytes, nowMs));
+    const bytes = Math.min(
+      Math.max(this.#everyBytes, snapshotBytes, this.#postponedBytes(snapshotBytes, nowMs)),
+      this.#workLimitBytes(snapshotBytes),
+    );
     if (!this.#isSynchronized) return bytes;
     const members = core.configurations.latest?.members ?? [];
     let rank = 0;
@@ -258,9 +274,15 @@ export class SnapshotTaker {
     return bytes * (1 - Math.min(rank, members.length - 1) / members.length);
   }
 
+  /** Converts the limit on work to bytes at the rate so far, so that the replicas stay staggered. */
+  #workLimitBytes(snapshotBytes: number): number {
+    const work = Math.max(SNAPSHOT_EVERY_WORK_MIN, snapshotBytes / SNAPSHOT_BYTES_PER_WORK);
+    return (this.#grownBytes * work) / Math.max(1, this.#grownWork);
+  }
+
   /**
-   * Returns the longer interval for a store whose keys are mostly overwritten, or 0. The limits on work and
-   * time are converted to bytes at the rates so far, so that the replicas stay staggered.
+   * Returns the longer interval for a store whose keys are mostly overwritten, or 0. The limit on time is
+   * converted to bytes like that on work.
    */
   #postponedBytes(snapshotBytes: number, nowMs: number): number {
     const { applier, log } = this.#parts;
@@ -271,7 +293,6 @@ export class SnapshotTaker {
     return Math.min(
       this.#postponedBytesMax,
       POSTPONED_SIZE_FACTOR * snapshotBytes,
-      (grownBytes * SNAPSHOT_POSTPONED_WORK_MAX) / Math.max(1, newest.work),
       (grownBytes * SNAPSHOT_POSTPONED_MS_MAX) / Math.max(1, nowMs - newest.startedAtMs),
     );
   }
@@ -308,11 +329,12 @@ export class SnapshotTaker {
       peakDataBytes: applier.store.quota.usedBytes,
       tightFromBytes: undefined,
       grownBytes: this.#grownBytes,
+      grownWork: this.#grownWork,
       isOnTime,
       piece,
     };
     this.#current = current;
-    this.#newest = { startedAtMs: nowMs, dataBytes: current.dataBytes, work: 0 };
+    this.#newest = { startedAtMs: nowMs, dataBytes: current.dataBytes };
     this.#triedDataBytes = current.dataBytes;
     this.#unwritten = undefined;
     snapshots.create(slot, (error, part) => {
@@ -375,6 +397,7 @@ export class SnapshotTaker {
       if (error !== undefined) return this.#failed(current, part, error);
       this.#current = undefined;
       this.#grownBytes = Math.max(0, this.#grownBytes - current.grownBytes);
+      this.#grownWork = Math.max(0, this.#grownWork - current.grownWork);
       this.#peakDataBytes = current.peakDataBytes;
       // A snapshot that began on time leaves this replica staggered from the others.
       this.#isSynchronized = !current.isOnTime;
