@@ -33,6 +33,8 @@ const SHOWS_USERS: ReadonlySet<string> = new Set(['acl|list', 'acl|users', 'acl|
 export class ClientAccess {
   /** False for `default` while that user may do everything. Only `guarded` commands need `check` then. */
   needsChecks = false;
+  /** True until the connection runs its first command, or resumes an earlier login. */
+  isUnused: boolean;
   /** Where the requests of this client go. */
   replica: RequestTarget;
   /** Where they go after the check of their permissions. */
@@ -57,6 +59,7 @@ export class ClientAccess {
     this.#transaction = transaction;
     this.replica = this.#target = server.replica;
     this.logOut();
+    this.isUnused = true;
   }
 
   /** Replaces the way in which this client's requests enter the log. */
@@ -74,6 +77,7 @@ export class ClientAccess {
   }
 
   logIn(login: ClientLogin): void {
+    this.isUnused = false;
     this.#server.unauthenticated.admit(this.#connection, this.#parser);
     this.#setLogin(login);
   }
@@ -200,6 +204,11 @@ export class ClientAccess {
     // A resumption checks the credentials itself, when the replica has caught up.
     if (!authenticated || this.#wait.reason === 'resumption') return false;
     const user = usersOf(this.#server.replica).of(login);
+    // This replica may have accepted the connection before it learned of the password, so AUTH may follow.
+    if (user === undefined && this.isUnused) {
+      this.logOut();
+      return false;
+    }
     const hadChecks = this.needsChecks;
     this.#setLogin(login);
     // Reads that were sent while the user needed no checks would otherwise never be checked.

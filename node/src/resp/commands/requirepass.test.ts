@@ -25,6 +25,16 @@ test('CONFIG SET requirepass sets, replaces and removes the password of default'
   await (await open()).ask('CONFIG GET requirepass\n', '*2\r\n$11\r\nrequirepass\r\n$0\r\n\r\n');
 });
 
+test('a connection that precedes the password may authenticate, unless it has run a command', async (t) => {
+  const { admin, open } = await start(t);
+  const unused = await open();
+  const used = await open();
+  await used.ask('PING\n', '+PONG\r\n');
+  await admin.ask('CONFIG SET requirepass sesame\n', OK);
+  await used.expectClosed();
+  await unused.ask('GET a\nAUTH wrong\nAUTH sesame\nGET a\n', `${NO_AUTH}${WRONG}${OK}$-1\r\n`);
+});
+
 test('the password is neither stored nor shown', async (t) => {
   const { replica, admin } = await start(t);
   await admin.ask('CONFIG SET requirepass sesame\nCONFIG GET requirepass\n', `${OK}*0\r\n`);

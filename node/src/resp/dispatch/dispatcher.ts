@@ -156,6 +156,7 @@ export class Dispatcher implements Caller {
 
   #run(entry: CommandEntry, args: readonly string[], isRepeatable: boolean): true {
     this.server.statistics.commandsProcessed += 1;
+    this.access.isUnused = false;
     if (this.server.mode === 'cluster') {
       const error = refuseInClusterMode(entry, args) ?? this.#redirectionOf(entry, args);
       if (error !== undefined) return this.#turnAway(entry, args, error);
