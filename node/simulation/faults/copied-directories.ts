@@ -70,8 +70,7 @@ export class CopiedDirectories {
     'quarantine ended': 0,
     'copy beside its original stopped': 0,
   };
-  /** True once all voters have been quarantined together, as after a restore of their directories. */
-  wereAllCopies = false;
+  #wereAllCopies = false;
   readonly #world: CopiedDirectoriesWorld;
   #faults: CopyFaults | undefined;
   #share = 0;
@@ -95,6 +94,18 @@ export class CopiedDirectories {
       untilMs: faults.untilMs,
       stopped: () => (this.counts['copy beside its original stopped'] += 1),
     }).begin();
+  }
+
+  /**
+   * True once all voters have been quarantined together: after a restore of their directories, or because the
+   * other voters were removed during a quarantine.
+   */
+  get wereAllCopies(): boolean {
+    return this.#wereAllCopies || this.#areAllCopies;
+  }
+
+  get #areAllCopies(): boolean {
+    return this.#configurations.map(votersOf).some((voters) => voters.isSubsetOf(this.#quarantined));
   }
 
   /** While this is true no disk may be lost, because a quarantined replica waits for every voter. */
@@ -121,9 +132,7 @@ export class CopiedDirectories {
     if (!faults.random.chance(this.#share) || !this.#mayCopy(id)) return;
     const old = faults.random.chance(0.7) ? this.#world.oldCopy(machine.place, id) : undefined;
     this.#quarantined.add(id);
-    this.wereAllCopies ||= this.#configurations.some(({ members }) =>
-      members.every((member) => !member.voter || this.#quarantined.has(member.id)),
-    );
+    this.#wereAllCopies ||= this.#areAllCopies;
     if (old === undefined || !this.#mayForget(id)) {
       this.counts['directory moved'] += 1;
       return trace.event(`the directory of ${machine.place} is moved`);
@@ -183,6 +192,7 @@ export class CopiedDirectories {
   #trust(machine: Machine, id: ReplicaId): void {
     const forgotten = this.#forgotten.get(id);
     if (forgotten !== undefined) this.#checkRemembers(machine, id, forgotten);
+    this.#wereAllCopies ||= this.#areAllCopies;
     this.#quarantined.delete(id);
     this.#forgotten.delete(id);
     this.counts['quarantine ended'] += 1;
