@@ -53,7 +53,7 @@ story(
     await world.nodes.kill(emptiest);
     // This operator lacks the permissions to replace members.
     const remedy = new RegExp(`on the node ${emptiest} is unreachable.*rbac.replaceMembers`);
-    world.log((await cluster.condition('Degraded', ({ message }) => remedy.test(message), 60_000)).message);
+    world.log((await cluster.condition('Degraded', ({ message }) => remedy.test(message), 150_000)).message);
     await load.progress(200);
     world.log(`without ${emptiest}: ${JSON.stringify(await load.measurements())}`);
     await world.nodes.start(emptiest);

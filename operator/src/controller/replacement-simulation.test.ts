@@ -121,6 +121,17 @@ test('the delay starts again when the member returns, the quorum is lost, or the
   scene.assertHealthyOn('aab');
 });
 
+test('a replacement is not suggested for a pod that may only be restarting on a healthy node', async () => {
+  const scene = await Scene.on('abc');
+  Object.assign(scene.world.pods.get('demo-2') ?? assert.fail(), { frozen: true, hidden: true });
+  await scene.run(6);
+  assert.match(scene.condition('Degraded'), /^True VoterMissing/);
+  assert.doesNotMatch(scene.condition('Degraded'), /replace/);
+  scene.world.nowMs += 60_000;
+  await scene.run(2);
+  assert.match(scene.condition('Degraded'), /demo-2 on the node c is unreachable.*paxoskv replace/);
+});
+
 test('a member is not replaced if only the operator cannot reach it, or if its image is bad', async () => {
   for (const step of [
     { kind: 'hide', ordinal: 2 },

@@ -4,6 +4,9 @@ import type { Observed, ObservedPod, RecordedMember } from '../observed.ts';
 import { hasContainerTrouble } from '../pod-trouble.ts';
 import { delaySeconds, manualRemedy, replaceCommand } from './policy.ts';
 
+/** A pod that merely restarts is back within this time, so nobody should be advised to replace it. */
+const RESTART_MS = 60_000;
+
 /** The status keeps this time between reconciles. Any observation without such a quorum resets it. */
 export function unreachableSinceMs(
   member: Member,
@@ -58,7 +61,9 @@ export function unreachableAdvice(observed: Observed, view: ClusterView): string
   const { replacement } = observed.status;
   return view.members.flatMap((member) => {
     const node = nodeOf(member, observed);
-    if (node === undefined || unreachableSinceMs(member, observed, view) === undefined) return [];
+    const sinceMs = unreachableSinceMs(member, observed, view);
+    if (node === undefined || sinceMs === undefined) return [];
+    if (observed.nowMs - sinceMs < RESTART_MS && !isNodeDown(node, observed)) return [];
     const pod = memberName(member, observed.name);
     const remedy =
       replacement?.phase === 'Running' && replacement.pod === pod
