@@ -2,6 +2,7 @@
 import { createReadStream, statSync } from 'node:fs';
 import { refused } from '../../node/lib/cli/failure.ts';
 import type { Output } from '../../node/lib/cli/output.ts';
+import { counted } from '../../node/lib/counted.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
 import { reachableCounts } from '../../node/lib/sharding/layout.ts';
 import { checkBackup } from './backup-check.ts';
@@ -53,6 +54,6 @@ async function shardFiles(file: string, output: Output): Promise<BackupFiles> {
 
 async function stateIn(path: string, output: Output) {
   const { header } = await checkBackup(path, createReadStream(path), output);
-  output.note(`${path}: ${header.store.keys} keys at revision ${header.store.revision}`);
+  output.note(`${path}: ${counted(header.store.keys, 'key')} at revision ${header.store.revision}`);
   return header.applier.replication;
 }

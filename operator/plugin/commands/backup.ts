@@ -7,6 +7,7 @@ import { EXIT, type ExitCode } from '../../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../../node/lib/cli/failure.ts';
 import { checkOutputFile, printSummary } from '../../../node/lib/cli/output-file.ts';
 import { bytesText } from '../../../node/lib/cli/output.ts';
+import { counted } from '../../../node/lib/counted.ts';
 import { BACKUP_ANNOTATION } from '../../src/resource/annotations.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { type Download, downloadBackup } from '../backup-download.ts';
@@ -113,7 +114,7 @@ async function toFile(invocation: Invocation, file: string): Promise<ExitCode> {
   const rows = downloads.map(rowOf);
   const lines = rows.map(
     (row) =>
-      `${row.file}: ${row.keys} keys at revision ${row.revision}, ${bytesText(row.bytes)}, from ${row.pod}`,
+      `${row.file}: ${counted(row.keys, 'key')} at revision ${row.revision}, ${bytesText(row.bytes)}, from ${row.pod}`,
   );
   printSummary(
     invocation.output,
