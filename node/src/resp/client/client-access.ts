@@ -200,12 +200,12 @@ export class ClientAccess {
    * Returns true if the connection is closed as a result.
    */
   review(): boolean {
-    const { authenticated, login } = this.#connection.client;
+    const { authenticated, login, subscriber } = this.#connection.client;
     // A resumption checks the credentials itself, when the replica has caught up.
     if (!authenticated || this.#wait.reason === 'resumption') return false;
     const user = usersOf(this.#server.replica).of(login);
     // This replica may have accepted the connection before it learned of the password, so AUTH may follow.
-    if (user === undefined && this.isUnused) {
+    if (user === undefined && this.isUnused && subscriber === undefined) {
       this.logOut();
       return false;
     }

@@ -107,12 +107,12 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     if (answered > FIRST_POSITION_MAX)
       return this.holder.end(`its position is ${answered}, but the limit is ${FIRST_POSITION_MAX}`);
     if (attempt === 1) return this.#accept();
-    const initial: SavedState = { ...this.#latest.state, sessionId: null, choices: [], subscriptions: null };
-    const decoded = state === '' ? initial : decodeState(state);
-    if (typeof decoded === 'string') return this.holder.end(decoded);
-    if (decoded.isAnchored === true) return this.holder.end(LOST_PUSHES);
+    if (state === '') return this.#resumeAsNew();
+    const saved = decodeState(state);
+    if (typeof saved === 'string') return this.holder.end(saved);
+    if (saved.isAnchored === true) return this.holder.end(LOST_PUSHES);
     // A client that has not authenticated has no state of its own.
-    const saved = decoded.user === null ? initial : decoded;
+    if (saved.user === null) return this.#resumeAsNew();
     this.holder.resume(saved, () => this.#restore(saved));
   }
 
@@ -345,6 +345,16 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     this.holder.session?.confirm(answered);
   }
 
+  /** Only a replica that has caught up knows whether a new connection needs a password. */
+  #resumeAsNew(): void {
+    this.holder.catchUp(() => {
+      this.#caller.reset();
+      const state = captureState(this.#caller.client, this.#parts.transaction);
+      const initial: SavedState = { ...state, sessionId: null, choices: [], subscriptions: null };
+      this.holder.resume(initial, () => this.#restore(initial));
+    });
+  }
+
   #restore(saved: SavedState): void {
     this.#executed = this.holder.session?.executed ?? 0;
     this.#latest = { ...this.#latest, state: saved };
@@ -425,6 +435,8 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     const { user } = this.#latest.state;
     const { confirmedPosition } = this.#writer;
     if (user === null || this.#position === 0) return;
+    // The login of a new connection may rest on outdated users, so the gateway must not save it yet.
+    if (this.#opened === 0 && this.#parts.wait.reason === 'users') return;
     if (this.holder.session !== undefined && confirmedPosition < this.#barrier) return;
     this.holder.attach(null, user, confirmedPosition, () => {
       this.#writer.announce();

@@ -60,7 +60,7 @@ export class SessionHolder {
    * only on success, and only once this replica has caught up with the cluster.
    */
   resume({ user, password, sessionId }: SavedState, done: () => void): void {
-    if (user === null) return this.#catchUp(done);
+    if (user === null) return this.catchUp(done);
     const { replica, passwords } = this.#caller.server;
     const given = password ?? undefined;
     // The users may change while this replica catches up.
@@ -70,12 +70,12 @@ export class SessionHolder {
     const attach = (): void => {
       if (!this.#logIn(user, given)) return;
       this.attach(sessionId, user, this.#stream.opening.answered, () => {
-        if (this.session === undefined) return this.#catchUp(finish);
+        if (this.session === undefined) return this.catchUp(finish);
         this.#setup.renumber(this.#caller.connection, this.session.clientId);
         finish();
       });
     };
-    if (authenticate(usersOf(replica), passwords, user, given) === undefined) this.#catchUp(attach);
+    if (authenticate(usersOf(replica), passwords, user, given) === undefined) this.catchUp(attach);
     else attach();
   }
 
@@ -110,6 +110,14 @@ export class SessionHolder {
         outcome.onLost = (loss) => this.#lose(loss);
       }
       if (this.#released !== undefined) this.#letGo(this.#released);
+      else if (!this.isOver) done();
+    });
+  }
+
+  /** Calls `done` once this replica has caught up with the cluster, unless the stream ends first. */
+  catchUp(done: () => void): void {
+    catchUp(this.#caller.server.replica, 'read', (failure) => {
+      if (failure !== undefined) this.detach(failure.reason);
       else if (!this.isOver) done();
     });
   }
@@ -176,12 +184,5 @@ export class SessionHolder {
   #lose({ kind, reason }: Failure | SessionLoss): void {
     if (kind === 'ended') this.end(reason);
     else this.detach(reason);
-  }
-
-  #catchUp(done: () => void): void {
-    catchUp(this.#caller.server.replica, 'read', (failure) => {
-      if (failure !== undefined) this.detach(failure.reason);
-      else if (!this.isOver) done();
-    });
   }
 }
