@@ -41,7 +41,7 @@ const FIGURES = [
         `round ${roundOf(ballot)}`,
         roundOf(highest) > roundOf(ballot)
           ? `promised: round ${roundOf(highest)}`
-          : 'no higher ballot promised',
+          : 'the highest promised',
       ];
     },
   ],
