@@ -131,6 +131,8 @@ export class Client implements ReplySink {
   #leaves = false;
   /** True while the client is sending its calls, some of which may complete synchronously. */
   #acts = false;
+  /** False if the client withheld a call in this turn, because the cluster version does not allow it. */
+  #hasSent = true;
   #open = new Map<number, Operation>();
   /** Receives the outcomes of the steps of an upload, by token. */
   readonly #uploadSteps = new Map<number, (outcome: Outcome) => void>();
@@ -197,8 +199,11 @@ export class Client implements ReplySink {
   }
 
   #think(): void {
-    this.#time.schedule(this.#random.exponential(this.#options.thinkMeanMs), () => {
-      const { endMs, answersMin } = this.#options;
+    const { thinkMeanMs, endMs, answersMin } = this.#options;
+    // The cluster has limited time for the missing replies, which calls that it never saw must not use up.
+    const pauses = this.#hasSent || this.#time.now < endMs;
+    this.#hasSent = true;
+    this.#time.schedule(pauses ? this.#random.exponential(thinkMeanMs) : 0, () => {
       if (this.#time.now < endMs || this.#history.answered < answersMin) this.#act();
     });
   }
@@ -323,6 +328,7 @@ export class Client implements ReplySink {
       !isAgreedOn(call.code, call.args, replica.core.configurations.version) &&
       !replica.versionUpgrade.hasMemberBelow(versionNeeded(call.code, call.args))
     ) {
+      this.#hasSent = false;
       return this.settle(token, new Failure('notDone', 'not sent before the version is agreed on'));
     }
     replica.clients.write(call.code, call.args, this, token);
