@@ -47,7 +47,8 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   const fleet = new GatewayFleet(random.fork('fleet'), world);
   const applications = new Applications(random.fork('applications'), world, fleet);
   within(time, RECOVERY_MS_MAX, 50, () => fleet.fault);
-  complete(time, applications.createUsers());
+  // Lost frames can stall a write for longer than the shortest quorum timeout.
+  world.network.withoutLoss(() => complete(time, applications.createUsers()));
 
   const calmMs = time.now + FAULTS_MS;
   const nemesis = startNemesis(random, world, calmMs);

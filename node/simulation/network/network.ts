@@ -151,6 +151,14 @@ export class Network {
     this.#break(a, b, notice);
   }
 
+  /** Suspends the random loss of frames while `work` runs. */
+  withoutLoss(work: () => void): void {
+    const options = this.#options;
+    this.#options = { ...options, lossProbability: 0 };
+    work();
+    this.#options = options;
+  }
+
   /** Permanently ends all cuts, clogs, loss, duplication and reordering. The delays stay the same. */
   calm(): void {
     this.#options = { ...this.#options, lossProbability: 0, duplicateProbability: 0, reorders: false };
