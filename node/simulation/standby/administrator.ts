@@ -80,7 +80,7 @@ export class Administrator {
     const { primary, running } = this.#groups;
     if (this.isPromoting && this.#promote()) return;
     if (!this.#world.isCalm && this.#random.chance(CANCEL_SHARE)) this.#cancel(this.#random.pick(running));
-    if (primary?.status === undefined) return;
+    if (primary?.status === undefined) return this.#rescueGiver();
     const { handover } = primary.status;
     if (isInProgress(handover)) {
       // The plan would abort it too, but only after a deadline that is much longer than a run.
@@ -99,6 +99,18 @@ export class Administrator {
   #cancel(group: Group): void {
     const step = group.status && nextStep({ own: group.status, peer: undefined, isCancelled: true });
     if (step !== undefined) this.#link.submit(group, step);
+  }
+
+  /** Delayed steps can give the role to a standby that was destroyed. Only a forced promotion ends that. */
+  #rescueGiver(): void {
+    for (const group of this.#groups.running) {
+      if (group.status?.role !== 'giving') continue;
+      const { handover, term } = group.status;
+      if (handover === null || term.promotions < this.#groups.promotions) continue;
+      const { isDestroyed, status } = this.#groups.byId(handover.to);
+      if (isDestroyed && (status?.term.handover ?? 0) < handover.number)
+        this.#link.submit(group, { step: 'promote', term });
+    }
   }
 
   /** Whether a group can return only by being seeded again. */
