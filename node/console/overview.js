@@ -39,9 +39,7 @@ const FIGURES = [
       const highest = promised.at(-1) ?? ballot;
       return [
         `round ${roundOf(ballot)}`,
-        roundOf(highest) > roundOf(ballot)
-          ? `promised: round ${roundOf(highest)}`
-          : 'the highest promised',
+        roundOf(highest) > roundOf(ballot) ? `promised: round ${roundOf(highest)}` : 'the highest promised',
       ];
     },
   ],
