@@ -255,16 +255,21 @@ export class WriteAheadLog {
     if (this.#phase !== 'open' || segment === undefined || this.full) return;
     if (this.#writing !== undefined || !this.#buffer.isEmpty) return;
     const end = this.#end;
-    if (end >= segment.bytes || this.#pool.hasReplacementFor(segment)) {
-      // Nothing more is written to this segment, so the next one is begun instead.
-      this.#due = true;
-      return this.#write();
-    }
+    if (end >= segment.bytes || this.#pool.hasReplacementFor(segment)) return this.#probeNextSegment();
     const write = { writeStart: end, end, chunks: [new Uint8Array(1)] };
     this.#writing = { batch: write, segment, buffered: PROBE, firstOffset: end };
     this.#durability.appended();
     this.#options.onWrite?.();
     this.#writer.write(segment.file, write);
+  }
+
+  /** Nothing more is written to the current segment, so the preamble of the next one serves as the probe. */
+  #probeNextSegment(): void {
+    this.#due = true;
+    this.#write();
+    if (this.#writing === undefined) return;
+    this.#writing = { ...this.#writing, buffered: PROBE };
+    this.#durability.appended();
   }
 
   /** Ends a turn of the driver. The buffered records are written now, or after the write in flight. */
