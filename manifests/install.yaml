@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 4014a13f7a2095752b9058211da622c81cac5c4a95221067a4ae8a580cff1c3c
+# sha256 of the chart's files: 55f63048eefce57576669ce0a4cc96b7cb02e7f027b5c33e10a9ea8b10a38e2a
 ---
 apiVersion: v1
 kind: Namespace
@@ -23,7 +23,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 spec:
   podSelector:
     matchLabels:
@@ -64,7 +64,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -76,7 +76,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
   annotations:
     argocd.argoproj.io/sync-options: Prune=false,ServerSideApply=true
 spec:
@@ -226,10 +226,10 @@ spec:
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]([-a-zA-Z0-9._/]|:[0-9]+[/])*[a-zA-Z0-9](:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}|@sha256:[a-f0-9]{64}|:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}@sha256:[a-f0-9]{64})$')
-                      message: must be an image with a tag or a digest, such as paxoskv/node:0.4.0
+                      message: must be an image with a tag or a digest, such as paxoskv/node:0.5.0
                     - rule: '!self.endsWith('':latest'')'
-                      message: 'must name a version, such as paxoskv/node:0.4.0: with "latest", pods of one cluster can run different releases'
-                  default: paxoskv/node:0.4.0
+                      message: 'must name a version, such as paxoskv/node:0.5.0: with "latest", pods of one cluster can run different releases'
+                  default: paxoskv/node:0.5.0
                 imagePullPolicy:
                   description: When nodes pull the image.
                   type: string
@@ -4601,7 +4601,7 @@ spec:
                   fieldPath: .shardOf
               default:
                 replicas: 3
-                image: paxoskv/node:0.4.0
+                image: paxoskv/node:0.5.0
                 imagePullPolicy: IfNotPresent
                 storage:
                   size: 10Gi
@@ -5686,7 +5686,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 rules:
   - apiGroups:
       - paxoskv.dev
@@ -5899,7 +5899,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
     servicebinding.io/controller: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
@@ -5925,7 +5925,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
 rules:
@@ -5950,7 +5950,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -5970,7 +5970,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 rules:
   - apiGroups:
       - coordination.k8s.io
@@ -5998,7 +5998,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -6018,7 +6018,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 spec:
   type: ClusterIP
   selector:
@@ -6042,7 +6042,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 spec:
   replicas: 2
   strategy:
@@ -6059,7 +6059,7 @@ spec:
         app.kubernetes.io/instance: paxoskv-operator
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: paxoskv
-        app.kubernetes.io/version: 0.4.0
+        app.kubernetes.io/version: 0.5.0
     spec:
       serviceAccountName: paxoskv-operator
       automountServiceAccountToken: true
@@ -6094,7 +6094,7 @@ spec:
               app.kubernetes.io/component: operator
       containers:
         - name: operator
-          image: paxoskv/operator:0.4.0
+          image: paxoskv/operator:0.5.0
           imagePullPolicy: IfNotPresent
           args:
             - --lease-namespace=paxoskv-system

@@ -12,7 +12,7 @@ replicas: 3
 # -- The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum.
 shards: null
 # -- The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
-image: paxoskv/node:0.4.0
+image: paxoskv/node:0.5.0
 # -- When nodes pull the image.
 imagePullPolicy: IfNotPresent
 # -- Secrets with credentials for image registries.

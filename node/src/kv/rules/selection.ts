@@ -8,9 +8,10 @@ import { VERSION_1 } from './version-1.ts';
 import { VERSION_2 } from './version-2.ts';
 import { VERSION_3 } from './version-3.ts';
 import { VERSION_4 } from './version-4.ts';
+import { VERSION_5 } from './version-5.ts';
 
 /** How each old version differs from the next one, newest first. */
-const DIFFERENCES = [VERSION_4, VERSION_3, VERSION_2, VERSION_1];
+const DIFFERENCES = [VERSION_5, VERSION_4, VERSION_3, VERSION_2, VERSION_1];
 
 const RULES_BY_VERSION = assembleRules();
 
