@@ -350,42 +350,33 @@ spec:
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Required terms.
                               type: object
                               required:
                                 - nodeSelectorTerms
                               properties:
                                 nodeSelectorTerms:
-                                  description: One of these must match.
                                   type: array
                                   minItems: 1
                                   maxItems: 16
                                   x-kubernetes-list-type: atomic
                                   items:
-                                    description: Conditions that must all hold.
                                     type: object
                                     properties:
                                       matchExpressions:
-                                        description: Conditions on node labels.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -395,12 +386,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -411,26 +400,20 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                                       matchFields:
-                                        description: Conditions on node fields, such as metadata.name.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -440,12 +423,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -456,48 +437,38 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A preferred term and its weight.
                                 type: object
                                 required:
                                   - weight
                                   - preference
                                 properties:
                                   weight:
-                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   preference:
-                                    description: Conditions that must all hold.
                                     type: object
                                     properties:
                                       matchExpressions:
-                                        description: Conditions on node labels.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -507,12 +478,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -523,26 +492,20 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                                       matchFields:
-                                        description: Conditions on node fields, such as metadata.name.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -552,12 +515,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -572,55 +533,42 @@ spec:
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Required terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A set of pods and a topology key.
                                 type: object
                                 required:
                                   - topologyKey
                                 properties:
                                   labelSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -628,60 +576,45 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaceSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -689,127 +622,93 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaces:
-                                    description: Their namespaces, by default this pod's.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A namespace.
                                       type: string
                                       maxLength: 253
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   topologyKey:
-                                    description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                     type: string
                                     maxLength: 317
-                                    x-kubernetes-validations:
-                                      - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                        message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   matchLabelKeys:
-                                    description: Keys of labels whose values must match this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   mismatchLabelKeys:
-                                    description: Keys of labels whose values must differ from this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A preferred term and its weight.
                                 type: object
                                 required:
                                   - weight
                                   - podAffinityTerm
                                 properties:
                                   weight:
-                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   podAffinityTerm:
-                                    description: A set of pods and a topology key.
                                     type: object
                                     required:
                                       - topologyKey
                                     properties:
                                       labelSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -817,60 +716,45 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaceSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -878,118 +762,86 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaces:
-                                        description: Their namespaces, by default this pod's.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A namespace.
                                           type: string
                                           maxLength: 253
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                       topologyKey:
-                                        description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                         type: string
                                         maxLength: 317
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                            message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                        pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       matchLabelKeys:
-                                        description: Keys of labels whose values must match this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       mismatchLabelKeys:
-                                        description: Keys of labels whose values must differ from this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                         podAntiAffinity:
                           description: Pod anti-affinity.
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Required terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A set of pods and a topology key.
                                 type: object
                                 required:
                                   - topologyKey
                                 properties:
                                   labelSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -997,60 +849,45 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaceSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -1058,127 +895,93 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaces:
-                                    description: Their namespaces, by default this pod's.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A namespace.
                                       type: string
                                       maxLength: 253
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   topologyKey:
-                                    description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                     type: string
                                     maxLength: 317
-                                    x-kubernetes-validations:
-                                      - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                        message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   matchLabelKeys:
-                                    description: Keys of labels whose values must match this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   mismatchLabelKeys:
-                                    description: Keys of labels whose values must differ from this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A preferred term and its weight.
                                 type: object
                                 required:
                                   - weight
                                   - podAffinityTerm
                                 properties:
                                   weight:
-                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   podAffinityTerm:
-                                    description: A set of pods and a topology key.
                                     type: object
                                     required:
                                       - topologyKey
                                     properties:
                                       labelSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -1186,60 +989,45 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaceSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -1247,64 +1035,45 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaces:
-                                        description: Their namespaces, by default this pod's.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A namespace.
                                           type: string
                                           maxLength: 253
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                       topologyKey:
-                                        description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                         type: string
                                         maxLength: 317
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                            message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                        pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       matchLabelKeys:
-                                        description: Keys of labels whose values must match this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       mismatchLabelKeys:
-                                        description: Keys of labels whose values must differ from this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                     tolerations:
                       description: Taints that the pods tolerate.
                       type: array
@@ -1389,40 +1158,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -1430,17 +1189,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2326,40 +2081,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2367,17 +2112,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2387,40 +2128,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2428,17 +2159,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2485,40 +2212,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2526,17 +2243,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2546,40 +2259,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2587,17 +2290,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -4100,40 +3799,30 @@ spec:
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Required labels.
                                     type: object
                                     maxProperties: 32
                                     additionalProperties:
-                                      description: The value to match.
                                       type: string
                                       maxLength: 63
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                          message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                      pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                     x-kubernetes-validations:
                                       - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                         message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                   matchExpressions:
-                                    description: Conditions that must all hold.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: One condition.
                                       type: object
                                       required:
                                         - key
                                         - operator
                                       properties:
                                         key:
-                                          description: The label key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                         operator:
-                                          description: The comparison.
                                           type: string
                                           enum:
                                             - In
@@ -4141,17 +3830,13 @@ spec:
                                             - Exists
                                             - DoesNotExist
                                         values:
-                                          description: The values to match.
                                           type: array
                                           maxItems: 32
                                           x-kubernetes-list-type: atomic
                                           items:
-                                            description: A value.
                                             type: string
                                             maxLength: 63
-                                            x-kubernetes-validations:
-                                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                            pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                       x-kubernetes-validations:
                                         - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -4161,40 +3846,30 @@ spec:
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Required labels.
                                     type: object
                                     maxProperties: 32
                                     additionalProperties:
-                                      description: The value to match.
                                       type: string
                                       maxLength: 63
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                          message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                      pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                     x-kubernetes-validations:
                                       - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                         message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                   matchExpressions:
-                                    description: Conditions that must all hold.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: One condition.
                                       type: object
                                       required:
                                         - key
                                         - operator
                                       properties:
                                         key:
-                                          description: The label key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                         operator:
-                                          description: The comparison.
                                           type: string
                                           enum:
                                             - In
@@ -4202,17 +3877,13 @@ spec:
                                             - Exists
                                             - DoesNotExist
                                         values:
-                                          description: The values to match.
                                           type: array
                                           maxItems: 32
                                           x-kubernetes-list-type: atomic
                                           items:
-                                            description: A value.
                                             type: string
                                             maxLength: 63
-                                            x-kubernetes-validations:
-                                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                            pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                       x-kubernetes-validations:
                                         - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 55f63048eefce57576669ce0a4cc96b7cb02e7f027b5c33e10a9ea8b10a38e2a
+# sha256 of the chart's files: 4524466ce995aa22daec1f2a3d8dfdd1f67468691e8e2bda7edc7490304917d1
 ---
 apiVersion: v1
 kind: Namespace
@@ -424,42 +424,33 @@ spec:
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Required terms.
                               type: object
                               required:
                                 - nodeSelectorTerms
                               properties:
                                 nodeSelectorTerms:
-                                  description: One of these must match.
                                   type: array
                                   minItems: 1
                                   maxItems: 16
                                   x-kubernetes-list-type: atomic
                                   items:
-                                    description: Conditions that must all hold.
                                     type: object
                                     properties:
                                       matchExpressions:
-                                        description: Conditions on node labels.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -469,12 +460,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -485,26 +474,20 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                                       matchFields:
-                                        description: Conditions on node fields, such as metadata.name.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -514,12 +497,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -530,48 +511,38 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A preferred term and its weight.
                                 type: object
                                 required:
                                   - weight
                                   - preference
                                 properties:
                                   weight:
-                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   preference:
-                                    description: Conditions that must all hold.
                                     type: object
                                     properties:
                                       matchExpressions:
-                                        description: Conditions on node labels.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -581,12 +552,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -597,26 +566,20 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                                       matchFields:
-                                        description: Conditions on node fields, such as metadata.name.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -626,12 +589,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -646,55 +607,42 @@ spec:
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Required terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A set of pods and a topology key.
                                 type: object
                                 required:
                                   - topologyKey
                                 properties:
                                   labelSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -702,60 +650,45 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaceSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -763,127 +696,93 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaces:
-                                    description: Their namespaces, by default this pod's.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A namespace.
                                       type: string
                                       maxLength: 253
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   topologyKey:
-                                    description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                     type: string
                                     maxLength: 317
-                                    x-kubernetes-validations:
-                                      - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                        message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   matchLabelKeys:
-                                    description: Keys of labels whose values must match this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   mismatchLabelKeys:
-                                    description: Keys of labels whose values must differ from this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A preferred term and its weight.
                                 type: object
                                 required:
                                   - weight
                                   - podAffinityTerm
                                 properties:
                                   weight:
-                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   podAffinityTerm:
-                                    description: A set of pods and a topology key.
                                     type: object
                                     required:
                                       - topologyKey
                                     properties:
                                       labelSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -891,60 +790,45 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaceSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -952,118 +836,86 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaces:
-                                        description: Their namespaces, by default this pod's.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A namespace.
                                           type: string
                                           maxLength: 253
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                       topologyKey:
-                                        description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                         type: string
                                         maxLength: 317
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                            message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                        pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       matchLabelKeys:
-                                        description: Keys of labels whose values must match this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       mismatchLabelKeys:
-                                        description: Keys of labels whose values must differ from this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                         podAntiAffinity:
                           description: Pod anti-affinity.
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Required terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A set of pods and a topology key.
                                 type: object
                                 required:
                                   - topologyKey
                                 properties:
                                   labelSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -1071,60 +923,45 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaceSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -1132,127 +969,93 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaces:
-                                    description: Their namespaces, by default this pod's.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A namespace.
                                       type: string
                                       maxLength: 253
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   topologyKey:
-                                    description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                     type: string
                                     maxLength: 317
-                                    x-kubernetes-validations:
-                                      - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                        message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   matchLabelKeys:
-                                    description: Keys of labels whose values must match this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   mismatchLabelKeys:
-                                    description: Keys of labels whose values must differ from this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A preferred term and its weight.
                                 type: object
                                 required:
                                   - weight
                                   - podAffinityTerm
                                 properties:
                                   weight:
-                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   podAffinityTerm:
-                                    description: A set of pods and a topology key.
                                     type: object
                                     required:
                                       - topologyKey
                                     properties:
                                       labelSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -1260,60 +1063,45 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaceSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -1321,64 +1109,45 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaces:
-                                        description: Their namespaces, by default this pod's.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A namespace.
                                           type: string
                                           maxLength: 253
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                       topologyKey:
-                                        description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                         type: string
                                         maxLength: 317
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                            message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                        pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       matchLabelKeys:
-                                        description: Keys of labels whose values must match this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       mismatchLabelKeys:
-                                        description: Keys of labels whose values must differ from this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                     tolerations:
                       description: Taints that the pods tolerate.
                       type: array
@@ -1463,40 +1232,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -1504,17 +1263,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2400,40 +2155,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2441,17 +2186,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2461,40 +2202,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2502,17 +2233,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2559,40 +2286,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2600,17 +2317,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2620,40 +2333,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2661,17 +2364,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -4174,40 +3873,30 @@ spec:
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Required labels.
                                     type: object
                                     maxProperties: 32
                                     additionalProperties:
-                                      description: The value to match.
                                       type: string
                                       maxLength: 63
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                          message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                      pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                     x-kubernetes-validations:
                                       - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                         message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                   matchExpressions:
-                                    description: Conditions that must all hold.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: One condition.
                                       type: object
                                       required:
                                         - key
                                         - operator
                                       properties:
                                         key:
-                                          description: The label key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                         operator:
-                                          description: The comparison.
                                           type: string
                                           enum:
                                             - In
@@ -4215,17 +3904,13 @@ spec:
                                             - Exists
                                             - DoesNotExist
                                         values:
-                                          description: The values to match.
                                           type: array
                                           maxItems: 32
                                           x-kubernetes-list-type: atomic
                                           items:
-                                            description: A value.
                                             type: string
                                             maxLength: 63
-                                            x-kubernetes-validations:
-                                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                            pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                       x-kubernetes-validations:
                                         - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -4235,40 +3920,30 @@ spec:
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Required labels.
                                     type: object
                                     maxProperties: 32
                                     additionalProperties:
-                                      description: The value to match.
                                       type: string
                                       maxLength: 63
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                          message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                      pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                     x-kubernetes-validations:
                                       - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                         message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                   matchExpressions:
-                                    description: Conditions that must all hold.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: One condition.
                                       type: object
                                       required:
                                         - key
                                         - operator
                                       properties:
                                         key:
-                                          description: The label key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                         operator:
-                                          description: The comparison.
                                           type: string
                                           enum:
                                             - In
@@ -4276,17 +3951,13 @@ spec:
                                             - Exists
                                             - DoesNotExist
                                         values:
-                                          description: The values to match.
                                           type: array
                                           maxItems: 32
                                           x-kubernetes-list-type: atomic
                                           items:
-                                            description: A value.
                                             type: string
                                             maxLength: 63
-                                            x-kubernetes-validations:
-                                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                            pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                       x-kubernetes-validations:
                                         - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist

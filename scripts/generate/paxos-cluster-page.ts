@@ -21,9 +21,6 @@ correct it. \`kubectl explain pxc.spec\` prints the same descriptions.
 
 const COLUMNS_MAX = 110;
 
-/** Kubernetes documents the fields of these types. */
-const DOCUMENTED_BY_KUBERNETES =
-  /(?:^|\.)(?:nodeAffinity|podAffinity|podAntiAffinity|labelSelector|podSelector|namespaceSelector|podTemplate\.spec)$/;
 /** Rules that the type column already implies. */
 const PLAIN_RULE = /^(?:self\.matches|isQuantity|self\.all\(key, key\.matches)/;
 
@@ -81,7 +78,7 @@ function rowsOf(path: string, { node, presence, fallback }: Field): Row[] {
   const shown =
     presence === 'required' ? 'required' : presence === 'optional' ? '' : fallbackText(node, fallback);
   const ruleOf = node.kind === 'record' ? new Map(rulesOf(node).map(([must, at]) => [at, must])) : new Map();
-  const inner = DOCUMENTED_BY_KUBERNETES.test(path) ? [] : innerFields(path, node);
+  const inner = isDocumentedByKubernetes(node) ? [] : innerFields(path, node);
   return [
     { field: `\`${path}\``, type: typeOf(node), default: shown, meaning: meaningOf(node) },
     ...inner
@@ -153,4 +150,8 @@ function fallbackText(node: Node, fallback: unknown): string {
   return node.kind === 'record'
     ? ''
     : `\`${typeof fallback === 'string' ? fallback : JSON.stringify(fallback)}\``;
+}
+
+function isDocumentedByKubernetes(node: Node): boolean {
+  return node.kind === 'record' && (node.standard === true || node.open === true);
 }

@@ -190,7 +190,7 @@ describe('the charts, made by Helm', { skip: helmMissing() ?? false }, () => {
       assert.equal(metadata.labels?.['dash'], '1');
       assert.equal(metadata.annotations?.['folder'], 'PaxosKV');
       const [[name, text] = ['', '']] = Object.entries(fields['data'] as Record<string, string>);
-      assert.equal(text, read(`charts/paxoskv-operator/dashboards/${name}`).trimEnd());
+      assert.deepEqual(JSON.parse(text), JSON.parse(read(`charts/paxoskv-operator/dashboards/${name}`)));
     }
   });
 

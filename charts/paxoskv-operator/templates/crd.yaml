@@ -357,42 +357,33 @@ spec:
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Required terms.
                               type: object
                               required:
                                 - nodeSelectorTerms
                               properties:
                                 nodeSelectorTerms:
-                                  description: One of these must match.
                                   type: array
                                   minItems: 1
                                   maxItems: 16
                                   x-kubernetes-list-type: atomic
                                   items:
-                                    description: Conditions that must all hold.
                                     type: object
                                     properties:
                                       matchExpressions:
-                                        description: Conditions on node labels.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -402,12 +393,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -418,26 +407,20 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                                       matchFields:
-                                        description: Conditions on node fields, such as metadata.name.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -447,12 +430,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -463,48 +444,38 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A preferred term and its weight.
                                 type: object
                                 required:
                                   - weight
                                   - preference
                                 properties:
                                   weight:
-                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   preference:
-                                    description: Conditions that must all hold.
                                     type: object
                                     properties:
                                       matchExpressions:
-                                        description: Conditions on node labels.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -514,12 +485,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -530,26 +499,20 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                                       matchFields:
-                                        description: Conditions on node fields, such as metadata.name.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -559,12 +522,10 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 253
                                           x-kubernetes-validations:
@@ -579,55 +540,42 @@ spec:
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Required terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A set of pods and a topology key.
                                 type: object
                                 required:
                                   - topologyKey
                                 properties:
                                   labelSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -635,60 +583,45 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaceSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -696,127 +629,93 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaces:
-                                    description: Their namespaces, by default this pod's.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A namespace.
                                       type: string
                                       maxLength: 253
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   topologyKey:
-                                    description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                     type: string
                                     maxLength: 317
-                                    x-kubernetes-validations:
-                                      - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                        message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   matchLabelKeys:
-                                    description: Keys of labels whose values must match this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   mismatchLabelKeys:
-                                    description: Keys of labels whose values must differ from this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A preferred term and its weight.
                                 type: object
                                 required:
                                   - weight
                                   - podAffinityTerm
                                 properties:
                                   weight:
-                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   podAffinityTerm:
-                                    description: A set of pods and a topology key.
                                     type: object
                                     required:
                                       - topologyKey
                                     properties:
                                       labelSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -824,60 +723,45 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaceSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -885,118 +769,86 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaces:
-                                        description: Their namespaces, by default this pod's.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A namespace.
                                           type: string
                                           maxLength: 253
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                       topologyKey:
-                                        description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                         type: string
                                         maxLength: 317
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                            message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                        pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       matchLabelKeys:
-                                        description: Keys of labels whose values must match this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       mismatchLabelKeys:
-                                        description: Keys of labels whose values must differ from this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                         podAntiAffinity:
                           description: Pod anti-affinity.
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Required terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A set of pods and a topology key.
                                 type: object
                                 required:
                                   - topologyKey
                                 properties:
                                   labelSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -1004,60 +856,45 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaceSelector:
-                                    description: Selects objects by their labels. An empty selector matches all.
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to match.
                                           type: string
                                           maxLength: 63
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                             message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
-                                        description: Conditions that must all hold.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: One condition.
                                           type: object
                                           required:
                                             - key
                                             - operator
                                           properties:
                                             key:
-                                              description: The label key.
                                               type: string
                                               maxLength: 317
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                             operator:
-                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -1065,127 +902,93 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
                                               items:
-                                                description: A value.
                                                 type: string
                                                 maxLength: 63
-                                                x-kubernetes-validations:
-                                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaces:
-                                    description: Their namespaces, by default this pod's.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A namespace.
                                       type: string
                                       maxLength: 253
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   topologyKey:
-                                    description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                     type: string
                                     maxLength: 317
-                                    x-kubernetes-validations:
-                                      - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                        message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   matchLabelKeys:
-                                    description: Keys of labels whose values must match this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                   mismatchLabelKeys:
-                                    description: Keys of labels whose values must differ from this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: A preferred term and its weight.
                                 type: object
                                 required:
                                   - weight
                                   - podAffinityTerm
                                 properties:
                                   weight:
-                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   podAffinityTerm:
-                                    description: A set of pods and a topology key.
                                     type: object
                                     required:
                                       - topologyKey
                                     properties:
                                       labelSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -1193,60 +996,45 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaceSelector:
-                                        description: Selects objects by their labels. An empty selector matches all.
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to match.
                                               type: string
                                               maxLength: 63
-                                              x-kubernetes-validations:
-                                                - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                              pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                                 message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
-                                            description: Conditions that must all hold.
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
                                             items:
-                                              description: One condition.
                                               type: object
                                               required:
                                                 - key
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
-                                                  x-kubernetes-validations:
-                                                    - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                                 operator:
-                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -1254,64 +1042,45 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
                                                   items:
-                                                    description: A value.
                                                     type: string
                                                     maxLength: 63
-                                                    x-kubernetes-validations:
-                                                      - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaces:
-                                        description: Their namespaces, by default this pod's.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A namespace.
                                           type: string
                                           maxLength: 253
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                       topologyKey:
-                                        description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                         type: string
                                         maxLength: 317
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                            message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                        pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       matchLabelKeys:
-                                        description: Keys of labels whose values must match this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                       mismatchLabelKeys:
-                                        description: Keys of labels whose values must differ from this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
                                         items:
-                                          description: A key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                     tolerations:
                       description: Taints that the pods tolerate.
                       type: array
@@ -1396,40 +1165,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -1437,17 +1196,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2333,40 +2088,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2374,17 +2119,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2394,40 +2135,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2435,17 +2166,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2492,40 +2219,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2533,17 +2250,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2553,40 +2266,30 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to match.
                                   type: string
                                   maxLength: 63
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                  pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                     message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
-                                description: Conditions that must all hold.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: One condition.
                                   type: object
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
-                                      description: The label key.
                                       type: string
                                       maxLength: 317
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                     operator:
-                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2594,17 +2297,13 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
-                                        description: A value.
                                         type: string
                                         maxLength: 63
-                                        x-kubernetes-validations:
-                                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -4107,40 +3806,30 @@ spec:
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Required labels.
                                     type: object
                                     maxProperties: 32
                                     additionalProperties:
-                                      description: The value to match.
                                       type: string
                                       maxLength: 63
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                          message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                      pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                     x-kubernetes-validations:
                                       - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                         message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                   matchExpressions:
-                                    description: Conditions that must all hold.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: One condition.
                                       type: object
                                       required:
                                         - key
                                         - operator
                                       properties:
                                         key:
-                                          description: The label key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                         operator:
-                                          description: The comparison.
                                           type: string
                                           enum:
                                             - In
@@ -4148,17 +3837,13 @@ spec:
                                             - Exists
                                             - DoesNotExist
                                         values:
-                                          description: The values to match.
                                           type: array
                                           maxItems: 32
                                           x-kubernetes-list-type: atomic
                                           items:
-                                            description: A value.
                                             type: string
                                             maxLength: 63
-                                            x-kubernetes-validations:
-                                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                            pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                       x-kubernetes-validations:
                                         - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -4168,40 +3853,30 @@ spec:
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Required labels.
                                     type: object
                                     maxProperties: 32
                                     additionalProperties:
-                                      description: The value to match.
                                       type: string
                                       maxLength: 63
-                                      x-kubernetes-validations:
-                                        - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                          message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                      pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                     x-kubernetes-validations:
                                       - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                                         message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                   matchExpressions:
-                                    description: Conditions that must all hold.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: One condition.
                                       type: object
                                       required:
                                         - key
                                         - operator
                                       properties:
                                         key:
-                                          description: The label key.
                                           type: string
                                           maxLength: 317
-                                          x-kubernetes-validations:
-                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                                         operator:
-                                          description: The comparison.
                                           type: string
                                           enum:
                                             - In
@@ -4209,17 +3884,13 @@ spec:
                                             - Exists
                                             - DoesNotExist
                                         values:
-                                          description: The values to match.
                                           type: array
                                           maxItems: 32
                                           x-kubernetes-list-type: atomic
                                           items:
-                                            description: A value.
                                             type: string
                                             maxLength: 63
-                                            x-kubernetes-validations:
-                                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                            pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
                                       x-kubernetes-validations:
                                         - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist

@@ -14,7 +14,8 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 data:
+  {{- /* The JSON is compacted, because a client-side apply copies it into an annotation of at most 256 KiB. */}}
   {{ base $path }}: |-
-    {{- $bytes | toString | nindent 4 }}
+    {{- $bytes | toString | mustFromJson | mustToRawJson | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -7,6 +7,8 @@ import { VERSION } from './release.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
 
+const DOCUMENTED_BY_KUBERNETES = /\.(?:affinity\.\w+|labelSelector|podSelector|namespaceSelector)\./;
+
 /** Every schema in a schema, with its path. */
 function* schemasIn(schema: Schema, at = ''): Generator<[string, Schema]> {
   yield [at, schema];
@@ -25,7 +27,7 @@ function root(): Schema {
   return spec.versions[0].schema.openAPIV3Schema;
 }
 
-test('every field has a meaning and a bound', () => {
+test('every field has a bound, and a description unless Kubernetes documents it', () => {
   const bounds: Readonly<Record<string, string>> = {
     string: 'maxLength',
     array: 'maxItems',
@@ -33,7 +35,7 @@ test('every field has a meaning and a bound', () => {
   };
   for (const [at, schema] of schemasIn(root())) {
     if (['.apiVersion', '.kind', '.metadata'].includes(at)) continue;
-    assert.equal(typeof schema['description'], 'string', `${at} has no meaning`);
+    assert.equal('description' in schema, !DOCUMENTED_BY_KUBERNETES.test(at), `the description of ${at}`);
     const bound = bounds[String(schema['type'])];
     if (bound !== undefined) assert.ok(bound in schema || 'enum' in schema, `${at} has no bound`);
     if ('additionalProperties' in schema) assert.ok('maxProperties' in schema, `${at} has no bound`);

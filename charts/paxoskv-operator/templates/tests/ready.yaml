@@ -12,6 +12,8 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   restartPolicy: Never
+  {{- /* The pod runs the image of the operator, whose pull secrets may be attached to this account. */}}
+  serviceAccountName: {{ include "paxoskv-operator.serviceAccountName" . }}
   automountServiceAccountToken: false
   {{- with .Values.imagePullSecrets }}
   imagePullSecrets:

@@ -15,6 +15,8 @@ import { parseQuantity } from '../quantity.ts';
 export interface Rule<Value> {
   /** An expression about `self`. Absent if it would need a field that CEL cannot read. */
   readonly cel?: string;
+  /** A regular expression that is equivalent to `cel`. */
+  readonly pattern?: string;
   /** Whether `cel` also reads `oldSelf`, which is an optional value then. */
   readonly optionalOldSelf?: true;
   holds(value: Value): boolean;
@@ -93,6 +95,8 @@ export interface RecordNode extends Described {
   readonly fields: Fields;
   /** Other fields are kept, unchecked. */
   readonly open?: true;
+  /** See `standardRecord`. */
+  readonly standard?: true;
   // oxlint-disable-next-line typescript/no-explicit-any -- each rule has the type of its own record
   readonly rules: readonly Rule<any>[];
   readonly transitions: readonly Transition[];
@@ -276,6 +280,17 @@ export const openRecord: typeof record = (meaning, fields, rules) => ({
   open: true,
 });
 
+/**
+ * A type that Kubernetes defines and documents, such as a label selector. These types are large and occur
+ * many times, so the schema of their fields is brief. It has no descriptions, which count against the size
+ * limit of the CRD. Where it can, it has patterns instead of CEL rules, whose cost the API server multiplies
+ * by the limits of all enclosing lists.
+ */
+export const standardRecord: typeof record = (meaning, fields, rules) => ({
+  ...record(meaning, fields, rules),
+  standard: true,
+});
+
 interface RecordRules<Value> {
   readonly rules?: readonly Rule<Value>[];
   readonly transitions?: readonly Transition[];
@@ -283,5 +298,6 @@ interface RecordRules<Value> {
 
 /** The expression must have the same meaning in RE2 and JavaScript. */
 export function matching(expression: RegExp, must: string): Rule<string> {
-  return { cel: `self.matches(r'${expression.source}')`, holds: (value) => expression.test(value), must };
+  const pattern = expression.source;
+  return { cel: `self.matches(r'${pattern}')`, pattern, holds: (value) => expression.test(value), must };
 }

@@ -1,8 +1,9 @@
 /** Generates the structural schema of a CustomResourceDefinition from a description. */
 import { QUANTITY_CHARACTERS_MAX } from '../quantity.ts';
-import type { Field, Node, QuantityNode, RecordNode, Rule, Transition } from './description.ts';
+import type { Field, Node, QuantityNode, RecordNode, Rule } from './description.ts';
 
 export type Schema = Readonly<Record<string, unknown>>;
+type ServerRule = Omit<Rule<never>, 'holds'>;
 
 const QUANTITY_SCHEMAS: Readonly<Record<QuantityNode['numbers'], Schema>> = {
   none: { type: 'string' },
@@ -15,13 +16,20 @@ const QUANTITY_SCHEMAS: Readonly<Record<QuantityNode['numbers'], Schema>> = {
   },
 };
 
-export function structuralSchema(node: Node): Schema {
-  const schema = { description: node.meaning, ...schemaOfKind(node) };
-  const validations = validationsOf(node);
-  return validations.length === 0 ? schema : { ...schema, 'x-kubernetes-validations': validations };
+/** The schema of everything inside a `standardRecord` is brief. */
+export function structuralSchema(node: Node, isBrief = false): Schema {
+  const rules = serverRulesOf(node);
+  const patternRule = isBrief ? rules.find(({ pattern }) => pattern !== undefined) : undefined;
+  const validations = rules.filter((rule) => rule !== patternRule).map(validation);
+  return {
+    ...(isBrief ? {} : { description: node.meaning }),
+    ...schemaOfKind(node, isBrief),
+    ...(patternRule === undefined ? {} : { pattern: patternRule.pattern }),
+    ...(validations.length === 0 ? {} : { 'x-kubernetes-validations': validations }),
+  };
 }
 
-function schemaOfKind(node: Node): Schema {
+function schemaOfKind(node: Node, isBrief: boolean): Schema {
   switch (node.kind) {
     case 'boolean':
       return { type: 'boolean' };
@@ -49,23 +57,23 @@ function schemaOfKind(node: Node): Schema {
         ...minItems,
         maxItems: node.itemsMax,
         ...merged,
-        items: structuralSchema(node.items),
+        items: structuralSchema(node.items, isBrief),
       };
     }
     case 'map':
       return {
         type: 'object',
         maxProperties: node.entriesMax,
-        additionalProperties: structuralSchema(node.values),
+        additionalProperties: structuralSchema(node.values, isBrief),
       };
     case 'record':
-      return schemaOfRecord(node);
+      return schemaOfRecord(node, isBrief || node.standard === true);
   }
 }
 
-function schemaOfRecord(node: RecordNode): Schema {
+function schemaOfRecord(node: RecordNode, isBrief: boolean): Schema {
   const fields = Object.entries(node.fields);
-  const properties = Object.fromEntries(fields.map(([name, field]) => [name, schemaOfField(field)]));
+  const properties = Object.fromEntries(fields.map(([name, field]) => [name, schemaOfField(field, isBrief)]));
   const required = fields.filter(([, field]) => field.presence === 'required').map(([name]) => name);
   return {
     type: 'object',
@@ -76,19 +84,19 @@ function schemaOfRecord(node: RecordNode): Schema {
   };
 }
 
-function schemaOfField({ node, presence, fallback }: Field): Schema {
-  const schema = structuralSchema(node);
+function schemaOfField({ node, presence, fallback }: Field, isBrief: boolean): Schema {
+  const schema = structuralSchema(node, isBrief);
   return presence === 'defaulted' ? { ...schema, default: fallback } : schema;
 }
 
-function validationsOf(node: Node): Schema[] {
+function serverRulesOf(node: Node): ServerRule[] {
   if (node.kind === 'quantity' && node.numbers === 'any') return [];
-  const rules: readonly (Rule<never> | Transition)[] = 'rules' in node ? node.rules : [];
+  const rules: readonly ServerRule[] = 'rules' in node ? node.rules : [];
   const transitions = node.kind === 'record' ? node.transitions : [];
-  return [...rules, ...transitions].filter(({ cel }) => cel !== undefined).map(validation);
+  return [...rules, ...transitions].filter(({ cel }) => cel !== undefined);
 }
 
-export function validation({ cel, must, field, optionalOldSelf }: Omit<Rule<never>, 'holds'>): Schema {
+export function validation({ cel, must, field, optionalOldSelf }: ServerRule): Schema {
   return {
     rule: cel,
     message: must,

@@ -1,5 +1,14 @@
 /** The affinity of pods, as in Kubernetes but with limits. */
-import { choice, integer, list, optional, record, required, text } from '../schema/description.ts';
+import {
+  choice,
+  integer,
+  list,
+  optional,
+  record,
+  required,
+  standardRecord,
+  text,
+} from '../schema/description.ts';
 import { objectName, qualifiedName } from '../schema/names.ts';
 import { EXPRESSIONS_MAX, LABEL_SELECTOR, VALUES_MAX } from './selectors.ts';
 
@@ -91,7 +100,7 @@ const POD_TERMS = {
 
 export const AFFINITY = record('Affinity of the pods, as in a pod.', {
   nodeAffinity: optional(
-    record('Node affinity.', {
+    standardRecord('Node affinity.', {
       requiredDuringSchedulingIgnoredDuringExecution: optional(
         record('Required terms.', {
           nodeSelectorTerms: required(
@@ -111,6 +120,6 @@ export const AFFINITY = record('Affinity of the pods, as in a pod.', {
       ),
     }),
   ),
-  podAffinity: optional(record('Pod affinity.', POD_TERMS)),
-  podAntiAffinity: optional(record('Pod anti-affinity.', POD_TERMS)),
+  podAffinity: optional(standardRecord('Pod affinity.', POD_TERMS)),
+  podAntiAffinity: optional(standardRecord('Pod anti-affinity.', POD_TERMS)),
 });

@@ -300,6 +300,18 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     server: 'Required value',
   },
   {
+    what: 'a node affinity with an invalid label key',
+    spec: nodeAffinity({ ...WORKERS, key: 'node pool' }),
+    path: 'spec.scheduling.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].key',
+    server: 'should match',
+  },
+  {
+    what: 'a selector with an invalid label value',
+    spec: { networkPolicy: { clients: [{ podSelector: { matchLabels: { app: 'my shop' } } }] } },
+    path: 'spec.networkPolicy.clients[0].podSelector.matchLabels[app]',
+    server: 'should match',
+  },
+  {
     what: 'a priority class that is no name',
     spec: { scheduling: { priorityClassName: 'Very High' } },
     path: 'spec.scheduling.priorityClassName',
