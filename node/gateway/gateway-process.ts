@@ -22,6 +22,7 @@ import { TICK_MS } from './core/limits.ts';
 import { Dialer } from './dialer.ts';
 import { Discovery } from './discovery.ts';
 import { watchEndpoints } from './endpoints.ts';
+import { linger } from './linger.ts';
 import { logEvent } from './log-lines.ts';
 import { planMemory } from './memory-plan.ts';
 import { Counters, metricsText } from './metrics.ts';
@@ -50,7 +51,7 @@ export class GatewayProcess implements AdminPages {
   readonly #clusters: readonly DialedCluster[];
   readonly #server: Server;
   #ticker: NodeJS.Timeout | undefined;
-  #phase: 'running' | 'stopping' | 'stopped' = 'running';
+  #phase: 'running' | 'lingering' | 'stopping' | 'stopped' = 'running';
 
   /** Throws `InvalidInput`. */
   constructor(options: Options, logger: Logger) {
@@ -112,7 +113,12 @@ export class GatewayProcess implements AdminPages {
     this.#logger.log('info', 'started', message, { release: PAXOSKV_VERSION });
   }
 
+  get isStopping(): boolean {
+    return this.#phase !== 'running';
+  }
+
   async stop(): Promise<void> {
+    if (this.#options.linger.timeMs > 0) await this.#linger();
     const { drainMs, quorumTimeoutMs } = this.#options;
     const { connections, links } = this.#gateway;
     this.#phase = 'stopping';
@@ -138,7 +144,7 @@ export class GatewayProcess implements AdminPages {
    * that it can be deployed beside a standby.
    */
   unreadyReasons(): string[] {
-    if (this.#phase !== 'running') return ['The gateway is stopping.'];
+    if (this.#phase === 'stopping' || this.#phase === 'stopped') return ['The gateway is stopping.'];
     if (this.#gateway.hasServed) return [];
     return this.#clusters.flatMap(({ option, dialer }) =>
       dialer.hasFoundQuorum
@@ -157,6 +163,17 @@ export class GatewayProcess implements AdminPages {
         (tls) => tls?.certificateEndMs ?? [],
       ),
     });
+  }
+
+  async #linger(): Promise<void> {
+    this.#phase = 'lingering';
+    this.#logger.log('info', 'lingering', 'the gateway will stop when its applications no longer need it');
+    const reason = await linger(this.#options.linger, () => ({
+      openConnections: this.#gateway.connections.size,
+      acceptedConnections: this.#counters.connections,
+      isAvailable: this.#gateway.isAvailable,
+    }));
+    this.#logger.log('info', 'lingering', `the gateway stops now, because ${reason}`);
   }
 
   async #listen(server: Server, option: string, { host, port }: Endpoint): Promise<void> {

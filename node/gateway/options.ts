@@ -1,6 +1,7 @@
 /** The options of the gateway, parsed and checked once. */
 import { hostname } from 'node:os';
 import { CommandLine, HELP_OPTIONS, type OptionSpec } from '../lib/cli/command-line.ts';
+import { withVariables } from '../lib/cli/option-variables.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import {
   LOG_OPTIONS,
@@ -9,11 +10,12 @@ import {
   type Surroundings,
 } from '../lib/logging/logging-options.ts';
 import { QUORUM_TIMEOUT_MS_MAX } from '../src/gateway-protocol/limits.ts';
-import { requireHost } from '../src/process/options/address-options.ts';
+import { endpointOf, requireHost } from '../src/process/options/address-options.ts';
 import type { Endpoint } from '../src/sentinel/named-master.ts';
 import type { ListenerTlsSettings } from '../src/tls/tls.ts';
 import type { ClusterTlsSettings } from './cluster-tls.ts';
 import { parseEndpoints, REDIS_PORT } from './endpoints.ts';
+import type { LingerSettings } from './linger.ts';
 import { MEMORY_LIMIT_BYTES_MIN } from './memory-plan.ts';
 
 export interface ClusterOptions {
@@ -32,6 +34,7 @@ export interface Options {
   readonly name: string;
   readonly clusterId: string | undefined;
   readonly quorumTimeoutMs: number;
+  readonly linger: LingerSettings;
   readonly drainMs: number;
   readonly memoryLimitBytes: number | undefined;
   readonly tls: ListenerTlsSettings | undefined;
@@ -44,6 +47,10 @@ const STANDBY_LISTS = ['standby-endpoints', 'standby-endpoints-file'] as const;
 const QUORUM_TIMEOUT_MS_MIN = 1_000;
 /** This is longer than any load balancer needs to notice that a gateway is unready. */
 const DRAIN_MS_MAX = 600_000;
+/** This is longer than any machine takes to shut down. */
+const LINGER_MS_MAX = 3_600_000;
+const ADMIN_PORT = 9379;
+const OPTION_VARIABLES = { '--linger-time': 'PAXOSKV_LINGER_TIME', '--successor': 'PAXOSKV_SUCCESSOR' };
 
 export const GATEWAY_SPECS: readonly OptionSpec[] = [
   {
@@ -67,7 +74,7 @@ export const GATEWAY_SPECS: readonly OptionSpec[] = [
     name: 'admin-port',
     value: 'PORT',
     help: 'health and metrics, over plain HTTP; 0: none',
-    fallback: '9379',
+    fallback: String(ADMIN_PORT),
   },
   { name: 'admin-host', value: 'HOST', help: 'address to bind the admin port to (default: --listen-host)' },
   {
@@ -85,6 +92,17 @@ export const GATEWAY_SPECS: readonly OptionSpec[] = [
     value: 'TIME',
     help: 'close a connection that has waited this long for a quorum, from 1s to 60m',
     fallback: '30s',
+  },
+  {
+    name: 'linger-time',
+    value: 'TIME',
+    help: 'how long to put off SIGTERM while applications use the gateway, at most 60m; or $PAXOSKV_LINGER_TIME',
+    fallback: '0s',
+  },
+  {
+    name: 'successor',
+    value: 'ADDRESS',
+    help: 'stop lingering once another gateway is ready at this HOST[:ADMINPORT]; or $PAXOSKV_SUCCESSOR',
   },
   {
     name: 'drain-time',
@@ -130,6 +148,7 @@ export const GATEWAY_SPECS: readonly OptionSpec[] = [
 
 /** The first option of each row needs one of the others. */
 const REQUIREMENTS = [
+  ['successor', 'linger-time'],
   ['tls-cert-file', 'tls-key-file'],
   ['tls-key-file', 'tls-cert-file'],
   ['tls-client-ca-file', 'tls-cert-file'],
@@ -150,7 +169,7 @@ const REQUIREMENTS = [
 
 /** Throws `InvalidInput`. Returns the text to print instead of the options if help is requested. */
 export function parseOptions(argv: readonly string[], surroundings: Surroundings): Options | string {
-  const line = new CommandLine(GATEWAY_SPECS, argv);
+  const line = new CommandLine(GATEWAY_SPECS, withVariables(argv, OPTION_VARIABLES, surroundings.env));
   const about = 'Runs a gateway, which keeps the connections of Redis clients alive when replicas fail.';
   const answer = line.helpOrVersion('paxoskv-gateway', about);
   if (answer !== undefined) return answer;
@@ -176,6 +195,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
       (hostname().replaceAll(/[^!-~]/g, '-') || 'gateway'),
     clusterId: matching(line, 'cluster-id', /^[\da-f]{32}$/, 'must be 32 lower-case hexadecimal digits'),
     quorumTimeoutMs: parseQuorumTimeout(line),
+    linger: parseLinger(line),
     drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
     memoryLimitBytes: parseMemoryLimit(line),
     tls: parseTls(line),
@@ -212,6 +232,14 @@ function parseQuorumTimeout(line: CommandLine): number {
   if (timeoutMs < QUORUM_TIMEOUT_MS_MIN)
     throw new InvalidInput('--quorum-timeout', line.text('quorum-timeout'), 'must be at least 1s');
   return timeoutMs;
+}
+
+function parseLinger(line: CommandLine): LingerSettings {
+  const successor = line.text('successor');
+  return {
+    timeMs: line.durationMs('linger-time', 0, LINGER_MS_MAX) ?? 0,
+    successor: successor === undefined ? undefined : endpointOf('--successor', successor, ADMIN_PORT),
+  };
 }
 
 function parseMemoryLimit(line: CommandLine): number | undefined {

@@ -2,6 +2,7 @@
 import { endpointOf, HOST_AND_PORT, requireHost } from './address-options.ts';
 import { CREDENTIAL_SPECS, type CredentialFiles, parseCredentialFiles } from './credential-options.ts';
 import { HELP_OPTIONS, CommandLine, type OptionSpec, parseInteger } from '../../../lib/cli/command-line.ts';
+import { withVariables } from '../../../lib/cli/option-variables.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
 import {
   LOG_OPTIONS,
@@ -95,10 +96,6 @@ const DRAIN_MS_MAX = 600_000;
  * A version that this release does not know is accepted, so that the option can be set ahead of an upgrade.
  */
 const HELD_VERSION_MAX = 255;
-/**
- * Earlier releases reject these options but ignore their variables, which can therefore stay set in a
- * rollback.
- */
 const OPTION_VARIABLES = {
   '--max-cluster-version': 'PAXOSKV_MAX_CLUSTER_VERSION',
   '--quorum-loss-timeout': 'PAXOSKV_QUORUM_LOSS_TIMEOUT',
@@ -234,7 +231,7 @@ const SPECS: readonly OptionSpec[] = [
  * Throws `InvalidInput`. Returns the text to print instead of the options if, for example, help is requested.
  */
 export function parseOptions(argv: readonly string[], surroundings: Surroundings): Options | string {
-  const line = new CommandLine(SPECS, [...optionsFromVariables(argv, surroundings), ...argv]);
+  const line = new CommandLine(SPECS, withVariables(argv, OPTION_VARIABLES, surroundings.env));
   const answer = line.helpOrVersion('paxoskv', 'Runs one replica of PaxosKV.');
   if (answer !== undefined) return answer;
 
@@ -276,14 +273,6 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     ...parseTraces(line, surroundings),
     exitWithParent: line.has('exit-with-parent'),
     access: parseCredentialFiles(line),
-  });
-}
-
-/** The command line takes precedence over a variable. */
-function optionsFromVariables(argv: readonly string[], { env }: Surroundings): string[] {
-  return Object.entries(OPTION_VARIABLES).flatMap(([option, variable]) => {
-    const value = env[variable] ?? '';
-    return value === '' || argv.some((word) => word.split('=')[0] === option) ? [] : [`${option}=${value}`];
   });
 }
 
