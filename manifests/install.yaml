@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 4524466ce995aa22daec1f2a3d8dfdd1f67468691e8e2bda7edc7490304917d1
+# sha256 of the chart's files: a3c0314e19f678e13d1ffa3ee8dcc81d0a74ff47715e360648b87bd28c7418d5
 ---
 apiVersion: v1
 kind: Namespace
@@ -1924,6 +1924,12 @@ spec:
                       minimum: 1
                       maximum: 600
                       default: 30
+                    lingerSeconds:
+                      description: How long a stopping gateway without a successor keeps serving applications. With 0, autoscalers may also evict it. The default is 120, or 0 with externalService.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 3600
                     pod:
                       description: Additions to the pods of the gateways.
                       type: object
@@ -5560,6 +5566,23 @@ rules:
     verbs:
       - get
       - patch
+  - apiGroups:
+      - ''
+    resources:
+      - nodes
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - discovery.k8s.io
+    resources:
+      - endpointslices
+    verbs:
+      - list
+      - watch
+      - create
+      - patch
+      - delete
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -84,7 +84,7 @@ writeService: null
 readService: null
 # -- Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Fields: masterName, secretName.
 sentinel: null
-# -- Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Fields: nodeSelector, tolerations, priorityClassName, resources, quorumTimeoutSeconds, pod, externalService, tlsSecretName, clientCertificateSecretName.
+# -- Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Fields: nodeSelector, tolerations, priorityClassName, resources, quorumTimeoutSeconds, lingerSeconds, pod, externalService, tlsSecretName, clientCertificateSecretName.
 gateway: null
 # How the Prometheus operator finds the replicas' metrics.
 monitoring:

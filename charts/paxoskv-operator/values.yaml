@@ -54,6 +54,9 @@ rbac:
   # -- Whether a ClusterRole lets the operator list Nodes and get and patch PersistentVolumes, which it needs
   # to replace members. The default is true, unless `watchNamespaces` is set.
   replaceMembers: null
+  # -- Whether the operator may watch Nodes and write EndpointSlices, so that a node without a gateway refuses
+  # connections instead of letting them hang. The default is true, unless `watchNamespaces` is set.
+  refuseWithoutGateway: null
 
 serviceAccount:
   # -- Whether the chart creates the ServiceAccount.

@@ -78,7 +78,7 @@ const controller = new PaxosClusterController({
   reporter: 'paxoskv.dev/operator',
 });
 metrics = new OperatorMetrics({
-  loops: [controller.loop],
+  loops: [controller.loop, controller.refusingSlices.loop],
   informers: () => controller.monitoredInformers,
   clusters: () => controller.clusters(),
 });

@@ -4,6 +4,7 @@ import {
   CLUSTER_PERMISSIONS,
   LEASE_PERMISSIONS,
   type Permission,
+  REFUSAL_PERMISSIONS,
   REPLACEMENT_PERMISSIONS,
   type Verb,
 } from '../../operator/src/controller/permissions.ts';
@@ -49,6 +50,8 @@ export function permissionsTemplate(): string {
     MADE,
     rulesTemplate('clusterRules', rulesOf(CLUSTER_PERMISSIONS)),
     rulesTemplate('replacementRules', rulesOf(REPLACEMENT_PERMISSIONS)),
+    rulesTemplate('refusalNodeRules', rulesOf(REFUSAL_PERMISSIONS.filter(({ kind }) => !kind.namespaced))),
+    rulesTemplate('refusalSliceRules', rulesOf(REFUSAL_PERMISSIONS.filter(({ kind }) => kind.namespaced))),
     rulesTemplate('leaseRules', leaseRules(LEASE_NAME)),
   ].join('\n');
 }

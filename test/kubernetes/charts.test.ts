@@ -7,7 +7,11 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, test } from 'node:test';
 import { load } from 'js-yaml';
-import { CLUSTER_PERMISSIONS, REPLACEMENT_PERMISSIONS } from '../../operator/src/controller/permissions.ts';
+import {
+  CLUSTER_PERMISSIONS,
+  REFUSAL_PERMISSIONS,
+  REPLACEMENT_PERMISSIONS,
+} from '../../operator/src/controller/permissions.ts';
 import { parsePaxosCluster } from '../../operator/src/resource/paxos-cluster.ts';
 import { ACCEPTED_SPECS } from '../../operator/src/resource/testing/accepted-specs.ts';
 import { FULL_SPEC } from '../../operator/src/desired/testing/input-example.ts';
@@ -107,7 +111,10 @@ describe('the charts, made by Helm', { skip: helmMissing() ?? false }, () => {
     assert.deepEqual(
       roles.map(({ kind, rules }) => ({ kind, rules })),
       [
-        { kind: 'ClusterRole', rules: rulesOf([...CLUSTER_PERMISSIONS, ...REPLACEMENT_PERMISSIONS]) },
+        {
+          kind: 'ClusterRole',
+          rules: rulesOf([...CLUSTER_PERMISSIONS, ...REPLACEMENT_PERMISSIONS, ...REFUSAL_PERMISSIONS]),
+        },
         { kind: 'Role', rules: leaseRules('here-paxoskv-operator') },
       ],
     );
@@ -118,13 +125,25 @@ describe('the charts, made by Helm', { skip: helmMissing() ?? false }, () => {
       [['shop'], true, REPLACEMENT_PERMISSIONS],
       [[], false, CLUSTER_PERMISSIONS],
     ] as const) {
-      const rbac = { aggregateClusterRoles: false, replaceMembers };
+      const rbac = { aggregateClusterRoles: false, refuseWithoutGateway: false, replaceMembers };
       const roles = rolesOf(rendered('paxoskv-operator', { watchNamespaces, rbac }));
       assert.deepEqual(
         roles.filter(({ kind }) => kind === 'ClusterRole').map(({ rules }) => rules),
         [rulesOf(permissions)],
       );
     }
+  });
+
+  it('lets the operator of some namespaces write EndpointSlices only there', () => {
+    const rbac = { aggregateClusterRoles: false, refuseWithoutGateway: true };
+    const roles = rolesOf(rendered('paxoskv-operator', { watchNamespaces: ['shop'], rbac }));
+    const granting = (resource: string) =>
+      roles.filter(({ rules }) => JSON.stringify(rules).includes(`"${resource}"`)).map(({ kind }) => kind);
+    assert.deepEqual(['nodes', 'endpointslices', 'persistentvolumes'].map(granting), [
+      ['ClusterRole'],
+      ['Role'],
+      [],
+    ]);
   });
 
   it('gives the operator of some namespaces no rights anywhere else', () => {

@@ -3,7 +3,11 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { CLUSTER_PERMISSIONS, REPLACEMENT_PERMISSIONS } from '../../operator/src/controller/permissions.ts';
+import {
+  CLUSTER_PERMISSIONS,
+  REFUSAL_PERMISSIONS,
+  REPLACEMENT_PERMISSIONS,
+} from '../../operator/src/controller/permissions.ts';
 import { customResourceDefinition } from '../../operator/src/resource/custom-resource-definition.ts';
 import { Draft } from '../../scripts/generate/draft.ts';
 import { INSTALL_MANIFEST } from '../../scripts/generate/install-manifest.ts';
@@ -34,7 +38,7 @@ test(`${INSTALL_MANIFEST} holds the definition, and the rights that the operator
   assert.deepEqual(definition?.['spec'], customResourceDefinition()['spec']);
   assert.deepEqual(
     named('ClusterRole', 'paxoskv-operator')?.['rules'],
-    rulesOf([...CLUSTER_PERMISSIONS, ...REPLACEMENT_PERMISSIONS]),
+    rulesOf([...CLUSTER_PERMISSIONS, ...REPLACEMENT_PERMISSIONS, ...REFUSAL_PERMISSIONS]),
   );
   assert.deepEqual(named('Role', 'paxoskv-operator-lease')?.['rules'], leaseRules('paxoskv-operator'));
 });

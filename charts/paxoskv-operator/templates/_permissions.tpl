@@ -68,6 +68,18 @@
   verbs: [get, patch]
 {{- end }}
 
+{{- define "paxoskv-operator.refusalNodeRules" -}}
+- apiGroups: ['']
+  resources: [nodes]
+  verbs: [list, watch]
+{{- end }}
+
+{{- define "paxoskv-operator.refusalSliceRules" -}}
+- apiGroups: [discovery.k8s.io]
+  resources: [endpointslices]
+  verbs: [list, watch, create, patch, delete]
+{{- end }}
+
 {{- define "paxoskv-operator.leaseRules" -}}
 - apiGroups: [coordination.k8s.io]
   resources: [leases]

@@ -1857,6 +1857,12 @@ spec:
                       minimum: 1
                       maximum: 600
                       default: 30
+                    lingerSeconds:
+                      description: How long a stopping gateway without a successor keeps serving applications. With 0, autoscalers may also evict it. The default is 120, or 0 with externalService.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 3600
                     pod:
                       description: Additions to the pods of the gateways.
                       type: object

@@ -12,6 +12,10 @@ rules:
   {{- if ne (toString .Values.rbac.replaceMembers) "false" }}
   {{- include "paxoskv-operator.replacementRules" . | nindent 2 }}
   {{- end }}
+  {{- if ne (toString .Values.rbac.refuseWithoutGateway) "false" }}
+  {{- include "paxoskv-operator.refusalNodeRules" . | nindent 2 }}
+  {{- include "paxoskv-operator.refusalSliceRules" . | nindent 2 }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -26,7 +30,7 @@ subjects:
   - kind: ServiceAccount
     name: {{ include "paxoskv-operator.serviceAccountName" . }}
     namespace: {{ .Release.Namespace }}
-{{- else if .Values.rbac.replaceMembers }}
+{{- else if or .Values.rbac.replaceMembers .Values.rbac.refuseWithoutGateway }}
 {{- /* Releases in different namespaces may have the same name. */}}
 {{- $name := printf "%s-%s-replacement" (include "paxoskv-operator.fullname" .) .Release.Namespace }}
 apiVersion: rbac.authorization.k8s.io/v1
@@ -35,7 +39,12 @@ metadata:
   name: {{ $name }}
   {{- include "paxoskv-operator.marks" . | nindent 2 }}
 rules:
+  {{- if .Values.rbac.replaceMembers }}
   {{- include "paxoskv-operator.replacementRules" . | nindent 2 }}
+  {{- end }}
+  {{- if .Values.rbac.refuseWithoutGateway }}
+  {{- include "paxoskv-operator.refusalNodeRules" . | nindent 2 }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -61,6 +70,9 @@ metadata:
   {{- include "paxoskv-operator.marks" $root | nindent 2 }}
 rules:
   {{- include "paxoskv-operator.clusterRules" $root | nindent 2 }}
+  {{- if $root.Values.rbac.refuseWithoutGateway }}
+  {{- include "paxoskv-operator.refusalSliceRules" $root | nindent 2 }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

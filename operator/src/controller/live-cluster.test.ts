@@ -38,6 +38,7 @@ function liveCluster(server: FakeApiServer): LiveCluster {
       secrets: new SharedSecrets(api, cached, () => {}),
       network: DEFAULT_NETWORK,
       infrastructure: new Infrastructure(api, Date.now),
+      refusingSlices: { isForbidden: false },
       watchPeriods: new WatchPeriods(),
       podUsers: new PodUserResolver(api),
       events: new EventRecorder({ api, controller: 'paxoskv.dev/operator', observer: () => {} }),

@@ -84,6 +84,7 @@ export interface ClusterDependencies {
   readonly secrets: SharedSecrets;
   readonly podUsers: PodUserResolver;
   readonly infrastructure: Infrastructure;
+  readonly refusingSlices: { readonly isForbidden: boolean };
   readonly watchPeriods: WatchPeriods;
   readonly events: EventRecorder;
   readonly operator: OperatorPods | undefined;
@@ -154,7 +155,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     ]);
     const memory = await this.#memoryOf(cluster, objects, credentials, reports);
     this.#holdsMemoryLimit = holdMemoryLimit({ memory, reports, status }) !== undefined;
-    const gateways = observeGateways(this.#dependencies.cached, cluster, reports, credentials.ofGateways);
+    const gateways = observeGateways(this.#dependencies, cluster, reports, credentials.ofGateways);
     const observed: Observed = {
       name,
       resourceVersion: metadata.resourceVersion,

@@ -123,6 +123,24 @@ suite('gateways', { concurrency: true }, () => {
     await schedule(cluster, 1, 1, 1);
   });
 
+  test('are not ready while one runs on a node that was tainted later', async (t) => {
+    const cluster = await running(t, undefined, { gateway: {} });
+    await schedule(cluster, 2, 2, 2);
+    cluster.server.setStatus(DAEMON_SET, GATEWAY, { numberMisscheduled: 1 });
+    await reports(cluster, /^False GatewaysMisscheduled: .* on 1 node .*spec.gateway.tolerations/);
+    cluster.server.setStatus(DAEMON_SET, GATEWAY, { numberMisscheduled: 0 });
+    await reports(cluster, /^True Serving: every selected node has a ready gateway$/);
+  });
+
+  test('serve, with a warning, if the operator may not read EndpointSlices', async (t) => {
+    const cluster = new ControlledCluster();
+    const forbidden = new Refused(403, 'Forbidden', 'endpointslices is forbidden');
+    cluster.server.fail(1_000, forbidden, ({ path }) => path.includes('/endpointslices'));
+    await running(t, cluster, { gateway: {} });
+    await schedule(cluster, 1, 1, 1);
+    await reports(cluster, /^True Serving: .* hang.*rbac.refuseWithoutGateway=true/);
+  });
+
   test('do not start without their NetworkPolicy', async (t) => {
     const cluster = await running(t);
     cluster.server.create(NETWORK_POLICY, {

@@ -21,6 +21,7 @@ type Obstacle = ObservedGateways['obstacle'];
 interface DaemonSetStatus {
   readonly observedGeneration?: number;
   readonly desiredNumberScheduled?: number;
+  readonly numberMisscheduled?: number;
   readonly numberReady?: number;
   readonly updatedNumberScheduled?: number;
 }
@@ -38,8 +39,13 @@ const NO_REPLICAS: Obstacle = {
   message: 'the gateways start when the replicas respond',
 };
 
+interface GatewaySources {
+  readonly cached: CachedObjects;
+  readonly refusingSlices: { readonly isForbidden: boolean };
+}
+
 export function observeGateways(
-  cached: CachedObjects,
+  { cached, refusingSlices }: GatewaySources,
   cluster: PaxosCluster,
   reports: Observed['reports'],
   { fault, managedSecret, sourceAuthority }: GatewayCertificates,
@@ -55,17 +61,18 @@ export function observeGateways(
     certificateObstacle(fault) ??
     // Gateways that exist can be changed during an outage, too.
     (exist ? undefined : versionObstacle(cluster, reports));
-  const { status, isCurrent } = readDaemonSet(daemonSet, cluster);
+  const { status, isCurrent, misscheduledNodes } = readDaemonSet(daemonSet, cluster);
   // With the lineage, a gateway accepts the other cluster even if its own has never answered.
   const isPaired = cluster.spec.standby?.source?.gatewayEndpoints !== undefined;
   const clusterId = isPaired ? cluster.status.standby?.lineage : cluster.status.clusterId;
   const published = dataOf(cached.find(SECRET, { namespace, name: gatewayAuthorityName(name) }));
-  const isUpdating = exist && (obstacle !== undefined || !isCurrent || status.updatedNodes < status.nodes);
+  const isUpdating =
+    exist && (obstacle !== undefined || !isCurrent || status.updatedNodes < status.nodes + misscheduledNodes);
   const bound = isUpdating
     ? dataOf(cached.find(SECRET, { namespace, name: gatewayBindingName(name) }))
     : undefined;
   return {
-    observed: { status, isCurrent, obstacle },
+    observed: { status, isCurrent, misscheduledNodes, mayRefuse: !refusingSlices.isForbidden, obstacle },
     state: {
       exist,
       havePolicy,
@@ -90,7 +97,8 @@ export function gatewayTlsObstacle(
   const status: DaemonSetStatus = live['status'] ?? {};
   const isRolledOut =
     status.observedGeneration === live.metadata.generation &&
-    (status.updatedNumberScheduled ?? 0) >= (status.desiredNumberScheduled ?? 0);
+    (status.updatedNumberScheduled ?? 0) >=
+      (status.desiredNumberScheduled ?? 0) + (status.numberMisscheduled ?? 0);
   const args = templateSpec(live).containers?.[0]?.args ?? [];
   const hasTls = args.some((arg) => arg.startsWith(`--${CERTIFICATE_OPTION}=`));
   const canFollow = args.includes(ALLOW_PLAINTEXT_OPTION) || hasTls === (spec.tls !== undefined);
@@ -103,7 +111,7 @@ export function gatewayTlsObstacle(
 function readDaemonSet(
   live: LooseObject | undefined,
   { metadata, spec }: PaxosCluster,
-): Omit<ObservedGateways, 'obstacle'> {
+): Omit<ObservedGateways, 'obstacle' | 'mayRefuse'> {
   const status: DaemonSetStatus = live?.['status'] ?? {};
   return {
     status: {
@@ -111,6 +119,7 @@ function readDaemonSet(
       readyNodes: status.numberReady ?? 0,
       updatedNodes: status.updatedNumberScheduled ?? 0,
     },
+    misscheduledNodes: status.numberMisscheduled ?? 0,
     isCurrent:
       live !== undefined &&
       live.metadata.deletionTimestamp === undefined &&

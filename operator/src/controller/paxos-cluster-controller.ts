@@ -31,6 +31,7 @@ import { LiveCluster, type ClusterDependencies } from './live-cluster.ts';
 import { OptionalKinds } from './optional-kinds.ts';
 import { ObjectWriter } from './object-writer.ts';
 import { PodUserResolver } from './pod-user-resolver.ts';
+import { RefusingSliceController } from './refusing-slice-controller.ts';
 import { SharedSecrets } from './shared-secrets.ts';
 import { timeText } from './status-record.ts';
 import { reconcileCluster, type ReconcileResult } from './reconcile.ts';
@@ -77,6 +78,7 @@ export class PaxosClusterController {
   /** Informers that must sync before the first reconcile. */
   readonly required: readonly Informer[];
   readonly loop: ReconcileLoop;
+  readonly refusingSlices: RefusingSliceController;
   readonly #informers: Map<Kind, readonly Informer[]>;
   readonly #optionalKinds: OptionalKinds;
   /** The objects in the informers' caches. */
@@ -105,6 +107,7 @@ export class PaxosClusterController {
     this.cached = new CachedObjects(this.#informers);
     this.#replicas = new ReplicaClient(options.mayAct);
     this.#events = new EventRecorder({ api, controller: reporter, observer });
+    this.refusingSlices = new RefusingSliceController(options);
     this.#tools = {
       api,
       applier,
@@ -121,6 +124,7 @@ export class PaxosClusterController {
       ),
       podUsers: new PodUserResolver(api),
       infrastructure: new Infrastructure(api, options.clockMs ?? Date.now),
+      refusingSlices: this.refusingSlices,
       watchPeriods: new WatchPeriods(),
       events: this.#events,
       operator: options.operator,
@@ -171,6 +175,7 @@ export class PaxosClusterController {
   /** Resolves when all reconciles have ended. */
   async stop(): Promise<void> {
     await this.loop.stop();
+    await this.refusingSlices.stop();
     await this.#optionalKinds.stop();
     await Promise.all(this.informers.map(async (informer) => await informer.stop()));
     await this.#events.stop();
@@ -228,6 +233,8 @@ export class PaxosClusterController {
     try {
       if (parsed.kind === 'faulty') return await this.#reportErrors(resource, parsed.faults.map(faultText));
       const { metadata, spec } = parsed.cluster;
+      // An operator whose clusters have no gateways does not watch the Nodes.
+      if (spec.gateway !== undefined) this.refusingSlices.start();
       const last = this.#known.get(key);
       const known = last?.uid === metadata.uid ? last : undefined;
       const live = new LiveCluster(this.#tools, parsed.cluster, known?.transferFailures ?? 0);

@@ -20,7 +20,12 @@ import { LeaderElection } from '../kube/leader-election.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
 import { CERTIFICATE, OWNED_KINDS, PAXOS_CLUSTER, POD_MONITOR, SERVICE_MONITOR } from './cluster-objects.ts';
 import { PaxosClusterController } from './paxos-cluster-controller.ts';
-import { CLUSTER_PERMISSIONS, LEASE_PERMISSIONS, REPLACEMENT_PERMISSIONS } from './permissions.ts';
+import {
+  CLUSTER_PERMISSIONS,
+  LEASE_PERMISSIONS,
+  REFUSAL_PERMISSIONS,
+  REPLACEMENT_PERMISSIONS,
+} from './permissions.ts';
 
 const NAMESPACE = 'shop';
 const DEMO = { namespace: NAMESPACE, name: 'demo' };
@@ -171,8 +176,9 @@ suite('the permissions of the operator', () => {
       events.record({ regarding, type: 'Normal', reason: 'Told', action: 'Told', note: 'again and again' });
       return asked.names.has('events.k8s.io/v1 events patch');
     });
-    // `infrastructure.test.ts` checks these.
-    for (const name of permissionNames(REPLACEMENT_PERMISSIONS)) asked.names.delete(name);
+    // `infrastructure.test.ts` and `refusing-slice-controller.test.ts` check these.
+    for (const name of permissionNames([...REPLACEMENT_PERMISSIONS, ...REFUSAL_PERMISSIONS]))
+      asked.names.delete(name);
     assert.deepEqual([...asked.names].toSorted(), permissionNames(CLUSTER_PERMISSIONS).toSorted());
   });
 

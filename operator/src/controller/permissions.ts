@@ -6,6 +6,7 @@ import {
   CONFIG_MAP,
   DAEMON_SET,
   DEPLOYMENT,
+  ENDPOINT_SLICE,
   EVENT,
   LEASE,
   NAMESPACE,
@@ -81,6 +82,15 @@ export const REPLACEMENT_PERMISSIONS: readonly Permission[] = [
   { kind: NODE, verbs: ['list'] },
   // Retains the old volume until the successor votes.
   { kind: PERSISTENT_VOLUME, verbs: ['get', 'patch'] },
+];
+
+/**
+ * For refusing connections on nodes without a gateway. The administrator of a namespace can grant neither of
+ * these, and everything else works without them.
+ */
+export const REFUSAL_PERMISSIONS: readonly Permission[] = [
+  { kind: NODE, verbs: WATCHED },
+  { kind: ENDPOINT_SLICE, verbs: [...WATCHED, ...APPLIED] },
 ];
 
 /** In the namespace of the Lease. */

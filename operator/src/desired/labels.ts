@@ -11,6 +11,8 @@ export const USER_LABEL = 'paxoskv.dev/user';
 export const ARCHIVE_LABEL = 'paxoskv.dev/archive-of';
 /** On the pods of the gateways, in place of `CLUSTER_LABEL`. */
 const GATEWAY_LABEL = 'paxoskv.dev/gateway-of';
+/** On the Service that leads to the gateway of the client's node. */
+export const GATEWAY_SERVICE = { 'paxoskv.dev/service': 'gateway' } as const;
 /** On the pods and resources of shards. The value is the name of the cluster with `spec.shards`. */
 export const SHARD_OF_LABEL = 'paxoskv.dev/shard-of';
 export const SHARD_LABEL = 'paxoskv.dev/shard';

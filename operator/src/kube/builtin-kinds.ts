@@ -45,6 +45,12 @@ export const NETWORK_POLICY: Kind = {
   plural: 'networkpolicies',
   namespaced: true,
 };
+export const ENDPOINT_SLICE: Kind = {
+  apiVersion: 'discovery.k8s.io/v1',
+  kind: 'EndpointSlice',
+  plural: 'endpointslices',
+  namespaced: true,
+};
 export const LEASE: Kind = {
   apiVersion: 'coordination.k8s.io/v1',
   kind: 'Lease',

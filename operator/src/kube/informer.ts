@@ -54,6 +54,8 @@ export interface InformerOptions<T extends KubeObject> {
   readonly kind: Kind;
   /** By default, all objects of the kind. */
   readonly selection?: Selection;
+  /** Drops the fields that the cache does not need. */
+  readonly trim?: (object: Live<T>) => Live<T>;
   /** Called after each change of the cache. Must not throw. */
   readonly onChange: (change: Change<T>) => void;
   readonly observer: RuntimeObserver;
@@ -64,6 +66,7 @@ export class Informer<T extends KubeObject = KubeObject> {
   readonly #api: KubeApi;
   readonly #kind: Kind;
   readonly #selection: Selection;
+  readonly #trim: (object: Live<T>) => Live<T>;
   readonly #onChange: (change: Change<T>) => void;
   readonly #observer: RuntimeObserver;
   readonly #timing: InformerTiming;
@@ -84,6 +87,7 @@ export class Informer<T extends KubeObject = KubeObject> {
     this.#api = options.api;
     this.#kind = options.kind;
     this.#selection = options.selection ?? {};
+    this.#trim = options.trim ?? ((object) => object);
     this.#onChange = options.onChange;
     this.#observer = options.observer;
     this.#timing = options.timing ?? INFORMER_TIMING;
@@ -168,11 +172,12 @@ export class Informer<T extends KubeObject = KubeObject> {
   async #list(): Promise<void> {
     const recovering = this.#resourceVersion === undefined;
     const startedMs = performance.now();
-    const { items, resourceVersion } = await this.#api.list<T>(
-      this.#kind,
-      this.#selection,
-      this.#stop.signal,
-    );
+    const items: Live<T>[] = [];
+    let resourceVersion = '';
+    for await (const page of this.#api.pages<T>(this.#kind, this.#selection, this.#stop.signal)) {
+      for (const object of page.items) items.push(this.#trim(object));
+      resourceVersion = page.resourceVersion;
+    }
     this.#lastAnswerMs = startedMs;
     this.#listedMs = startedMs;
     this.#resourceVersion = resourceVersion;
@@ -230,7 +235,7 @@ export class Informer<T extends KubeObject = KubeObject> {
   #take(line: string): void {
     const event = watchEvent<T>(this.#kind, line);
     this.#resourceVersion = event.resourceVersion;
-    if (event.type === 'present') this.#present(event.object);
+    if (event.type === 'present') this.#present(this.#trim(event.object));
     else if (event.type === 'deleted') this.#deleted(event.object);
   }
 

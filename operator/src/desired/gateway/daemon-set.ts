@@ -12,6 +12,7 @@ import { PORTS, type PortName } from '../ports.ts';
 import { probes } from '../probes.ts';
 import { gatewayHeader } from './gateway-header.ts';
 import { gatewayTlsMounts, gatewayTlsOptions, knowsSource } from './gateway-tls.ts';
+import { lastToLeave } from './last-to-leave.ts';
 
 export const GATEWAY_PORTS: readonly PortName[] = ['redis', 'admin'];
 /** On each node, the old gateway stops only when the new one is ready. */
@@ -56,6 +57,7 @@ function template(
 ): Manifest<V1PodTemplateSpec> {
   const { name } = input.metadata;
   const inherited = inheritedMetadata(input);
+  const { lingerSeconds, annotations, tolerations } = lastToLeave(input, gateway);
   const shared = Object.entries(podTemplate(input).spec).filter(([field]) => SHARED_FIELDS.has(field));
   return {
     metadata: {
@@ -66,15 +68,16 @@ function template(
         'app.kubernetes.io/part-of': 'paxoskv',
         ...gatewayPodSelector(name),
       },
-      annotations: { ...inherited.annotations, ...gateway.pod?.annotations },
+      annotations: { ...annotations, ...inherited.annotations, ...gateway.pod?.annotations },
     },
     spec: {
       ...podBasics(input),
       ...Object.fromEntries(shared),
       serviceAccountName: gatewayName(name),
-      terminationGracePeriodSeconds: DRAIN_SECONDS + gateway.quorumTimeoutSeconds + STOP_SECONDS,
+      terminationGracePeriodSeconds:
+        lingerSeconds + DRAIN_SECONDS + gateway.quorumTimeoutSeconds + STOP_SECONDS,
       nodeSelector: { 'kubernetes.io/os': 'linux', ...gateway.nodeSelector },
-      ...ifGiven('tolerations', gateway.tolerations),
+      tolerations: [...tolerations, ...(gateway.tolerations ?? [])],
       ...ifGiven('priorityClassName', gateway.priorityClassName),
       containers: [container(input, gateway, clusterId)],
       volumes: gatewayTlsMounts(input).map(({ volume }) => volume),
@@ -106,7 +109,7 @@ function container(input: DesiredStateInput, gateway: GatewaySpec, clusterId: st
       ...gatewayTlsOptions(input),
       ...mounts.flatMap(({ options }) => options),
     ],
-    ...ifGiven('env', gateway.pod?.env),
+    env: [...lastToLeave(input, gateway).env, ...(gateway.pod?.env ?? [])],
     ports: GATEWAY_PORTS.map((name) => ({ name, containerPort: PORTS[name], protocol: 'TCP' })),
     resources: gateway.resources,
     ...probes('HTTP'),

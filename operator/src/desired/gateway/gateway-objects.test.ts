@@ -50,6 +50,22 @@ test('applications use the gateway of their node, which is replaced without a ga
   assert.equal(specOf(find('DaemonSet')).updateStrategy.rollingUpdate.maxUnavailable, 0);
 });
 
+test('a gateway outlasts the applications of its node, unless it serves external clients', () => {
+  for (const [gateway, seconds] of [
+    [{}, 120],
+    [{ lingerSeconds: 0 }, 0],
+    [{ externalService: {} }, 0],
+    [{ externalService: {}, lingerSeconds: 20 }, 20],
+  ] as const) {
+    const { metadata, spec } = specOf(find('DaemonSet', undefined, inputExample({ gateway }))).template;
+    const eviction = metadata.annotations['cluster-autoscaler.kubernetes.io/enable-ds-eviction'];
+    assert.equal(eviction, seconds > 0 ? 'false' : undefined);
+    assert.equal(JSON.stringify(spec.tolerations).includes('"karpenter.sh/disrupted"'), seconds > 0);
+    assert.equal(spec.terminationGracePeriodSeconds, seconds + 50);
+    assert.doesNotMatch(spec.containers[0].args.join(), /linger|successor/, 'the image may be that of 0.4.0');
+  }
+});
+
 test('gateways mount no Secret with a key of the replicas, and check client certificates', () => {
   const pod = JSON.stringify(specOf(find('DaemonSet')).template);
   assert.deepEqual(pod.match(/(?<="secretName":")[^"]+/g), [

@@ -4,7 +4,7 @@ import { withAppProtocols } from '../app-protocols.ts';
 import { connectionEntries, secretOf } from '../auth-secret.ts';
 import { serviceFor } from '../client-service.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
-import { gatewayPodSelector } from '../labels.ts';
+import { GATEWAY_SERVICE, gatewayPodSelector } from '../labels.ts';
 import { managedTlsSecret } from '../managed-tls-secrets.ts';
 import { clusterRelabelings, monitorKind, monitorSpec } from '../monitor.ts';
 import {
@@ -69,7 +69,7 @@ export function optionalGatewayObjects(input: DesiredStateInput): ObjectHeader[]
 
 function service(input: DesiredStateInput): Owned<V1Service> {
   return {
-    ...gatewayHeader(input, 'Service', { labels: { 'paxoskv.dev/service': 'gateway' } }),
+    ...gatewayHeader(input, 'Service', { labels: GATEWAY_SERVICE }),
     spec: {
       type: 'ClusterIP',
       // A gateway on another node could fail while the application lives.
@@ -98,14 +98,17 @@ function externalService(input: DesiredStateInput): Owned<V1Service> | undefined
 }
 
 function policy(input: DesiredStateInput): Owned<V1NetworkPolicy> {
+  const podSelector = { matchLabels: gatewayPodSelector(input.metadata.name) };
   return {
     ...gatewayHeader(input, 'NetworkPolicy'),
     spec: {
-      podSelector: { matchLabels: gatewayPodSelector(input.metadata.name) },
+      podSelector,
       policyTypes: ['Ingress'],
       ingress: [
         ...allow(input.spec.networkPolicy.clients, ['redis']),
         ...allow(adminPeers(input), ['admin']),
+        // A stopping gateway asks whether its successor is ready.
+        ...allow([{ podSelector }], ['admin']),
       ],
     },
   };

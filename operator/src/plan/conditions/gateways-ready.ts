@@ -1,13 +1,20 @@
+import { counted } from '../../../../node/lib/counted.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
 import type { Observed } from '../observed.ts';
+
+const CANNOT_REFUSE =
+  'Connections from a node without a ready gateway hang, because the operator may not watch Nodes and ' +
+  'EndpointSlices: set rbac.refuseWithoutGateway=true in its chart';
 
 /**
  * Whether every selected node has a ready gateway with the current settings. It affects no other condition,
  * because it changes whenever a node joins.
  */
 export function gatewaysReady({ observed }: ClusterState): Condition {
-  return { type: 'GatewaysReady', ...findingOf(observed) };
+  const finding = findingOf(observed);
+  const warning = observed.gateways?.mayRefuse === false ? `. ${CANNOT_REFUSE}` : '';
+  return { type: 'GatewaysReady', ...finding, message: finding.message + warning };
 }
 
 function findingOf({ gateways, spec, name }: Observed): Omit<Condition, 'type'> {
@@ -24,7 +31,7 @@ function findingOf({ gateways, spec, name }: Observed): Omit<Condition, 'type'> 
       reason: 'GatewaysUpdating',
       message: `the DaemonSet ${name}-gateway does not have the current settings yet`,
     };
-  if (nodes === 0)
+  if (nodes + gateways.misscheduledNodes === 0)
     return {
       status: 'False',
       reason: 'NoGatewayNodes',
@@ -41,6 +48,15 @@ function findingOf({ gateways, spec, name }: Observed): Omit<Condition, 'type'> 
       status: 'False',
       reason: 'GatewaysUpdating',
       message: `${updatedNodes} of ${nodes} nodes have a gateway with the current settings. ${advice}`,
+    };
+  if (gateways.misscheduledNodes > 0)
+    return {
+      status: 'False',
+      reason: 'GatewaysMisscheduled',
+      message:
+        `Kubernetes does not update or replace the gateway on ${counted(gateways.misscheduledNodes, 'node')} ` +
+        'with a taint that it does not tolerate: add the taint to spec.gateway.tolerations, or move the ' +
+        'applications and then delete that gateway',
     };
   return { status: 'True', reason: 'Serving', message: 'every selected node has a ready gateway' };
 }

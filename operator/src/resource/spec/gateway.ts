@@ -9,6 +9,8 @@ import type { TLS } from './tls.ts';
 
 /** A stopping gateway may wait this long too, which delays the shutdown of its node. */
 const QUORUM_TIMEOUT_SECONDS_MAX = 600;
+/** The limit of the gateway's `--linger-time`. */
+const LINGER_SECONDS_MAX = 3_600;
 
 const EXTERNAL_SERVICE = record(
   'Creates the Service <name>-gateway-external, through which Redis clients outside Kubernetes reach the gateways, and so all shards.',
@@ -48,6 +50,12 @@ export const GATEWAY = record(
         max: QUORUM_TIMEOUT_SECONDS_MAX,
       }),
       30,
+    ),
+    lingerSeconds: optional(
+      integer(
+        'How long a stopping gateway without a successor keeps serving applications. With 0, autoscalers may also evict it. The default is 120, or 0 with externalService.',
+        { min: 0, max: LINGER_SECONDS_MAX },
+      ),
     ),
     pod: optional({ ...POD, meaning: 'Additions to the pods of the gateways.' }),
     externalService: optional(EXTERNAL_SERVICE),
