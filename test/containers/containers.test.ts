@@ -1,21 +1,29 @@
-/** Runs the steps of docs/start/containers.md, with `docker` and a prebuilt image. */
+/**
+ * Runs the steps of docs/start/containers.md, with `docker`. It builds the image unless `PAXOSKV_IMAGE` names
+ * one.
+ */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import path from 'node:path';
-import { test } from 'node:test';
+import { before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Client } from '../../node/client/client.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { NODE_IMAGE } from '../../operator/src/resource/release.ts';
 
 const IMAGE = process.env['PAXOSKV_IMAGE'] ?? NODE_IMAGE;
+const BUILD_MS = 900_000;
 const NAME = `paxoskv-test-${process.pid}`;
 const COMPOSE = `compose --project-name ${NAME} --file deploy/compose.yaml --file test/containers/without-ports.yaml`;
 
-async function docker(words: string): Promise<string> {
-  const options = { cwd: path.join(import.meta.dirname, '../..'), timeout: 120_000 };
+async function docker(words: string, timeout = 120_000): Promise<string> {
+  const options = { cwd: path.join(import.meta.dirname, '../..'), timeout };
   return (await promisify(execFile)('docker', words.split(' '), options)).stdout.trim();
 }
+
+before(async () => {
+  if (process.env['PAXOSKV_IMAGE'] === undefined) await docker('buildx bake --load node', BUILD_MS);
+});
 
 test('the image serves a published port, stops with 0, and a new container finds the data in the volume', async (t) => {
   t.after(() => docker(`volume rm ${NAME}`));

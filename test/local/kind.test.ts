@@ -33,6 +33,9 @@ function laptop(t: TestContext, cases = '') {
         'kind create'*) cat "$8" >>"$HOME/calls" ;;
         'docker build'*) echo "$3" >>"$HOME/images" ;;
         'docker image inspect'*) grep -qx "$3" "$HOME/images" ;;
+        *' --insert '*) touch "$HOME/$8" ;;
+        *' --check '*) test -f "$HOME/$8" ;;
+        *' --delete '*) rm "$HOME/$8" ;;
         'kubectl apply'*) echo 'no API server' >&2; exit 1 ;;
       esac`;
     writeFileSync(path.join(home, program), script, { mode: 0o755 });
@@ -120,6 +123,20 @@ test('a node goes silent before it is killed, and only workers can fail', async 
   assert.equal(calls(), '');
   await run(KIND, 'node', 'kill', 'paxoskv-e2e-worker2');
   assert.match(calls(), /--insert POSTROUTING.*DROP.*\ndocker kill paxoskv-e2e-worker2/);
+});
+
+test('repeating an isolation or its end has no effect', async (t) => {
+  const { run, calls } = laptop(t);
+  for (const verb of ['isolate', 'isolate', 'rejoin', 'rejoin'])
+    assert.equal((await run(KIND, 'node', verb, 'paxoskv-e2e-worker')).code, 0);
+  assert.deepEqual(calls().match(/--(?:insert|delete)/g), ['--insert', '--insert', '--delete', '--delete']);
+});
+
+test('a killed worker is started before it gets an image', async (t) => {
+  const { run, calls } = laptop(t, `'docker ps'*) echo paxoskv-e2e-worker3 ;; *' ctr version') ;;`);
+  await run(KIND, 'up');
+  assert.equal((await run(KIND, 'build', 'paxoskv/node:e2e', 'Dockerfile.node', '.')).code, 0);
+  assert.match(calls(), /docker start paxoskv-e2e-worker3[^]*kind load/);
 });
 
 test('nodes and images have the native platform, whatever the default of the user is', async (t) => {
