@@ -10,6 +10,8 @@ import { story, type World } from './testing/story.ts';
 /** The time that the manual promises. */
 const FAILOVER_MS = 2_000;
 const BACK_MS = 180_000;
+/** An old gateway that missed its successor would linger for longer than this. */
+const UPDATE_MS = 100_000;
 
 interface Scene extends World {
   readonly cluster: Cluster;
@@ -64,12 +66,13 @@ async function cutPower(scene: Scene): Promise<void> {
   assert.ok(waitMs <= FAILOVER_MS, `an application waited ${waitMs} ms`);
 }
 
-/** Every replica gets a new address. */
+/** Every replica gets a new address, which the name servers may not return for 30 s. */
 async function restartReplicas(scene: Scene): Promise<void> {
-  await longestWaitMs(scene, async () => {
+  const waitMs = await longestWaitMs(scene, async () => {
     await scene.cluster.patch({ pod: { annotations: { restarted: 'once' } } });
     await scene.cluster.healthy(BACK_MS);
   });
+  assert.ok(waitMs <= FAILOVER_MS, `an application waited ${waitMs} ms`);
 }
 
 /** Also asserts that the applications notice nothing else. */
@@ -88,7 +91,7 @@ async function longestWaitMs(
 async function updateGateways({ cluster, viaNode, viaSidecar, log }: Scene): Promise<void> {
   await viaNode.mark();
   await cluster.patch({ gateway: { quorumTimeoutSeconds: 40 } });
-  await cluster.gatewaysReady(BACK_MS);
+  await cluster.gatewaysReady(UPDATE_MS);
   const report = await viaNode.assertExact();
   log(JSON.stringify(report));
   assert.equal(report.closedConnections, 2, 'each of the two clients reconnects once');

@@ -36,6 +36,7 @@ story(
     const [load, connector] = await Promise.all([world.load(cluster), startConnector(cluster)]);
     const scene = { ...world, cluster, connector };
     const { context } = world;
+    context.beforeEach(() => allServe(scene));
     await context.test('each node is drained', () => drainEachNode(scene));
     await context.test('a replica is cut off from its peers only', () => cutOffLeader(scene));
     await context.test('a node loses power', () => killFollower(scene));
@@ -79,8 +80,11 @@ async function cutOffLeader(scene: Scene): Promise<void> {
   const leader = await scene.cluster.leader();
   const peers = (await scene.cluster.pods()).filter(({ metadata }) => metadata.name !== leader);
   const partition = await preparePartition(scene.namespace, leader, peers);
-  await assertRerouted(scene, leader, REROUTED_MS, () => partition.begin());
-  await partition.end();
+  try {
+    await assertRerouted(scene, leader, REROUTED_MS, () => partition.begin());
+  } finally {
+    await partition.end();
+  }
   await allServe(scene);
 }
 

@@ -6,6 +6,7 @@ import { untilTrue } from './waiting.ts';
 
 const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
 export const ZONE = 'topology.kubernetes.io/zone';
+export const TAINT = 'paxoskv.dev/e2e';
 const RECOVERY_MS = 120_000;
 
 /** The fields of a pod's spec that keep the pod away from the workers, and therefore from their faults. */
@@ -31,6 +32,7 @@ export class Nodes {
   readonly workers: string[];
   readonly #original: readonly Node[];
   readonly #killed = new Set<string>();
+  readonly #tainted = new Set<string>();
   readonly #isolated = new Set<string>();
 
   private constructor(original: readonly Node[]) {
@@ -76,6 +78,17 @@ export class Nodes {
     await mustKubectl(['label', 'nodes', ...this.workers, `${ZONE}-`]);
   }
 
+  /** The node keeps its pods, but gets no new ones, not even those of a DaemonSet. */
+  async taint(name: string): Promise<void> {
+    await mustKubectl(['taint', '--overwrite', 'node', name, `${TAINT}:NoSchedule`]);
+    this.#tainted.add(name);
+  }
+
+  async untaint(name: string): Promise<void> {
+    await mustKubectl(['taint', 'node', name, `${TAINT}-`]);
+    this.#tainted.delete(name);
+  }
+
   async cordon(name: string): Promise<void> {
     await mustKubectl(['cordon', name]);
   }
@@ -96,6 +109,7 @@ export class Nodes {
     for (const name of this.#killed) await this.start(name);
     for (const name of this.#isolated) await this.rejoin(name);
     await this.#untilAll('are registered', () => true);
+    for (const name of this.#tainted) await this.untaint(name);
     await mustKubectl(['uncordon', ...this.workers]);
     for (const { metadata } of this.#original) {
       const zone = metadata.labels?.[ZONE];

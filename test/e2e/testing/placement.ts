@@ -22,12 +22,13 @@ export interface Replica {
 export async function installOperator(
   { operator, namespace, context }: World,
   replaceMembers: boolean,
+  rbac: object = {},
 ): Promise<void> {
   const role = `paxoskv-operator-${namespace.name}-replacement`;
   context.after(() => mustKubectl(['delete', 'clusterrole,clusterrolebinding', role, '--ignore-not-found']));
   await operator.install(PRESENT, {
     ...ON_CONTROL_PLANE,
-    rbac: { aggregateClusterRoles: false, replaceMembers },
+    rbac: { aggregateClusterRoles: false, replaceMembers, ...rbac },
   });
 }
 

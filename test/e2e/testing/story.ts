@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
 import { THOROUGH } from '../../../node/src/testing/thorough.ts';
 import { applyDefinition, mustKubectl, NO_CLUSTER, useTestCluster } from '../../crd/api-server.ts';
+import { hasFailed } from '../../testing/has-failed.ts';
 import { Cluster } from './cluster.ts';
 import { printEvidence } from './evidence.ts';
 import { NODE_IMAGE } from '../images.ts';
@@ -69,6 +70,12 @@ export function story(
       console.log(`  ${((performance.now() - startedAt) / 1_000).toFixed(1).padStart(6)} s  ${line}`);
     };
     await inNewNamespace(workers > 0 ? ON_CONTROL_PLANE : {}, async (namespace) => {
+      // A subtest that fails does not throw, and its faults must not make the next one fail.
+      context.afterEach(async (subtest) => {
+        if (!hasFailed(subtest)) return;
+        await printEvidence(namespace.name);
+        await nodes.restore();
+      });
       const operator = new Operator(namespace, operators);
       if (installed) {
         await operator.install();
