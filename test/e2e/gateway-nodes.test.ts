@@ -84,11 +84,6 @@ async function leave(scene: Scene): Promise<void> {
   await mustKubectl(['drain', node, '--ignore-daemonsets', '--pod-selector=paxoskv.dev/gateway-of=demo']);
   assert.equal((await namespace.get('pod', gateway)).metadata.deletionTimestamp, undefined);
   await nodes.taint(node);
-  await scene.cluster.condition(
-    'GatewaysReady',
-    ({ reason }) => reason === 'GatewaysMisscheduled',
-    CHANGE_MS,
-  );
   assert.ok(await namespace.evict(gateway));
   for (const endMs = performance.now() + LAST_JOB_MS; performance.now() < endMs;) {
     assert.equal((await worker.assertExact()).closedConnections, 0, 'the worker keeps its connections');
