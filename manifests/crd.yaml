@@ -4433,6 +4433,42 @@ spec:
                       type: string
                       format: date-time
                       maxLength: 40
+                spreadAttempts:
+                  description: The moves that have not improved the spread so far. The operator does not repeat them.
+                  type: array
+                  maxItems: 2
+                  x-kubernetes-list-type: atomic
+                  items:
+                    description: A move, and the spread before it.
+                    type: object
+                    required:
+                      - scope
+                      - replicaId
+                      - inside
+                      - outside
+                    properties:
+                      scope:
+                        description: What held a quorum.
+                        type: string
+                        enum:
+                          - node
+                          - zone
+                      replicaId:
+                        description: The id of the replaced member.
+                        type: string
+                        maxLength: 12
+                      inside:
+                        description: The number of voters on that node or in that zone.
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
+                      outside:
+                        description: The number of other voters.
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
                 replacesByDefault:
                   description: Whether spec.replacement.automatic defaults to true for this cluster.
                   type: boolean

@@ -8,9 +8,9 @@ interface WorldNode {
   full?: boolean;
 }
 
-/** The nodes `a` and `A` share a zone. */
+/** The nodes `a`, `A`, `ä` and `Ä` share a zone. */
 function zoneOf(node: string | undefined): string | undefined {
-  return node?.toLowerCase();
+  return node?.toLowerCase().normalize('NFD')[0];
 }
 
 export class WorldNodes {
@@ -19,6 +19,10 @@ export class WorldNodes {
   readonly #volumes = new Map<string, ReclaimableVolume>();
   /** Whether a volume stays on the node of its first pod. */
   localVolumes = true;
+  /** The letters of the zones that the StorageClass allows, which the operator cannot see. */
+  volumeZones: string | undefined;
+  /** A node that the operator's cached list lacks. */
+  unlisted: string | undefined;
   forbidden = false;
   /** Whether volumes are provisioned dynamically. */
   provisions = true;
@@ -35,6 +39,7 @@ export class WorldNodes {
     return [...this.byName]
       .flatMap(([name, { full }]) => (full === true || this.isDown(name) ? [] : [name]))
       .filter((name) => !this.localVolumes || name === (volumeNode ?? name))
+      .filter((name) => this.volumeZones?.includes(zoneOf(name) ?? '') ?? true)
       .toSorted((left, right) => load(left) - load(right))[0];
   }
 
@@ -54,12 +59,14 @@ export class WorldNodes {
     if (this.forbidden) return { forbidden: true };
     return {
       forbidden: false,
-      nodes: [...this.byName].map(([name, { readySinceMs }]) => ({
-        name,
-        zone: zoneOf(name),
-        readySinceMs,
-        eligible: true,
-      })),
+      nodes: [...this.byName]
+        .filter(([name]) => name !== this.unlisted)
+        .map(([name, { readySinceMs }]) => ({
+          name,
+          zone: zoneOf(name),
+          readySinceMs,
+          eligible: true,
+        })),
       volume: volume === undefined ? undefined : this.volume(volume),
     };
   }

@@ -3,12 +3,14 @@ import assert from 'node:assert/strict';
 import { mustKubectl } from '../crd/api-server.ts';
 import { NODE_IMAGE } from './images.ts';
 import { Cluster } from './testing/cluster.ts';
+import type { KubeObject } from './testing/kube.ts';
 import { ZONE } from './testing/nodes.ts';
-import { installOperator, nodesOf, QUICK_REPLACEMENT, REPLACED_MS } from './testing/placement.ts';
+import { installOperator, nodesOf, QUICK_REPLACEMENT, REPLACED_MS, replicaOn } from './testing/placement.ts';
 import { SMALL_SPEC, story, type World } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
 
 const OPTIONS = { workers: 3, installed: false };
+const DEFAULT_CLASS = 'storageclass.kubernetes.io/is-default-class';
 
 /** Reserves most of a node's memory and processors, so that the scheduler prefers the other nodes. */
 async function occupy({ namespace }: World, nodeName: string): Promise<void> {
@@ -98,6 +100,67 @@ story(
     world.log(`the replicas are spread: ${JSON.stringify(await load.measurements())}`);
     await load.assertNoOutage();
     world.log(await load.assertNothingLost());
+  },
+  OPTIONS,
+);
+
+/** Creates or changes a copy of the default StorageClass that has volumes only in these zones. */
+async function allowZones({ namespace }: World, name: string, zones: readonly string[]): Promise<void> {
+  const { items } = JSON.parse(await mustKubectl(['get', 'storageclass', '-o', 'json'])) as {
+    items: (KubeObject & { provisioner: string; parameters?: object })[];
+  };
+  const { provisioner, parameters } =
+    items.find(({ metadata }) => metadata.annotations?.[DEFAULT_CLASS] === 'true') ??
+    assert.fail('there is no default StorageClass');
+  await mustKubectl(['delete', 'storageclass', name, '--ignore-not-found']);
+  await namespace.apply({
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name },
+    provisioner,
+    parameters,
+    volumeBindingMode: 'WaitForFirstConsumer',
+    allowedTopologies: [{ matchLabelExpressions: [{ key: ZONE, values: zones }] }],
+  });
+}
+
+story(
+  'with a StorageClass for one zone, the operator gives up after one move, until a user asks again',
+  async (world) => {
+    const zones = world.nodes.workers.map((_, index) => `zone-${index}`);
+    for (const [index, node] of world.nodes.workers.entries())
+      await mustKubectl(['label', '--overwrite', 'node', node, `${ZONE}=${zones[index]}`]);
+    const storageClassName = world.namespace.name;
+    world.context.after(() =>
+      mustKubectl(['delete', 'storageclass', storageClassName, '--ignore-not-found']),
+    );
+    await allowZones(world, storageClassName, zones.slice(0, 1));
+    await installOperator(world, true);
+    const storage = { ...SMALL_SPEC.storage, storageClassName };
+    const cluster = await world.createCluster(3, { ...QUICK_REPLACEMENT, storage });
+    await cluster.condition(
+      'MembersSpread',
+      ({ message }) => message.includes('did not improve'),
+      2 * REPLACED_MS,
+    );
+    await cluster.healthy(REPLACED_MS);
+    assert.equal((await nodesOf(cluster)).size, 1);
+
+    await allowZones(world, storageClassName, zones);
+    const { id } = await replicaOn(cluster, world.nodes.workers[0] ?? '');
+    await mustKubectl([
+      '-n',
+      world.namespace.name,
+      'annotate',
+      'pxc',
+      cluster.name,
+      `paxoskv.dev/replace-member=${id}`,
+    ]);
+    await untilTrue('each replica has a node', 3 * REPLACED_MS, async () => {
+      const nodes = await nodesOf(cluster);
+      return nodes.size === 3 && !nodes.has(undefined);
+    });
+    await cluster.healthy(REPLACED_MS);
   },
   OPTIONS,
 );

@@ -2,85 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runStep } from '../../testing/scenario-steps.ts';
-import {
-  CALM,
-  Conflict,
-  Died,
-  type ReconcileOptions,
-  SimulatedOperator,
-} from '../../testing/simulated-operator.ts';
-import { World } from '../../testing/world.ts';
+import { DELAY_MS, Scene } from '../../testing/node-scene.ts';
 import { decide } from '../plan/decide.ts';
-
-const DELAY_MS = 600_000;
-
-class Scene {
-  readonly world: World;
-  readonly operator: SimulatedOperator;
-  options: ReconcileOptions = CALM;
-
-  constructor(replicas: number) {
-    this.world = new World({ replicas, paused: false, image: 'good-1', retainsWhenScaled: false });
-    this.operator = new SimulatedOperator(this.world);
-  }
-
-  /** The nodes are named by the letters of `nodes`. With `abc`, demo-0 leads on a, and demo-2 runs on c. */
-  static async on(nodes: string, replicas = 3): Promise<Scene> {
-    const scene = new Scene(replicas);
-    for (const node of nodes) scene.power(node, true);
-    await scene.run(12);
-    scene.world.write(500);
-    return scene;
-  }
-
-  power(node: string, isOn: boolean): void {
-    const { nodes, pods, nowMs } = this.world;
-    nodes.byName.set(node, { readySinceMs: isOn ? nowMs : undefined });
-    for (const pod of pods.values())
-      if (pod.node === node) Object.assign(pod, { frozen: !isOn, hidden: !isOn });
-  }
-
-  async run(rounds: number, isDone = (): boolean => false): Promise<void> {
-    for (let round = 0; round < rounds && !isDone(); round += 1) {
-      this.world.step();
-      this.operator.takePicture();
-      try {
-        await this.operator.reconcile(this.options);
-      } catch (error) {
-        if (!(error instanceof Died || error instanceof Conflict)) throw error;
-      }
-      assert.deepEqual(this.world.violations, []);
-    }
-  }
-
-  /** Lets the operator notice the current state, skips some time, and lets it act. */
-  async after(ms: number, isDone?: () => boolean): Promise<void> {
-    await this.run(6);
-    this.world.nowMs += ms;
-    await this.run(80, isDone);
-  }
-
-  condition(type: string): string {
-    const found = this.world.status.conditions.find((each) => each.type === type);
-    return `${found?.status} ${found?.reason}: ${found?.message}`;
-  }
-
-  get started(): number {
-    return this.operator.events.filter(({ reason }) => reason === 'ReplacingMember').length;
-  }
-
-  assertHealthyOn(nodes: string): void {
-    assert.match(this.condition('Ready'), /^True Serving/);
-    assert.equal(
-      this.world.status.members
-        .map(({ node = '' }) => node)
-        .toSorted()
-        .join(''),
-      nodes,
-    );
-    assert.deepEqual(this.world.nodes.retained, []);
-  }
-}
 
 for (const volumes of ['local', 'network'])
   for (const node of ['present', 'deleted'])
@@ -222,44 +145,6 @@ test('the old volume stays retained after a second failure and a recovery', asyn
   await scene.run(80);
   assert.match(scene.condition('Ready'), /^True/);
   assert.deepEqual(world.nodes.retained, [world.status.replacement?.volume]);
-});
-
-test('a cluster on one node is ready, reports the risk, and spreads as far as the nodes allow', async () => {
-  const scene = await Scene.on('a');
-  await scene.after(DELAY_MS);
-  scene.assertHealthyOn('aaa');
-  assert.match(scene.condition('MembersSpread'), /^False QuorumOnOneNode: the node a holds/);
-  for (const [node, nodes] of [
-    ['b', 'aab'],
-    ['c', 'abc'],
-  ] as const) {
-    scene.power(node, true);
-    await scene.after(DELAY_MS);
-    await scene.after(DELAY_MS);
-    scene.assertHealthyOn(nodes);
-  }
-  assert.equal(scene.started, 2);
-  assert.match(scene.condition('MembersSpread'), /^True/);
-});
-
-test('a move that did not help is not repeated until another node appears', async () => {
-  const scene = await Scene.on('ab');
-  scene.world.nodes.byName.set('c', { readySinceMs: 0, full: true });
-  for (let count = 0; count < 3; count += 1) await scene.after(DELAY_MS);
-  assert.equal(scene.started, 1);
-  scene.power('d', true);
-  await scene.after(DELAY_MS);
-  scene.assertHealthyOn('abd');
-});
-
-test('a quorum leaves its zone when a third zone is available', async () => {
-  const scene = await Scene.on('abA');
-  assert.match(scene.condition('MembersSpread'), /^True/);
-  scene.power('c', true);
-  await scene.run(2);
-  assert.match(scene.condition('MembersSpread'), /^False QuorumInOneZone: the zone a holds/);
-  await scene.after(DELAY_MS);
-  scene.assertHealthyOn('abc');
 });
 
 test('a member with a static volume is replaced only on request', async () => {

@@ -8,7 +8,7 @@ import type { ArchiveStatus } from '../../../node/lib/admin-api/archive-status.t
 import type { ReplicationStatus } from '../../../node/lib/admin-api/replication.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { GatewayStatus } from '../resource/status/gateway.ts';
-import type { ReplacementStatus } from '../resource/status/replacement.ts';
+import type { ReplacementStatus, SpreadAttempt } from '../resource/status/replacement.ts';
 import type { SettingsStatus } from '../resource/status/settings.ts';
 import type { StandbyStatus } from '../resource/status/standby.ts';
 import type { TlsStatus } from '../resource/status/tls.ts';
@@ -421,6 +421,8 @@ export interface RecordedStatus {
   readonly recovery: RecoveryLatch | undefined;
   readonly refusedRecovery: RefusedRecovery | undefined;
   readonly replacement?: ReplacementLatch;
+  /** Stays an empty list after a successful move, to tell that move from one by release 0.4.0. */
+  readonly spreadAttempts?: readonly SpreadAttempt[];
   readonly replacesByDefault?: boolean;
   readonly leader: string | undefined;
   readonly members: readonly RecordedMember[];

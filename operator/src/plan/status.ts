@@ -8,6 +8,7 @@ import type { Observed, RecordedCondition, RecordedMember, RecordedStatus } from
 import { ordinalOf } from './observed.ts';
 import type { Plan, ClusterState } from './cluster-state.ts';
 import { podFailuresOf } from './pod-trouble.ts';
+import { spreadAttemptsOf } from './replacement/moves.ts';
 import { replacesByDefault } from './replacement/policy.ts';
 import { nodeOf, unreachableSinceMs } from './replacement/unreachable.ts';
 import { standbyStatusOf } from './standby/standby-status.ts';
@@ -36,7 +37,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
   return {
     observedGeneration: generation,
     ...latchesOf(state, plan),
-    ...replacementOf(observed, plan),
+    ...replacementOf(state, plan),
     leader: view?.leaderPod,
     members:
       view === undefined
@@ -83,13 +84,15 @@ function latchesOf({ observed, clusterId }: ClusterState, { step, waiting }: Pla
 }
 
 function replacementOf(
-  observed: Observed,
+  { observed, view }: ClusterState,
   { step }: Plan,
-): Pick<RecordedStatus, 'replacement' | 'replacesByDefault'> {
+): Pick<RecordedStatus, 'replacement' | 'spreadAttempts' | 'replacesByDefault'> {
   const intent = step?.actions.find((action) => action.kind === 'recordReplacement');
   const replacement = intent?.latch ?? observed.status.replacement;
+  const spreadAttempts = spreadAttemptsOf(observed, view, replacement);
   return {
     ...(replacement === undefined ? {} : { replacement }),
+    ...(spreadAttempts === undefined ? {} : { spreadAttempts }),
     ...(replacesByDefault(observed) ? { replacesByDefault: true } : {}),
   };
 }

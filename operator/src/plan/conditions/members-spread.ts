@@ -1,8 +1,10 @@
 import type { ClusterState } from '../cluster-state.ts';
-import { memberName } from '../cluster-view.ts';
+import { type ClusterView, memberName } from '../cluster-view.ts';
 import type { Condition } from '../decision.ts';
-import { crowdOf } from '../replacement/crowding.ts';
-import { delaySeconds, manualRemedy } from '../replacement/policy.ts';
+import type { Observed } from '../observed.ts';
+import { type Crowd, crowdOf } from '../replacement/crowding.ts';
+import { hasFailedMove } from '../replacement/moves.ts';
+import { delaySeconds, manualRemedy, replaceCommand } from '../replacement/policy.ts';
 
 /** Whether the quorum survives the loss of any one node or zone. */
 export function membersSpread({ observed, view }: ClusterState): Condition {
@@ -27,16 +29,27 @@ export function membersSpread({ observed, view }: ClusterState): Condition {
   const names = crowd.voters.map((voter) => memberName(voter, observed.name)).toSorted();
   const pod = memberName(crowd.surplus, observed.name);
   const { scope, domain } = crowd;
-  // With the earlier spreading, the successor could land on the same node.
-  const remedy =
-    observed.earlierSpreading === true
-      ? 'Set spec.replacement.automatic to true, which also updates how the pods are spread'
-      : (manualRemedy(pod, observed) ??
-        `The operator moves it when a suitable node has been ready for ${delaySeconds(observed)} s`);
   return {
     type,
     status: 'False',
     reason: scope === 'node' ? 'QuorumOnOneNode' : 'QuorumInOneZone',
-    message: `the ${scope} ${domain} holds a quorum (${names.join(', ')}), so the cluster stops if that ${scope} fails. ${pod} needs another ${scope}. ${remedy}`,
+    message: `the ${scope} ${domain} holds a quorum (${names.join(', ')}), so the cluster stops if that ${scope} fails. ${pod} needs another ${scope}. ${remedyOf(crowd, observed, view)}`,
   };
+}
+
+function remedyOf(crowd: Crowd, observed: Observed, view: ClusterView): string {
+  const pod = memberName(crowd.surplus, observed.name);
+  // With the earlier spreading, the successor could land on the same node.
+  if (observed.earlierSpreading === true)
+    return 'Set spec.replacement.automatic to true, which also updates how the pods are spread';
+  if (hasFailedMove(crowd.scope, observed, view))
+    return (
+      'Replacing a member did not improve the spread, so the operator does not try again. Check that the ' +
+      `StorageClass (allowedTopologies, volumeBindingMode) and spec.scheduling allow another ${crowd.scope}, ` +
+      `and that it has room for the pod and its volume. Then run "${replaceCommand(pod, observed)}"`
+    );
+  return (
+    manualRemedy(pod, observed) ??
+    `The operator moves it when a suitable node has been ready for ${delaySeconds(observed)} s`
+  );
 }

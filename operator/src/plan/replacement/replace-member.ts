@@ -21,7 +21,7 @@ import {
   ordinalOf,
   type ReplacementLatch,
 } from '../observed.ts';
-import { memberToMove } from './crowding.ts';
+import { crowdToReduce } from './moves.ts';
 import { hasLasted, isAutomatic, isProvisioned, permissionRemedy } from './policy.ts';
 import { isNodeDown, nodeOf, unreachableSinceMs } from './unreachable.ts';
 
@@ -58,7 +58,7 @@ function causeOf(
     return undefined;
   if (!isProvisioned(member.pod.name, observed)) return undefined;
   if (hasLasted(unreachableSinceMs(member, observed, view), observed)) return 'Unreachable';
-  return member === memberToMove(observed, view) ? 'Spreading' : undefined;
+  return member === crowdToReduce(observed, view)?.surplus ? 'Spreading' : undefined;
 }
 
 function begin(member: Member, observed: Observed, view: ClusterView): Step | undefined {

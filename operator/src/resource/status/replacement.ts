@@ -2,7 +2,7 @@
  * The intent to replace a member. The operator records it before it acts, so that it can resume after a
  * crash.
  */
-import { choice, record, required, text, time, type ValueOf } from '../schema/description.ts';
+import { choice, integer, list, record, required, text, time, type ValueOf } from '../schema/description.ts';
 
 /** The reason of the conditions while a replacement is due, but the operator lacks the permissions for it. */
 export const REPLACEMENT_FORBIDDEN = 'ReplacementForbidden';
@@ -21,3 +21,19 @@ export const REPLACEMENT_STATUS = record('The current or most recent replacement
 });
 
 export type ReplacementStatus = ValueOf<typeof REPLACEMENT_STATUS>;
+
+export const SPREAD_SCOPES = ['node', 'zone'] as const;
+const COUNT = { min: 0, max: 2 ** 31 - 1 };
+
+export const SPREAD_ATTEMPTS = list(
+  'The moves that have not improved the spread so far. The operator does not repeat them.',
+  record('A move, and the spread before it.', {
+    scope: required(choice('What held a quorum.', SPREAD_SCOPES)),
+    replicaId: required(text('The id of the replaced member.', { charactersMax: 12 })),
+    inside: required(integer('The number of voters on that node or in that zone.', COUNT)),
+    outside: required(integer('The number of other voters.', COUNT)),
+  }),
+  { itemsMax: SPREAD_SCOPES.length },
+);
+
+export type SpreadAttempt = ValueOf<typeof SPREAD_ATTEMPTS>[number];

@@ -15,7 +15,7 @@ import { BACKUP_STATUS, RESTORE_STATUS } from './backup.ts';
 import { CONDITION, type Condition } from './conditions.ts';
 import { GATEWAY_STATUS } from './gateway.ts';
 import { POD_FAILURES } from './pod-failures.ts';
-import { REPLACEMENT_STATUS } from './replacement.ts';
+import { REPLACEMENT_STATUS, SPREAD_ATTEMPTS } from './replacement.ts';
 import { SETTINGS_STATUS } from './settings.ts';
 import { SHARDS_STATUS } from './shards.ts';
 import { STANDBY_STATUS } from './standby.ts';
@@ -114,6 +114,7 @@ export const STATUS = record(
       ),
     ),
     replacement: optional(REPLACEMENT_STATUS),
+    spreadAttempts: optional(SPREAD_ATTEMPTS),
     replacesByDefault: optional(
       boolean('Whether spec.replacement.automatic defaults to true for this cluster.'),
     ),

@@ -1,0 +1,108 @@
+/**
+ * Decides whether to move a member out of a crowd. The scheduler may put the successor in the same place, for
+ * reasons that the operator cannot see, such as full nodes or the zones of a StorageClass. So the status
+ * records each attempt before it starts, and the record prevents another until the spread has improved.
+ */
+import { SPREAD_SCOPES, type SpreadAttempt } from '../../resource/status/replacement.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import type { Observed, ObservedNode, ReplacementLatch } from '../observed.ts';
+import { type Crowd, crowdIn, crowdOf, domainOf, knownNodes } from './crowding.ts';
+import { hasLasted } from './policy.ts';
+
+type Attempts = readonly SpreadAttempt[] | undefined;
+
+/** Returns the crowd whose surplus member should move now. */
+export function crowdToReduce(observed: Observed, view: ClusterView): Crowd | undefined {
+  const crowd = crowdOf(observed, view);
+  const spread = observed.status.conditions.find(({ type }) => type === 'MembersSpread');
+  if (crowd === undefined || spread?.status !== 'False') return undefined;
+  if (!hasLasted(spread.sinceMs, observed) || !isAtRest(observed, view)) return undefined;
+  if (!isPlacementKnown(observed, view) || hasFailedMove(crowd.scope, observed, view)) return undefined;
+  const occupied = observed.pods.map(({ node }) => domainOf(crowd.scope, node, observed));
+  const hasRoom = (domain: string | undefined): boolean =>
+    domain !== undefined && occupied.filter((each) => each === domain).length + 1 < crowd.voters.length;
+  const hasTarget = candidateNodes(observed, view).some(
+    ({ name, zone, eligible, readySinceMs }) =>
+      eligible && hasLasted(readySinceMs, observed) && hasRoom(crowd.scope === 'node' ? name : zone),
+  );
+  return hasTarget ? crowd : undefined;
+}
+
+/** After a failed move to another zone, only the zones that have replicas are known to accept one. */
+function candidateNodes(observed: Observed, view: ClusterView): readonly ObservedNode[] {
+  if (!hasFailedMove('zone', observed, view)) return knownNodes(observed);
+  const zones = new Set(observed.pods.map(({ node }) => domainOf('zone', node, observed)));
+  return knownNodes(observed).filter(({ zone }) => zones.has(zone));
+}
+
+export function hasFailedMove(scope: Crowd['scope'], observed: Observed, view: ClusterView): boolean {
+  const { replacement } = observed.status;
+  const moving = replacement?.phase === 'Running' ? replacement.replicaId : undefined;
+  return (unimproved(observed, view) ?? []).some(
+    (attempt) => attempt.scope === scope && attempt.replicaId !== moving,
+  );
+}
+
+/** Returns the attempts for the status that has this latch. */
+export function spreadAttemptsOf(
+  observed: Observed,
+  view: ClusterView | undefined,
+  latch: ReplacementLatch | undefined,
+): Attempts {
+  if (view === undefined || latch === undefined) return observed.status.spreadAttempts;
+  const attempts = unimproved(observed, view);
+  const others = attempts?.filter(({ replicaId }) => replicaId !== latch.replicaId);
+  if (latch.phase === 'Canceled') return others;
+  const crowd = latch.phase === 'Running' ? crowdToReduce(observed, view) : undefined;
+  return crowd?.surplus.id === latch.replicaId
+    ? [...(others ?? []), attemptOf(crowd, latch, view)]
+    : attempts;
+}
+
+function unimproved(observed: Observed, view: ClusterView): Attempts {
+  const { spreadAttempts } = observed.status;
+  if (!isPlacementKnown(observed, view)) return spreadAttempts;
+  return (spreadAttempts ?? unrecordedAttempts(observed, view))?.filter(({ scope, inside, outside }) => {
+    const size = crowdIn(scope, observed, view)?.voters.length;
+    // Scaling improves at most one of these numbers, whereas a successful move improves both.
+    return size !== undefined && (size >= inside || view.voters.length - size <= outside);
+  });
+}
+
+/** Release 0.4.0 recorded only its last move, which has failed if the successor is in a crowd. */
+function unrecordedAttempts(observed: Observed, view: ClusterView): Attempts {
+  const last = observed.status.replacement;
+  if (last?.cause !== 'Spreading' || last.phase !== 'Completed') return undefined;
+  return SPREAD_SCOPES.flatMap((scope) => crowdIn(scope, observed, view) ?? [])
+    .filter(({ voters }) => voters.some(({ pod }) => pod?.name === last.pod))
+    .map((crowd) => attemptOf(crowd, last, view));
+}
+
+function attemptOf(
+  { scope, voters }: Crowd,
+  { replicaId }: ReplacementLatch,
+  view: ClusterView,
+): SpreadAttempt {
+  return { scope, replicaId, inside: voters.length, outside: view.voters.length - voters.length };
+}
+
+/** A crowd seems smaller while a voter is missing, or runs on a node that the cached list lacks. */
+function isPlacementKnown(observed: Observed, { voters }: ClusterView): boolean {
+  return (
+    voters.length > 1 &&
+    voters.length === observed.spec.replicas &&
+    voters.every(({ pod }) => knownNodes(observed).some(({ name }) => name === pod?.node))
+  );
+}
+
+/** All members are healthy, and have shown that the current pod template works. */
+function isAtRest({ spec, statefulSet }: Observed, { members }: ClusterView): boolean {
+  return (
+    members.length === spec.replicas &&
+    statefulSet?.current === true &&
+    members.every(
+      ({ voter, caughtUp, pod }) =>
+        voter && caughtUp && pod?.ready === true && pod.revision === statefulSet.updateRevision,
+    )
+  );
+}
