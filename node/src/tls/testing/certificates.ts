@@ -31,7 +31,8 @@ export class Authority {
   readonly file: string;
   #issued = 0;
 
-  constructor(context: TestContext, name = 'PaxosKV test') {
+  /** With a `parent`, this is an intermediate CA. */
+  constructor(context: TestContext, name = 'PaxosKV test', parent?: Authority) {
     this.directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-authority-'));
     context.after(() => rmSync(this.directory, { recursive: true, force: true }));
     this.file = path.join(this.directory, 'ca.pem');
@@ -43,6 +44,7 @@ export class Authority {
       '-days',
       String(DAYS),
       ...subject,
+      ...(parent === undefined ? [] : ['-CA', parent.file, '-CAkey', parent.#keyFile()]),
       '-addext',
       'keyUsage=critical,keyCertSign,cRLSign',
       '-keyout',
