@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: a3c0314e19f678e13d1ffa3ee8dcc81d0a74ff47715e360648b87bd28c7418d5
+# sha256 of the chart's files: 95dbd7c54b3c24a3a52cdaf6d4dcf6c4a9c4eccc37112b3380ad43c087c09cd5
 ---
 apiVersion: v1
 kind: Namespace
@@ -2517,6 +2517,15 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                   message: must be an API group such as cert-manager.io
                               default: cert-manager.io
+                        setCommonName:
+                          description: Whether to request the Service's DNS name as the common name, which some issuers require.
+                          type: boolean
+                        keyAlgorithm:
+                          description: 'The type of the keys: ECDSA (P-256, the default) or RSA (2048 bits).'
+                          type: string
+                          enum:
+                            - ECDSA
+                            - RSA
                     allowPlaintext:
                       description: Whether all ports also accept plaintext connections, so that clients can switch to TLS gradually.
                       type: boolean
@@ -4507,6 +4516,42 @@ spec:
                       type: string
                       format: date-time
                       maxLength: 40
+                spreadAttempts:
+                  description: The moves that have not improved the spread so far. The operator does not repeat them.
+                  type: array
+                  maxItems: 2
+                  x-kubernetes-list-type: atomic
+                  items:
+                    description: A move, and the spread before it.
+                    type: object
+                    required:
+                      - scope
+                      - replicaId
+                      - inside
+                      - outside
+                    properties:
+                      scope:
+                        description: What held a quorum.
+                        type: string
+                        enum:
+                          - node
+                          - zone
+                      replicaId:
+                        description: The id of the replaced member.
+                        type: string
+                        maxLength: 12
+                      inside:
+                        description: The number of voters on that node or in that zone.
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
+                      outside:
+                        description: The number of other voters.
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
                 replacesByDefault:
                   description: Whether spec.replacement.automatic defaults to true for this cluster.
                   type: boolean

@@ -1,5 +1,6 @@
 /** Reads the Secrets of a cluster. Their values are never written to a file or passed on a command line. */
 import type { SecureContextOptions } from 'node:tls';
+import { trustAnchors } from '../../node/lib/trust-anchors.ts';
 import { refused } from '../../node/lib/cli/failure.ts';
 import { firstSecret } from '../src/desired/cluster-secret.ts';
 import { trustedSecretName } from '../src/desired/tls-settings.ts';
@@ -31,5 +32,7 @@ export async function readTls(
   cluster: PaxosCluster,
 ): Promise<SecureContextOptions | undefined> {
   const name = trustedSecretName(cluster);
-  return name === undefined ? undefined : { ca: (await readSecret(kubectl, name)).get('ca.crt') };
+  if (name === undefined) return undefined;
+  const authority = (await readSecret(kubectl, name)).get('ca.crt');
+  return { ca: authority && trustAnchors(authority) };
 }

@@ -230,6 +230,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/tls': [
+    'node/lib/trust-anchors.ts',
     'node/lib/addresses.ts',
     'node/lib/errors.ts',
     'node/src/config-files/file-reloader.ts',
@@ -592,7 +593,12 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'operator/src/resource/',
   ],
   // Talks to the replicas. Their responses are the input of the plan.
-  'operator/src/replica-client': ['node/lib/admin-api/', 'type operator/src/plan/observed.ts', 'node:'],
+  'operator/src/replica-client': [
+    'node/lib/trust-anchors.ts',
+    'node/lib/admin-api/',
+    'type operator/src/plan/observed.ts',
+    'node:',
+  ],
   // Observes, decides with the plan, executes the actions and reports the status.
   'operator/src/controller': [
     'operator/src/resource/',
@@ -680,7 +686,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Cron schedules, as both the archiver and the operator read them.
   'node/lib/schedule': ['croner'],
   // Issues X.509 certificates, and knows nothing of Kubernetes.
-  'operator/src/pki': ['@peculiar/x509', 'reflect-metadata', 'node:'],
+  'operator/src/pki': ['node/lib/trust-anchors.ts', '@peculiar/x509', 'reflect-metadata', 'node:'],
   // It also runs in browsers.
   'node/client': [],
   // Fakes that the operator's tests run against.

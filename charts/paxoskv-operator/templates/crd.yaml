@@ -2450,6 +2450,15 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                   message: must be an API group such as cert-manager.io
                               default: cert-manager.io
+                        setCommonName:
+                          description: Whether to request the Service's DNS name as the common name, which some issuers require.
+                          type: boolean
+                        keyAlgorithm:
+                          description: 'The type of the keys: ECDSA (P-256, the default) or RSA (2048 bits).'
+                          type: string
+                          enum:
+                            - ECDSA
+                            - RSA
                     allowPlaintext:
                       description: Whether all ports also accept plaintext connections, so that clients can switch to TLS gradually.
                       type: boolean

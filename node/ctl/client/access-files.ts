@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { SecureContextOptions } from 'node:tls';
 import { secretLines } from '../../src/auth/secret-lines.ts';
 import { InvalidInput } from '../../lib/errors.ts';
+import { trustAnchors } from '../../lib/trust-anchors.ts';
 import { unreadable } from '../../src/config-files/small-files.ts';
 import { certificatesOf, keyOf, type NamedBytes, requirePair } from '../../src/tls/pem.ts';
 
@@ -39,7 +40,7 @@ export function readTls(names: {
   if (certificate !== undefined && key !== undefined && privateKey !== undefined && leaf !== undefined)
     requirePair(key, privateKey.key, leaf, certificate.field);
   return {
-    ...(authority === undefined ? {} : { ca: certificatesOf(authority).pem }),
+    ...(authority === undefined ? {} : { ca: trustAnchors(certificatesOf(authority).pem.toString()) }),
     ...(chain === undefined ? {} : { cert: chain.pem }),
     ...(privateKey === undefined ? {} : { key: privateKey.pem }),
   };

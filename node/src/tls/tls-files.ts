@@ -5,6 +5,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { InvalidInput } from '../../lib/errors.ts';
+import { trustAnchors } from '../../lib/trust-anchors.ts';
 import { readSmallFile } from '../config-files/small-files.ts';
 import { certificatesOf, keyOf, type NamedBytes, requirePair } from './pem.ts';
 
@@ -82,7 +83,7 @@ export function readAuthority(option: string, name: string): Buffer {
       throw new InvalidInput(option, name, rule);
     }
   }
-  return pem;
+  return Buffer.from(trustAnchors(pem.toString()));
 }
 
 function describe({ subject, subjectAltName, validFrom, validTo }: X509Certificate): string {

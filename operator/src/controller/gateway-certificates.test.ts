@@ -57,8 +57,12 @@ test('a certificate of the user must fit the gateways, and no replica', { skip: 
     };
     return whyUnusableForGateway(files, { ...HOSTS, ...more }, Date.now()) ?? '';
   };
-  assert.equal(faultOf(own, 'serverAuth'), '');
-  assert.match(faultOf(own, ''), /not clientAuth/);
+  for (const usage of ['serverAuth', 'serverAuth,clientAuth', '']) {
+    assert.equal(faultOf(own, usage), '');
+    assert.match(faultOf(`${own},DNS:*.demo-peers.shop.svc`, usage), /pose as a replica/);
+  }
+  assert.match(faultOf(own, 'clientAuth'), /does not allow server authentication/);
+  assert.match(faultOf(`${own}\nbasicConstraints=CA:TRUE`, ''), /is a CA/);
   assert.match(faultOf('DNS:other', 'serverAuth'), /not valid for demo-gateway/);
   assert.match(faultOf(own, 'serverAuth', {}, new Authority(t, 'other')), /not signed/);
   const asClient = { servedHost: undefined };

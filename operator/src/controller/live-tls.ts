@@ -45,6 +45,8 @@ export interface ObservedTls extends ClusterTls {
   readonly trusted?: string | undefined;
   /** The certificate that new pods get, in PEM. */
   readonly certificate?: string | undefined;
+  /** Why replicas cannot connect to each other with the certificate that new pods get. */
+  readonly fault?: string | undefined;
   /** What to do if pods with an earlier Secret, which is gone or unusable, do not answer. */
   readonly unverifiable?: string | undefined;
   /** A message for each Secret that is missing, is incomplete or cannot be maintained. */
@@ -90,6 +92,8 @@ export class LiveTls {
     const clients = all.includes(undefined) ? undefined : settings;
     const { secretName } = settings ?? any;
     const files = await this.#filesOf(secretName);
+    const isComplete = lackingText(secretName, TLS_KEYS, files) === undefined;
+    const fault = isComplete ? await this.#faultOf(secretName) : undefined;
     const problem = this.#wanted === undefined ? undefined : this.#managed?.problem;
     return {
       pods: settings,
@@ -98,6 +102,8 @@ export class LiveTls {
       authority: files?.['ca.crt'] ?? this.#publishedAuthority(),
       trusted: files?.['ca.crt'],
       certificate: files?.['tls.crt'],
+      fault:
+        fault && `in the Secret ${secretName}, ${fault}: correct the Secret or the settings of its issuer`,
       unverifiable: await this.#unverifiable(secretName),
       managedSecrets: this.#managed?.secretNames ?? [],
       status: {

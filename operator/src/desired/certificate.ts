@@ -15,6 +15,10 @@ import { DEFAULT_NETWORK } from './cluster-network.ts';
 import { possibleShardNames } from './sharding/shard-labels.ts';
 
 export const IP_ADDRESS = /^[\d.]+$|:/;
+/** The limit of X.509. The bare name of a Service always fits. */
+const COMMON_NAME_CHARACTERS_MAX = 64;
+/** A larger RSA key would make every handshake several times as expensive for a replica. */
+const KEY_BITS = { ECDSA: 256, RSA: 2048 };
 
 /** Undefined unless the spec asks for cert-manager and it is installed. */
 export function certificate(input: DesiredStateInput): OwnedObject | undefined {
@@ -26,25 +30,30 @@ export function certificate(input: DesiredStateInput): OwnedObject | undefined {
     kind: 'Certificate',
     metadata: ownedMetadata(input, certManagerSecretName(metadata.name)),
     spec: {
-      ...certificateSpec(input, certManagerSecretName(metadata.name), ['server auth', 'client auth']),
+      ...certificateSpec(input, metadata.name, ['server auth', 'client auth']),
       dnsNames: hosts.filter((host) => !IP_ADDRESS.test(host)),
       ipAddresses: hosts.filter((host) => IP_ADDRESS.test(host)),
     },
   };
 }
 
-/** The spec of a Certificate without its hosts. */
+/** The spec of the Certificate for a Service, without its hosts. */
 export function certificateSpec(
-  { spec }: DesiredStateInput,
-  secretName: string,
+  { metadata, spec }: DesiredStateInput,
+  service: string,
   usages: readonly string[],
 ): object {
+  const { issuerRef, setCommonName, keyAlgorithm = 'ECDSA' } = spec.tls?.certManager ?? {};
+  const commonName = serviceHosts(service, metadata.namespace).find(
+    ({ length }) => length <= COMMON_NAME_CHARACTERS_MAX,
+  );
   return {
-    secretName,
+    secretName: certManagerSecretName(service),
+    ...(setCommonName === true && { commonName }),
     ...(spec.inheritedMetadata === undefined ? {} : { secretTemplate: inheritedMetadata({ spec }) }),
-    issuerRef: spec.tls?.certManager?.issuerRef,
+    issuerRef,
     usages: ['digital signature', 'key encipherment', ...usages],
-    privateKey: { algorithm: 'ECDSA', size: 256, rotationPolicy: 'Always' },
+    privateKey: { algorithm: keyAlgorithm, size: KEY_BITS[keyAlgorithm], rotationPolicy: 'Always' },
   };
 }
 

@@ -1,19 +1,16 @@
 /** Reads and checks certificates and keys in PEM. Users can edit them, so any text may be damaged. */
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import { allows, CLIENT_AUTH, PEM_CERTIFICATE, SERVER_AUTH } from '../../../node/lib/trust-anchors.ts';
 
 /** The data of a Secret with the keys `tls.crt`, `tls.key` and `ca.crt`, or with `ca.crt` and `ca.key`. */
 export type PemFiles = Readonly<Record<string, string>>;
 
-const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 const ID_DIGITS = 16;
-/** The object identifiers of the extended key usages. */
-export const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
-export const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 
 /** Leaves out those that cannot be parsed. */
 export function certificatesIn(pem = ''): X509Certificate[] {
-  return (unindented(pem).match(CERTIFICATE) ?? []).flatMap(
+  return (unindented(pem).match(PEM_CERTIFICATE) ?? []).flatMap(
     (part) => parsed(() => new X509Certificate(part)) ?? [],
   );
 }
@@ -79,6 +76,10 @@ export function whyUnusable(files: PemFiles, host: string, nowMs: number): strin
 /**
  * Says why gateways must not get these files, whose `ca.crt` is that of the replicas. Without `servedHost`,
  * they are a client certificate. The hosts of all present and future replicas are below `peerDomain`.
+ *
+ * Some issuers add clientAuth to every certificate. That does not let a gateway pose as a replica or the
+ * operator: whoever connects to a peer or admin port needs the cluster secret, which gateways never get. The
+ * name of a replica would, because the operator sends that secret to a server that has the name.
  */
 export function whyUnusableForGateway(
   files: PemFiles,
@@ -94,8 +95,9 @@ export function whyUnusableForGateway(
   if (servedHost === undefined)
     return allows(leaf, CLIENT_AUTH) ? undefined : 'the certificate does not allow client authentication';
   if (leaf.checkHost(servedHost) === undefined) return `the certificate is not valid for ${servedHost}`;
-  if (allows(leaf, CLIENT_AUTH) || !allows(leaf, SERVER_AUTH))
-    return 'the extended key usage must include serverAuth but not clientAuth, with which a gateway could pose as a replica';
+  if (!allows(leaf, SERVER_AUTH)) return 'the certificate does not allow server authentication';
+  if (leaf.ca && allows(leaf, CLIENT_AUTH))
+    return 'the certificate is a CA that can sign those of replicas, so a gateway could pose as a replica: issue one with CA:FALSE';
   return isTrusted(files, files)
     ? undefined
     : "the certificate is not signed by a CA in the cluster's ca.crt";
@@ -105,11 +107,6 @@ function invalidText(leaf: X509Certificate | undefined): string {
   return leaf === undefined
     ? 'tls.crt and tls.key are not a certificate and its key in PEM format'
     : `the certificate is valid only from ${leaf.validFrom} to ${leaf.validTo}`;
-}
-
-/** Node.js calls the extended key usage `keyUsage`. A certificate without it may be used for anything. */
-function allows(certificate: X509Certificate, usage: string): boolean {
-  return (certificate.keyUsage as string[] | undefined)?.includes(usage) ?? true;
 }
 
 /** Replicas accept indented lines and a byte order mark, too. */

@@ -4,7 +4,8 @@ import 'reflect-metadata';
 import { createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
 import * as x509 from '@peculiar/x509';
-import { authorityId, CLIENT_AUTH, type PemFiles, SERVER_AUTH } from './certificates.ts';
+import { CLIENT_AUTH, SERVER_AUTH } from '../../../node/lib/trust-anchors.ts';
+import { authorityId, type PemFiles } from './certificates.ts';
 import {
   AUTHORITY_LIFETIME_MS,
   authorityName,

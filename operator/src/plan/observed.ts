@@ -518,6 +518,8 @@ export interface Observed {
     readonly status?: TlsStatus;
     /** Why the pod template does not get the TLS settings of the spec. */
     readonly obstacle?: { readonly message: string; readonly needsPerson: boolean } | undefined;
+    /** Why replicas cannot connect to each other with the certificate that new pods get. */
+    readonly fault?: string | undefined;
     /** What to do if pods with an earlier Secret, which is gone or unusable, do not answer. */
     readonly unverifiable?: string | undefined;
   };

@@ -17,6 +17,7 @@ import {
   type ReplicaStatus,
 } from '../../../node/lib/admin-api/replica-status.ts';
 import { parseJsonBody } from '../../../node/lib/admin-api/response-body.ts';
+import { trustAnchors } from '../../../node/lib/trust-anchors.ts';
 import type { ArchiverReport, ObservedShard, ReplicaReport } from '../plan/observed.ts';
 import { BusyReplicaPoller } from './busy-replica-poller.ts';
 
@@ -385,7 +386,7 @@ function pollerKey({ address, port, host, secret, authority }: ReplicaEndpoint):
 
 /** The connection goes to the pod's IP address, and the certificate must have the pod's DNS name. */
 export function targetOf({ address, port, host, secret, authority }: ReplicaEndpoint): HttpTarget {
-  const tls = authority === undefined ? undefined : { ca: authority };
+  const tls = authority === undefined ? undefined : { ca: trustAnchors(authority) };
   return { host: address, port, serverName: host, tls, secret };
 }
 

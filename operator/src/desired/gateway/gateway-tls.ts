@@ -102,6 +102,6 @@ export function gatewayCertificate(input: DesiredStateInput): OwnedObject | unde
   );
   return {
     ...gatewayHeader(input, 'Certificate', { name }),
-    spec: { ...certificateSpec(input, name, ['server auth']), ...hosts },
+    spec: { ...certificateSpec(input, gatewayName(metadata.name), ['server auth']), ...hosts },
   };
 }

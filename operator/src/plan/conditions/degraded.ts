@@ -41,7 +41,9 @@ export function degradation(
   }
   const halt = haltMessage(observed);
   if (halt !== undefined) return { type, status: 'True', reason: 'ReplicaHalted', message: halt };
-  const trouble = podTrouble(observed)?.message;
+  // Links that are already up, and a single replica, work in spite of a faulty certificate.
+  const lacksLinks = observed.pods.length > 1 && view?.members.every(({ connected }) => connected) !== true;
+  const trouble = podTrouble(observed)?.message ?? (lacksLinks ? observed.tls?.fault : undefined);
   const cause = trouble === undefined ? '' : `. ${trouble}`;
   if (quorum.status === 'False' && quorum.reason !== 'NotFounded') {
     return { type, status: 'True', reason: quorum.reason, message: quorum.message + cause };

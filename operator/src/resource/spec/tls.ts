@@ -48,6 +48,14 @@ export const TLS = record(
             ),
           }),
         ),
+        setCommonName: optional(
+          boolean(
+            "Whether to request the Service's DNS name as the common name, which some issuers require.",
+          ),
+        ),
+        keyAlgorithm: optional(
+          choice('The type of the keys: ECDSA (P-256, the default) or RSA (2048 bits).', ['ECDSA', 'RSA']),
+        ),
       }),
     ),
     allowPlaintext: optional(
