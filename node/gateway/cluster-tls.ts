@@ -41,7 +41,7 @@ export class ClusterTls {
     return this.#files.value.identity?.endMs;
   }
 
-  /** The replica's certificate must be valid for one of the `hosts` that resolve to its address. */
+  /** The replica's certificate must be valid for one of the `hosts`. */
   dialOptions(hosts: readonly string[]): ConnectionOptions {
     const { authority, identity } = this.#files.value;
     const names = this.#serverName === undefined ? hosts : [this.#serverName];

@@ -13,8 +13,6 @@ import { ReplicaSocket } from './replica-socket.ts';
 
 /** A restarted replica is linked again before a rolling restart stops the next one. */
 const REDIAL_BACKOFF: BackoffPolicy = { initialMs: 50, maxMs: 500, jitter: 'equal' };
-/** How often names are resolved. A replica that is down may return with a new address at any time. */
-const RESOLVE_INTERVAL_MS = { healthy: 5_000, degraded: 1_000 };
 /** A follower learns of a switchover a little later than its leader, which deserves no warning. */
 const SUPERSEDED_GRACE_MS = 2_000;
 
@@ -39,7 +37,6 @@ export class Dialer {
   readonly #options: DialerOptions;
   readonly #dials = new Map<string, Dial>();
   #memberLists: readonly Link['members'][] = [];
-  #resolvedAtMs = Number.NEGATIVE_INFINITY;
   #hasFoundQuorum = false;
   #hasEnded = false;
 
@@ -69,15 +66,14 @@ export class Dialer {
     const links: Link[] = [...this.#dials.values()]
       .flatMap(({ socket }) => socket?.link ?? [])
       .filter((link) => gateway.links.has(link));
-    this.#noteMembers(
-      links.filter((link) => link.lastStatus?.isServing === true).map((link) => link.members),
-    );
-    this.#hasFoundQuorum ||= links.some(({ lastStatus }) => isHealthy(lastStatus));
+    // The core has closed the links to serving replicas of other clusters.
+    const serving = links.filter((link) => link.lastStatus?.isServing === true);
+    this.#noteMembers(serving.map((link) => link.members));
+    discovery.setLocations(serving.flatMap((link) => link.memberLocations));
     const isComplete = this.unreachable === 0 && gateway.isAvailable;
-    if (nowMs - this.#resolvedAtMs >= RESOLVE_INTERVAL_MS[isComplete ? 'healthy' : 'degraded']) {
-      this.#resolvedAtMs = nowMs;
-      discovery.refresh();
-    }
+    const healthy = links.filter(({ lastStatus }) => isHealthy(lastStatus));
+    this.#hasFoundQuorum ||= healthy.length > 0;
+    discovery.tick(nowMs, isComplete, new Set(healthy.map(({ socket }) => socket.address)));
     const { targets } = discovery;
     for (const address of targets.keys()) {
       if (!this.#dials.has(address))

@@ -27,9 +27,11 @@ test('the targets follow the addresses of a name and the members, and survive a 
     resolvConfPath: path.join(directory, 'resolv.conf'),
     servers: [`127.0.0.1:${nameServer.address().port}`],
   });
+  let nowMs = 0;
+  const tick = (): void => discovery.tick((nowMs += 1_000), false, new Set());
   const resolve = (hosts: string): void => {
     writeFileSync(hostsPath, hosts);
-    discovery.refresh();
+    tick();
   };
   const finds = (targets: string): Promise<true> =>
     eventually(targets, () => [...discovery.targets.keys()].join(' ') === targets);
@@ -43,8 +45,10 @@ test('the targets follow the addresses of a name and the members, and survive a 
   assert.equal(discovery.targets.get('127.0.0.4:1')?.isEndpoint, false);
   discovery.setMembers([{ host: '::1', port: 2 }]);
   discovery.setMembers([]);
+  tick();
   await finds('127.0.0.4:1 [::1]:2');
   discovery.setMembers([{ host: '127.0.0.4', port: 1 }]);
+  tick();
   await finds('127.0.0.4:1');
   assert.deepEqual(failed, ['kv.test']);
 });

@@ -1,12 +1,23 @@
-/** Finds the addresses of the replicas, by resolving the endpoints and the hosts of the members. */
+/**
+ * Finds the addresses of the replicas. It resolves the endpoints and the hosts of the members, and adds the
+ * locations that replicas report, because DNS may return the previous address of a replica for half a minute.
+ */
 import { hostAndPort } from '../lib/addresses.ts';
+import type { MemberLocation } from '../src/gateway-protocol/frames.ts';
 import { HOST_SOURCES, type HostSources, resolveHost } from '../src/net/resolve-host.ts';
 import type { Endpoint } from '../src/sentinel/named-master.ts';
+
+/** How often a name is resolved. A replica that is down may return with a new address at any time. */
+const RESOLVE_INTERVAL_MS = { complete: 5_000, degraded: 1_000 };
+/** The members take turns, so that the rate of queries does not grow with the number of shards. */
+const MEMBER_PAUSE_MS = 300;
+/** An address may have passed to another member, so even a name that leads to a healthy replica is resolved. */
+const HEALTHY_INTERVAL_MS = 30_000;
 
 export interface Target {
   readonly ip: string;
   readonly port: number;
-  /** The names that resolve to this address. */
+  /** The names that resolve to this address. A reported location may have any name of the cluster. */
   readonly hosts: readonly string[];
   /** Whether the latest lookup of an endpoint returned this address. */
   readonly isEndpoint: boolean;
@@ -14,6 +25,7 @@ export interface Target {
 
 interface Lookup {
   ips: readonly string[];
+  startedAtMs: number;
   isRunning: boolean;
   hasFailed: boolean;
 }
@@ -24,6 +36,8 @@ export class Discovery {
   readonly #sources: HostSources;
   readonly #lookups = new Map<string, Lookup>();
   #members: readonly Endpoint[] = [];
+  #locations: readonly MemberLocation[] = [];
+  #memberTurnAtMs = 0;
 
   /** `onFailure` is called when a host stops resolving. */
   constructor(
@@ -54,29 +68,54 @@ export class Discovery {
         });
       }
     }
+    const hosts = [...this.#lookups.keys()];
+    for (const { ip, port } of this.#locations) {
+      const address = hostAndPort(ip, port);
+      targets.set(address, { ip, port, hosts, isEndpoint: targets.get(address)?.isEndpoint === true });
+    }
     return targets;
   }
 
   setEndpoints(endpoints: readonly Endpoint[]): void {
     this.#endpoints = endpoints;
-    this.refresh();
   }
 
   /** An empty list means that the members are unknown at present, so the previous ones are kept. */
   setMembers(members: readonly Endpoint[]): void {
     if (members.length > 0) this.#members = members;
-    if (members.some(({ host }) => !this.#lookups.has(host))) this.refresh();
   }
 
-  /** Resolves all hosts again, in the background. */
-  refresh(): void {
+  /** As with the members, an empty list keeps the previous locations. */
+  setLocations(locations: readonly MemberLocation[]): void {
+    if (locations.length > 0) this.#locations = locations;
+  }
+
+  /**
+   * Starts the lookups that are due. `isComplete` says that the cluster is available and that every target
+   * has a link. `healthy` has the addresses of the replicas that are serving with a quorum.
+   */
+  tick(nowMs: number, isComplete: boolean, healthy: ReadonlySet<string>): void {
     const hosts = new Set([...this.#endpoints, ...this.#members].map(({ host }) => host));
     for (const host of this.#lookups.keys()) if (!hosts.has(host)) this.#lookups.delete(host);
-    for (const host of hosts) this.#resolve(host);
+    for (const host of hosts) if (!this.#lookups.has(host)) this.#resolve(host, nowMs);
+    const intervalMs = RESOLVE_INTERVAL_MS[isComplete ? 'complete' : 'degraded'];
+    const lookupOf = (host: string): Lookup => this.#lookups.get(host) as Lookup;
+    for (const { host } of this.#endpoints)
+      if (nowMs >= lookupOf(host).startedAtMs + intervalMs) this.#resolve(host, nowMs);
+    if (nowMs < this.#memberTurnAtMs) return;
+    this.#memberTurnAtMs = nowMs + MEMBER_PAUSE_MS;
+    const turns = this.#members.map(({ host, port }) => {
+      const { ips, startedAtMs } = lookupOf(host);
+      const isHealthy = ips.some((ip) => healthy.has(hostAndPort(ip, port)));
+      return { host, dueAtMs: startedAtMs + (isHealthy ? HEALTHY_INTERVAL_MS : intervalMs) };
+    });
+    const [next] = turns.toSorted((one, other) => one.dueAtMs - other.dueAtMs);
+    if (next !== undefined && nowMs >= next.dueAtMs) this.#resolve(next.host, nowMs);
   }
 
-  #resolve(host: string): void {
-    const lookup = this.#lookups.get(host) ?? { ips: [], isRunning: false, hasFailed: false };
+  #resolve(host: string, nowMs: number): void {
+    const lookup = this.#lookups.get(host) ?? { ips: [], startedAtMs: 0, isRunning: false, hasFailed: false };
+    lookup.startedAtMs = nowMs;
     if (lookup.isRunning) return;
     lookup.isRunning = true;
     this.#lookups.set(host, lookup);

@@ -39,6 +39,7 @@ export class ReplicaSocket implements LinkSocket {
   #reader: ReplicaFrameReader | undefined;
   #link: Link | undefined;
   #answer = '';
+  #hasAskedForLocations = false;
   #closeReason: string | undefined;
 
   constructor(options: ReplicaSocketOptions) {
@@ -100,6 +101,10 @@ export class ReplicaSocket implements LinkSocket {
     if (this.#reader === undefined) return this.#receiveAnswer(chunk);
     const problem = this.#reader.feed(chunk);
     if (problem !== undefined) this.close(`it violated the protocol: ${problem}`);
+    else if (!this.#hasAskedForLocations && this.#link?.lastStatus?.canLocate === true) {
+      this.#hasAskedForLocations = true;
+      this.frames.locate(this.#options.target);
+    }
   }
 
   #receiveAnswer(chunk: Buffer): void {

@@ -27,3 +27,7 @@ export function unmappedAddress(address: string): string {
 export function remoteHostOf({ remoteAddress }: { readonly remoteAddress?: string | undefined }): string {
   return remoteAddress === undefined ? 'an unknown address' : unmappedAddress(remoteAddress);
 }
+
+export function isLoopback(host: string): boolean {
+  return /^(?:127\.|::1$|localhost\.?$)/i.test(host);
+}

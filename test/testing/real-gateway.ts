@@ -30,14 +30,14 @@ export class RealGateway {
   readonly #closed: Promise<unknown>;
   #output = '';
 
-  /** Starts a gateway in front of a cluster, or of Redis ports on this machine. */
+  /** Starts a gateway in front of a cluster, of Redis ports on this machine, or of host names. */
   static async start(
-    cluster: Pick<RealCluster, 'addresses'> | readonly number[],
+    cluster: Pick<RealCluster, 'addresses'> | readonly (number | string)[],
     choices: GatewayChoices = {},
   ): Promise<RealGateway> {
     const { t, args = [], program = [process.execPath, GATEWAY_PROGRAM], awaitsReadiness = true } = choices;
     const ports = 'addresses' in cluster ? cluster.addresses.map(({ redisPort }) => redisPort) : cluster;
-    const endpoints = `--endpoints=${ports.map((port) => `127.0.0.1:${port}`).join(',')}`;
+    const endpoints = `--endpoints=${ports.map((port) => (typeof port === 'string' ? port : `127.0.0.1:${port}`)).join(',')}`;
     const gateway = new RealGateway(choices.port ?? (await freePort()), await freePort(), [
       ...program,
       endpoints,

@@ -3,6 +3,7 @@ import type {
   Checkpoint,
   LinkStatus,
   MemberAddress,
+  MemberLocation,
   Opening,
   ReplicaFrames,
 } from '../../src/gateway-protocol/frames.ts';
@@ -22,6 +23,7 @@ export class Link implements ReplicaFrames {
   unexplainedMs = 0;
   /** The part of that time in which other members talked. */
   suspicionMs = 0;
+  memberLocations: readonly MemberLocation[] = [];
   readonly #listener: LinkListener;
   readonly #streams = new Map<number, Stream>();
   readonly #congested = new Set<Stream>();
@@ -134,6 +136,10 @@ export class Link implements ReplicaFrames {
     this.#lastStatus = status;
     this.#members = status.members ?? this.#members;
     this.#listener.statusReceived(this, status);
+  }
+
+  locations(locations: readonly MemberLocation[]): void {
+    this.memberLocations = locations;
   }
 
   #take(number: number): StreamOwner | undefined {

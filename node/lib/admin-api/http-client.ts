@@ -2,10 +2,13 @@
  * The HTTP client with which every program of PaxosKV reaches a replica. It handles TLS, the bearer secret,
  * timeouts and size limits. Retries and the wording of errors are left to its callers.
  */
+import { lookup } from 'node:dns';
 import http, { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
+import { MEMBER_IPS_HEADER, MemberIps } from './member-ips.ts';
+import { pacedLookup } from './paced-lookup.ts';
 import { isPlaintextServer } from './plaintext-server.ts';
 import { readBody } from './response-body.ts';
 
@@ -80,6 +83,8 @@ type Transport = 'plain' | 'tls' | 'fallback';
 export class HttpClient {
   readonly #agents: Readonly<Record<Transport, http.Agent>> | undefined;
   readonly #bodyBytesMax: number | undefined;
+  readonly #memberIps = new MemberIps();
+  readonly #lookup = pacedLookup(lookup, () => performance.now());
 
   constructor({ keepAlive, idleSocketsMax, bodyBytesMax }: HttpClientOptions) {
     const pooling = { keepAlive, maxFreeSockets: idleSocketsMax };
@@ -111,7 +116,28 @@ export class HttpClient {
     for (const agent of Object.values(this.#agents ?? {})) agent.destroy();
   }
 
+  /** Prefers the address that the cluster has reported for the host, until a request to it fails. */
   async #exchange<Result>(
+    target: HttpTarget,
+    request: HttpRequest,
+    receive: (response: IncomingMessage) => Result | Promise<Result>,
+  ): Promise<Result> {
+    const ip = this.#memberIps.find(target, performance.now());
+    const located = ip === undefined ? target : { serverName: target.host, ...target, host: ip };
+    try {
+      return await this.#negotiate(located, request, (response) => {
+        const header = response.headers[MEMBER_IPS_HEADER];
+        if (typeof header === 'string')
+          this.#memberIps.learn(target, response.socket.remoteAddress ?? '', header, performance.now());
+        return receive(response);
+      });
+    } catch (error) {
+      if (ip !== undefined && request.signal?.aborted !== true) this.#memberIps.forget(target, ip);
+      throw error;
+    }
+  }
+
+  async #negotiate<Result>(
     target: HttpTarget,
     request: HttpRequest,
     receive: (response: IncomingMessage) => Result | Promise<Result>,
@@ -144,7 +170,7 @@ export class HttpClient {
       ...(body === undefined ? {} : { 'Content-Length': Buffer.byteLength(body) }),
       ...request.headers,
     };
-    const options = { host, port, method, path, headers, signal };
+    const options = { host, port, method, path, headers, signal, lookup: this.#lookup };
     if (socket !== undefined) {
       return http.request({ ...options, createConnection: () => socket }).once('response', (response) => {
         response.once('close', () => socket.destroy());

@@ -30,6 +30,7 @@ import { addSettingsRoutes } from './settings-routes.ts';
 import { addShardCallersRoute } from './shard-callers-route.ts';
 import type { ShardRoutes } from './shard-routes.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
+import { addMemberIps } from './member-ips-header.ts';
 import { addMemberRoutes } from './member-routes.ts';
 import { addSplitPaceRoute, type SplitPacer } from './split-pace-route.ts';
 import { guardWithStandbys } from './standby-guard.ts';
@@ -104,6 +105,7 @@ export class AdminServer {
         routes.use(
           guardWithStandbys({ secrets, server: 'admin', open: OPEN, observer }, options.standbySecrets),
         );
+        routes.use('/v1', addMemberIps(options.replica));
         routes.use(refuseWhileHalted(options.replica));
         addRoutes(routes, options);
         addLogEntriesRoute(routes, options, options.console.replica);

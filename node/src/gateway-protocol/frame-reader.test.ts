@@ -57,10 +57,12 @@ const FROM_GATEWAY: RecordedFrame[] = [
     ],
   ],
   ...CREDIT,
+  ['locate', { ip: '10.0.0.1', port: 6379 }],
   ['ping'],
   ['goodbye'],
 ];
 const FROM_REPLICA: RecordedFrame[] = [
+  ['locations', [{ ip: 'fd00::1', port: 65_535 }]],
   ['output', 1, '+O', undefined],
   ['output', 1, 'K\r\n', CHECKPOINT],
   [

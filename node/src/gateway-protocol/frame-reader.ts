@@ -12,6 +12,7 @@ import {
   HEADER_BYTES,
   type LinkStatus,
   type MemberAddress,
+  type MemberLocation,
   type Opening,
   OUTPUT_FLAG,
   type Reentry,
@@ -124,6 +125,8 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         const highestConnection = body.number();
         return handler.renew(highestConnection, body.last(readRanges(body, highestConnection)));
       }
+      case FRAME_TYPE.locate:
+        return handler.locate(body.last(readLocation(body)));
       case FRAME_TYPE.ping:
         body.expectEnd();
         return handler.ping();
@@ -156,6 +159,8 @@ export class ReplicaFrameReader extends FrameReader<ReplicaFrames> {
         return handler.redirect(body.number(), body.last(readSlot(body)));
       case FRAME_TYPE.covered:
         return handler.covered(body.number(), body.last(readSlot(body)));
+      case FRAME_TYPE.locations:
+        return handler.locations(body.last(body.list(() => readLocation(body))));
       case FRAME_TYPE.status:
         return handler.status(body.last(readStatus(body)));
       default:
@@ -270,6 +275,7 @@ function readStatus(body: FrameBody): LinkStatus {
     ballot: { round: body.number(), replica: body.number() },
     isServing: (flags & STATUS_FLAG.isServing) !== 0,
     hasQuorum: (flags & STATUS_FLAG.hasQuorum) !== 0,
+    ...((flags & STATUS_FLAG.canLocate) !== 0 && { canLocate: true }),
     busyPeers: body.list(() => body.number()),
     ...((flags & STATUS_FLAG.hasShard) !== 0 && { shard: readShard(body) }),
     members: (flags & STATUS_FLAG.hasMembers) === 0 ? undefined : body.list(() => readMember(body)),
@@ -309,6 +315,10 @@ function readMember(body: FrameBody): MemberAddress {
   if (member.port > 65_535)
     throw new MalformedFrame(`the port of a member is ${member.port}, but the limit is 65535`);
   return member;
+}
+
+function readLocation(body: FrameBody): MemberLocation {
+  return { ip: readName(body, 'IP address'), port: readAtMost(body, 'port', 65_535) };
 }
 
 /** Names appear in logs and in `CLIENT LIST`, where a space or a line break could forge a field. */

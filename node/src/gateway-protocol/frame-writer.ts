@@ -5,6 +5,7 @@ import {
   FRAME_TYPE,
   type GatewayFrames,
   type LinkStatus,
+  type MemberLocation,
   NUMBER_BYTES,
   type Opening,
   OUTPUT_FLAG,
@@ -120,6 +121,10 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
     this.frame(FRAME_TYPE.renew, number(highestConnection) + ranges);
   }
 
+  locate(dialed: MemberLocation): void {
+    this.frame(FRAME_TYPE.locate, location(dialed));
+  }
+
   ping(): void {
     this.frame(FRAME_TYPE.ping, '');
   }
@@ -159,11 +164,16 @@ export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
     this.frame(FRAME_TYPE.covered, number(stream) + number(lastSlot));
   }
 
+  locations(locations: readonly MemberLocation[]): void {
+    this.frame(FRAME_TYPE.locations, list(locations, location));
+  }
+
   status(status: LinkStatus): void {
     const { leader, ballot, shard, members } = status;
     const flags =
       (status.isServing ? STATUS_FLAG.isServing : 0) |
       (status.hasQuorum ? STATUS_FLAG.hasQuorum : 0) |
+      (status.canLocate === true ? STATUS_FLAG.canLocate : 0) |
       (leader === undefined ? 0 : STATUS_FLAG.hasLeader) |
       (shard === undefined ? 0 : STATUS_FLAG.hasShard) |
       (members === undefined ? 0 : STATUS_FLAG.hasMembers);
@@ -202,6 +212,10 @@ function checkpointFields(checkpoint: Checkpoint): string {
     (checkpoint.isResumable ? OUTPUT_FLAG.isResumable : 0);
   const fields = String.fromCharCode(flags) + number(checkpoint.replayFrom) + number(checkpoint.answered);
   return state === undefined ? fields : fields + text(state);
+}
+
+function location({ ip, port }: MemberLocation): string {
+  return text(ip) + number(port);
 }
 
 function number(value: number): string {

@@ -58,6 +58,12 @@ export interface MemberAddress {
   readonly port: number;
 }
 
+/** Where the Redis port of a member is at present, whatever DNS says. */
+export interface MemberLocation {
+  readonly ip: string;
+  readonly port: number;
+}
+
 export interface ShardStatus {
   readonly number: number;
   /** The target of a split reports its future range, with the role `standby`. */
@@ -82,6 +88,8 @@ export interface LinkStatus {
   /** Whether the replica accepts streams while its cluster is the primary. */
   readonly isServing: boolean;
   readonly hasQuorum: boolean;
+  /** Whether the replica understands `locate`. Release 0.4.0 does not, and its gateways ignore this flag. */
+  readonly canLocate?: boolean;
   /** The members that are known to be alive although they do not answer. */
   readonly busyPeers: readonly number[];
   /** Absent unless the cluster is sharded. */
@@ -128,6 +136,8 @@ export interface GatewayFrames<Bytes = string> extends CommonFrames {
   listen(stream: number): void;
   /** Keeps the listed sessions alive and ends the others up to `highestConnection`. The ranges ascend. */
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
+  /** Asks for `locations`. `dialed` is the address that the gateway has connected to. */
+  locate(dialed: MemberLocation): void;
   ping(): void;
   /** The gateway stops, and all its sessions end. */
   goodbye(): void;
@@ -150,6 +160,8 @@ export interface ReplicaFrames extends CommonFrames {
   /** Precedes the reply to a visit, which covers the hash slots up to `lastSlot`. */
   covered(stream: number, lastSlot: number): void;
   status(status: LinkStatus): void;
+  /** The replica and its linked peers. It is sent after `locate`, and whenever they change. */
+  locations(locations: readonly MemberLocation[]): void;
 }
 
 /** A frame begins with its type in one byte and the length of its body in three. */
@@ -184,6 +196,8 @@ export const FRAME_TYPE = {
   covered: 23,
   listen: 24,
   invalidate: 25,
+  locate: 26,
+  locations: 27,
 } as const;
 
 export const OUTPUT_FLAG = {
@@ -195,4 +209,11 @@ export const OUTPUT_FLAG = {
   isResumable: 32,
 } as const;
 
-export const STATUS_FLAG = { isServing: 1, hasQuorum: 2, hasLeader: 4, hasMembers: 8, hasShard: 16 } as const;
+export const STATUS_FLAG = {
+  isServing: 1,
+  hasQuorum: 2,
+  hasLeader: 4,
+  hasMembers: 8,
+  hasShard: 16,
+  canLocate: 32,
+} as const;

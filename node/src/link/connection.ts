@@ -10,12 +10,14 @@ import type { RawData } from 'ws';
 import type { Secret } from '../auth/secret.ts';
 import { bytesOf } from '../codec/bytes.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
+import { unmappedAddress } from '../../lib/addresses.ts';
 import { NodeError } from '../../lib/errors.ts';
 import { FrameReceiver } from './frame-receiver.ts';
 import { FrameSender } from './frame-sender.ts';
 import { parseFirstFrame } from './hello.ts';
 import type { Purpose, Refusal } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
+import { encodeLocation, type Location, parseLocation } from './location.ts';
 import { FRAME_BYTES_MAX } from './web-socket-options.ts';
 
 /**
@@ -45,6 +47,7 @@ export interface ConnectionOwner {
   frame(connection: Connection, bytes: Uint8Array): void;
   roundTrip(connection: Connection, durationMs: number, sentAtMs: number): void;
   ticketReceived(connection: Connection, ticket: Buffer): void;
+  locationReceived(connection: Connection, location: Location): void;
   /** Called when the peer has refused this replica after the handshake. `ended` follows. */
   refused(connection: Connection, refusal: Refusal): void;
   /** Called once, as the last call for a connection. */
@@ -118,6 +121,14 @@ export class Connection {
     });
   }
 
+  get localIp(): string {
+    return unmappedAddress(this.#socket.localAddress ?? '');
+  }
+
+  get remoteIp(): string {
+    return unmappedAddress(this.#socket.remoteAddress ?? '');
+  }
+
   get open(): boolean {
     return !this.#ended && this.#webSocket.readyState === WebSocket.OPEN;
   }
@@ -159,6 +170,10 @@ export class Connection {
     const sentMs = Buffer.allocUnsafe(PING_BYTES);
     sentMs.writeDoubleLE(performance.now());
     this.#webSocket.ping(sentMs);
+  }
+
+  sendLocation(location: Location): void {
+    if (this.open) this.#webSocket.pong(encodeLocation(location));
   }
 
   sendTicket(ticket: Buffer): void {
@@ -207,6 +222,8 @@ export class Connection {
   #onPong(data: Buffer): void {
     if (this.#ended) return;
     if (data.length === TICKET_BYTES) return this.#owner.ticketReceived(this, data);
+    const location = parseLocation(data.toString('latin1'));
+    if (location !== undefined) return this.#owner.locationReceived(this, location);
     if (data.length !== PING_BYTES) return;
     const sentAtMs = data.readDoubleLE(0);
     const durationMs = performance.now() - sentAtMs;

@@ -23,6 +23,8 @@ import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS, discard, zeroMask } fro
 export interface DialTarget {
   readonly host: string;
   readonly port: number;
+  /** If it is set, `host` is not resolved, and only names the expected certificate. */
+  readonly ip?: string | undefined;
   /** The number of the attempt. If the name has several addresses, each attempt uses the next one. */
   readonly attempt: number;
   readonly timeoutMs: number;
@@ -84,11 +86,11 @@ class Attempt {
   }
 
   start(): void {
-    const { host, timeoutMs } = this.#target;
+    const { host, ip, timeoutMs } = this.#target;
     this.#timer = setTimeout(() => {
       this.#fail(`no hello within ${timeoutMs} ms`);
     }, timeoutMs);
-    this.#cancelResolving = resolveHost(host, (error, addresses) => {
+    this.#cancelResolving = resolveHost(ip ?? host, (error, addresses) => {
       const address = addresses[this.#target.attempt % addresses.length];
       if (address === undefined) this.#fail(error?.message ?? `${host} has no address`);
       else this.#connect(address);

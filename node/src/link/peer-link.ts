@@ -14,6 +14,7 @@ import type { WebSocket } from 'ws';
 
 import type { Secret } from '../auth/secret.ts';
 import type { Observer } from '../events/replica-events.ts';
+import { samePeer } from '../net/peer-address.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { replicaText } from '../paxos/ballot.ts';
 import type { Tls } from '../tls/tls.ts';
@@ -25,6 +26,7 @@ import type { Dialled } from './dial.ts';
 import type { Ends, Hello, ObjectionKind, Purpose, Refusal } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
 import type { LinkListener } from './links.ts';
+import { isDirect, type Location } from './location.ts';
 import { type PulseDialler, PulseLink } from './pulse-link.ts';
 import { Redial } from './redial.ts';
 import { discard, refuse } from './web-socket-options.ts';
@@ -47,6 +49,8 @@ export interface PeerListener extends LinkListener {
 export interface LinkedProcess extends Pick<Hello, 'process' | 'addresses'> {
   /** When the last ping that the process has answered was sent, on the clock of `performance.now`. */
   aliveAtMs: number;
+  /** The address that the process has reported, unless it is behind NAT. */
+  ip?: string;
 }
 
 export interface PeerTarget {
@@ -76,6 +80,12 @@ export interface PeerLinkOwner {
   reportRefusal(peer: string, reason: string): void;
   reportUnreachable(peer: string, where: string, reason: string): void;
   reportReached(peer: string): void;
+  /** Returns the locations to send on a new connection with this local address, starting with the own one. */
+  locationsFor(localIp: string): Location[];
+  /** Called when a peer has reported its own location. */
+  shareLocation(location: Location): void;
+  /** Called when a peer has reported the location of a third replica. */
+  useLocation(location: Location): void;
 }
 
 export class PeerLink implements ConnectionOwner {
@@ -85,6 +95,8 @@ export class PeerLink implements ConnectionOwner {
   readonly #redial: Redial;
   readonly #bulkRedial: Redial;
   #target: PeerTarget | undefined;
+  /** The last reported address. It is dialled instead of the target's name until an attempt fails. */
+  #hint: string | undefined;
   #consensus: Connection | undefined;
   #bulk: Connection | undefined;
   #pulses: PulseLink | undefined;
@@ -111,6 +123,12 @@ export class PeerLink implements ConnectionOwner {
   /** Undefined while there is no link. */
   get linked(): Readonly<LinkedProcess> | undefined {
     return this.#linked;
+  }
+
+  /** The address of the linked process, unless the peer is configured with another name or port. */
+  get ip(): string | undefined {
+    const linked = this.#linked;
+    return linked && samePeer(linked.addresses, this.#target ?? linked.addresses) ? linked.ip : undefined;
   }
 
   /** The last measured round-trip time. Undefined while there is no link. */
@@ -148,6 +166,19 @@ export class PeerLink implements ConnectionOwner {
   setTarget(target: PeerTarget): void {
     this.#target = target;
     this.#pulses?.setTarget(target);
+    this.#scheduleDial();
+  }
+
+  sendLocation(location: Location): void {
+    if (location.replica !== this.id) this.#consensus?.sendLocation(location);
+  }
+
+  /** Gives up a running attempt, which may be waiting for a timeout at the previous address. */
+  suggest(ip: string): void {
+    if (ip === this.#hint) return;
+    this.#hint = ip;
+    if (this.isUp) return;
+    this.#redial.reset();
     this.#scheduleDial();
   }
 
@@ -209,6 +240,15 @@ export class PeerLink implements ConnectionOwner {
     if (connection === this.#consensus) this.#pulses?.setPeerTicket(ticket);
   }
 
+  locationReceived(connection: Connection, location: Location): void {
+    if (connection !== this.#consensus || this.#linked === undefined) return;
+    if (location.replica === this.id) {
+      if (isDirect(location.ip, connection.remoteIp)) this.#linked.ip = location.ip;
+      this.#hint = this.ip;
+      if (this.ip !== undefined) this.#owner.shareLocation(location);
+    } else if (this.ip !== undefined) this.#owner.useLocation(location);
+  }
+
   refused(_connection: Connection, refusal: Refusal): void {
     this.#owner.refusedBy(`replica ${replicaText(this.id)}`, refusal);
   }
@@ -247,10 +287,12 @@ export class PeerLink implements ConnectionOwner {
     const target = this.#target;
     const redial = purpose === 'bulk' ? this.#bulkRedial : this.#redial;
     if (target === undefined) throw new Error('a peer without an address is never dialled');
+    const ip = this.#hint;
     return dial(
       {
         host: target.host,
         port: target.peerPort,
+        ip,
         attempt: failures,
         timeoutMs: this.#owner.timing.handshakeMsMax,
         tls: this.#owner.tls,
@@ -260,6 +302,8 @@ export class PeerLink implements ConnectionOwner {
       (dialled) => {
         if (this.#opened(purpose, target, dialled)) return redial.succeeded();
         redial.failed();
+        // An attempt that has lost against the peer's own says nothing about the address.
+        if (ip === this.#hint && (purpose === 'bulk' || !this.isUp)) this.#hint = undefined;
         if (purpose === 'consensus') this.#scheduleDial();
         else if (this.#consensus?.facts.dialledHere === true) this.#scheduleBulkDial();
       },
@@ -364,6 +408,7 @@ export class PeerLink implements ConnectionOwner {
     this.#redial.postpone();
     this.#consensus = connection;
     this.#linked = { process: hello.process, addresses: hello.addresses, aliveAtMs: -Infinity };
+    for (const location of this.#owner.locationsFor(connection.localIp)) this.sendLocation(location);
     this.#openPulses(connection, isEncrypted ? this.#owner.tls : undefined);
     this.#owner.observer({ kind: 'linkUp', peer: this.id });
     this.#owner.listener.hello?.(this.id, hello);
@@ -381,6 +426,7 @@ export class PeerLink implements ConnectionOwner {
       timing,
       random,
       tls,
+      peerIp: () => this.ip,
       onPulse: ({ leader, ticks }) => {
         consensus.notePulse(ticks);
         this.#bulk?.notePulse(ticks);

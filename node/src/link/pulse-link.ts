@@ -25,6 +25,8 @@ export interface PulseLinkOptions {
   readonly timing: LinkTiming;
   readonly random: () => number;
   readonly tls: Tls | undefined;
+  /** Returns the address that the peer has reported. The first attempt uses it instead of DNS. */
+  readonly peerIp?: () => string | undefined;
   readonly onPulse: (pulse: Pulse) => void;
   /** Called when attempts to open the outgoing connection fail repeatedly. */
   readonly onUnreachable: (where: string, reason: string) => void;
@@ -94,7 +96,7 @@ export class PulseLink {
 
   /** An attempt lasts as long as its connection. */
   #attempt(failures: number): () => void {
-    const { dialler, tls, onUnreachable } = this.#options;
+    const { dialler, tls, peerIp, onUnreachable } = this.#options;
     const [target, ticket] = [this.#target, this.#peerTicket];
     if (target === undefined || ticket === undefined)
       throw new Error('a pulse connection is dialled only with an address and a ticket');
@@ -106,7 +108,8 @@ export class PulseLink {
       this.#redial.lost(performance.now() - sinceMs);
       this.#scheduleDial();
     };
-    let abandon = resolveHost(host, (error, addresses) => {
+    const ip = failures === 0 ? peerIp?.() : undefined;
+    let abandon = resolveHost(ip ?? host, (error, addresses) => {
       const address = addresses[failures % addresses.length];
       if (address === undefined) ended(error?.message ?? `${host} has no address`);
       else abandon = dialler.connect({ address, port, tls: tls?.dialOptions(host), ticket }, ended);

@@ -55,6 +55,12 @@ export class Redial {
     this.#state = { kind: 'idle' };
   }
 
+  /** Like `stop`, and also forgets the failures, because the peer has a new address. */
+  reset(): void {
+    this.stop();
+    this.#failures = 0;
+  }
+
   stop(): void {
     this.postpone();
     if (this.#state.kind === 'trying') this.#state.abandon();

@@ -3,14 +3,16 @@
  * connection to each peer. Bulk transfer has a connection of its own, so that a heartbeat never waits behind
  * a snapshot.
  */
-import type { Socket } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 
 import type { WebSocket } from 'ws';
 
+import { isLoopback } from '../../lib/addresses.ts';
 import { LogThrottle } from '../../lib/logging/log-throttle.ts';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { Observer } from '../events/replica-events.ts';
+import { isUnreachableAddress } from '../net/reachable-host.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { DiskState } from '../paxos/rollback-detector.ts';
@@ -28,6 +30,7 @@ import { queueBytesFor } from './connection.ts';
 import { LINK_TIMING } from './link-timing.ts';
 import type { LinkTiming } from './link-timing.ts';
 import type { Links } from './links.ts';
+import type { Location } from './location.ts';
 import { PeerLink } from './peer-link.ts';
 import type { PeerLinkOwner, PeerListener, PeerTarget } from './peer-link.ts';
 import type { PulseDialler } from './pulse-link.ts';
@@ -113,6 +116,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   readonly #refusalLog = new LogThrottle();
   readonly #faults = new FaultTracker({ nowMs: () => performance.now(), clockMs: Date.now });
   #pingTimer: NodeJS.Timeout | undefined;
+  #location: Location | undefined;
   #closed = false;
 
   constructor(options: WebSocketLinksOptions, listener: PeerListener) {
@@ -206,6 +210,31 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   /** Returns the last measured round-trip time in milliseconds, or undefined while there is no link. */
   roundTripMs(peer: ReplicaId): number | undefined {
     return this.#links.get(peer)?.roundTripMs;
+  }
+
+  ipOf(replica: ReplicaId): string | undefined {
+    return replica === this.#location?.replica ? this.#location.ip : this.#links.get(replica)?.ip;
+  }
+
+  locationsFor(localIp: string): Location[] {
+    const { addresses, announces, listenHost, identity } = this.#options;
+    // These hosts need no DNS, and an announced address is not the one at which this process listens.
+    if (isIP(addresses.host) !== 0 || isLoopback(addresses.host) || announces === true) return [];
+    const listensAtOne = isIP(listenHost) !== 0 && !isUnreachableAddress(listenHost);
+    // A proxy on this machine hides the address at which the peer has reached it.
+    const ownIp = listensAtOne ? listenHost : isLoopback(localIp) ? this.#location?.ip : localIp;
+    if (ownIp === undefined || isIP(ownIp) === 0) return [];
+    this.#location = { replica: identity().replica, ip: ownIp };
+    const peers = [...this.#links].flatMap(([replica, { ip }]) => (ip === undefined ? [] : { replica, ip }));
+    return [this.#location, ...peers];
+  }
+
+  shareLocation(location: Location): void {
+    for (const link of this.#links.values()) link.sendLocation(location);
+  }
+
+  useLocation({ replica, ip }: Location): void {
+    this.#links.get(replica)?.suggest(ip);
   }
 
   /** Asks which replica answers at an address. */

@@ -81,9 +81,11 @@ test('resolveHost() asks the hosts file, then the name servers with the search l
   assert.deepEqual(await resolved('six', sources), ['fd00::7']);
 });
 
-test('resolveHost() names a host that it cannot resolve', async (context) => {
-  const sources = await sourcesWithServer(context);
+test('resolveHost() names a host that does not exist, and does not ask for its AAAA records', async (context) => {
+  const asked: string[] = [];
+  const sources = await sourcesWithServer(context, asked);
   await assert.rejects(resolved('nobody', sources), /nobody/);
+  assert.deepEqual(asked, ['nobody.example 1', 'nobody 1']);
 });
 
 test('resolveHost() is silent after it was cancelled', async (context) => {

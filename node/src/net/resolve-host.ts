@@ -6,7 +6,7 @@
  *
  * Nothing is cached, because a pod gets a new address whenever it is recreated.
  */
-import { Resolver } from 'node:dns';
+import { NOTFOUND, Resolver } from 'node:dns';
 import { readFile } from 'node:fs';
 import { isIP } from 'node:net';
 
@@ -82,14 +82,19 @@ class Lookup {
 
   #query(names: readonly string[], index: number): void {
     const name = names[index] ?? this.#host;
+    const failed = (error: Error | null): void => {
+      if (index + 1 < names.length) this.#query(names, index + 1);
+      else this.#done(error ?? new Error(`${this.#host} has no address`), []);
+    };
     this.#resolver.resolve4(name, (error, addresses) => {
       if (this.#cancelled) return;
       if (error === null && addresses.length > 0) return this.#done(undefined, addresses);
+      // A name that does not exist has no records of any type.
+      if (error?.code === NOTFOUND) return failed(error);
       this.#resolver.resolve6(name, (error6, addresses6) => {
         if (this.#cancelled) return;
         if (error6 === null && addresses6.length > 0) this.#done(undefined, addresses6);
-        else if (index + 1 < names.length) this.#query(names, index + 1);
-        else this.#done(error6 ?? error ?? new Error(`${this.#host} has no address`), []);
+        else failed(error6 ?? error);
       });
     });
   }

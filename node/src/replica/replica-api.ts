@@ -275,6 +275,8 @@ export interface PeerStatus {
   readonly voter: boolean;
   readonly addresses: Addresses;
   readonly connected: boolean;
+  /** See `Links.ipOf`. */
+  readonly ip?: string | undefined;
   /** How many of the leader's slots are not on the member's disk. Only the leader knows this. */
   readonly lagSlots: number | undefined;
   /** See `MemberHealth.caughtUp`. Only the leader knows this. */

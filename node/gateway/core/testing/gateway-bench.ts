@@ -129,6 +129,7 @@ export class PlayedReplica implements LinkSocket {
     drain: (number) => this.stream(number).signals.push('drain'),
     abandon: (number) => this.stream(number).signals.push('abandon'),
     close: (number) => this.stream(number).signals.push('close'),
+    locate: () => undefined,
     park: (number) => this.stream(number).signals.push('park'),
     enter: (number, reentry) => (this.stream(number).reentry = reentry),
     visit: (number, after) => this.stream(number).signals.push(`visit ${after}`),

@@ -8,6 +8,7 @@
  * If all replicas moved at once, the configuration does not lead to any. Each replica then probes the
  * addresses in its `--peers`.
  */
+import { isLoopback } from '../../../lib/addresses.ts';
 import type { Hello } from '../../link/hello.ts';
 import { type FaultClock, FaultTracker } from '../../../lib/logging/fault-tracker.ts';
 import type { Observer } from '../../events/replica-events.ts';
@@ -172,10 +173,6 @@ export class MemberAddresses {
 
 function sameAddresses(one: Addresses, other: Addresses): boolean {
   return samePeer(one, other) && addressesText(one) === addressesText({ ...other, host: one.host });
-}
-
-function isLoopback(host: string): boolean {
-  return /^(?:127\.|::1$|localhost\.?$)/i.test(host);
 }
 
 function addressesText(addresses: Addresses): string {

@@ -23,7 +23,7 @@ import { writeRefusal } from './write-refusal.ts';
 export interface StatusSources {
   readonly self: ReplicaId;
   readonly clock: Clock;
-  readonly links: Pick<Links, 'roundTripMs' | 'queuedBytes'>;
+  readonly links: Pick<Links, 'roundTripMs' | 'ipOf' | 'queuedBytes'>;
   readonly log: ReplicaDetails['log'];
   readonly snapshots: Pick<SnapshotKeeper, 'figures'>;
   readonly admission: Pick<WriteAdmission, 'waitingClients'>;
@@ -132,6 +132,7 @@ function members(sources: StatusSources): PeerStatus[] {
       voter: member.voter,
       addresses: member.addresses,
       connected: member.id === self || connected.has(member.id),
+      ip: sources.links.ipOf?.(member.id),
       lagSlots: leadership?.lagOf(member.id),
       caughtUp: caughtUp?.has(member.id),
       roundTripMs: member.id === self ? undefined : sources.links.roundTripMs(member.id),

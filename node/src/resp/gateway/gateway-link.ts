@@ -9,6 +9,7 @@ import type {
   ConnectionRange,
   GatewayFrames,
   LinkStatus,
+  MemberLocation,
   Opening,
   Reentry,
 } from '../../gateway-protocol/frames.ts';
@@ -59,6 +60,8 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   #wasAuthenticated = false;
   #isClosed = false;
   #sentMembers: LinkStatus['members'];
+  #dialed: MemberLocation | undefined;
+  #sentLocations: readonly MemberLocation[] | undefined;
   /** A renewal is written to the log, so only the last one of each tick counts. */
   #renewal: readonly [highestConnection: number, liveRanges: readonly ConnectionRange[]] | undefined;
   /** Time is counted in ticks, because after a stall of this process, frames may wait in the socket. */
@@ -93,6 +96,18 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     const showsMembers = status.members !== this.#sentMembers && (areMembersPublic || this.isAuthenticated);
     if (showsMembers) this.#sentMembers = status.members;
     this.#output.frames.status(showsMembers ? status : { ...status, members: undefined });
+  }
+
+  /**
+   * Only a gateway that has dialed one of the locations gets them, since any other is in another network. It
+   * needs no password, because an idle gateway has none. The array must stay the same until they change.
+   */
+  sendLocations(locations: readonly MemberLocation[]): void {
+    const dialed = this.#dialed;
+    if (dialed === undefined || locations === this.#sentLocations) return;
+    this.#sentLocations = locations;
+    if (locations.some(({ ip, port }) => ip === dialed.ip && port === dialed.port))
+      this.#output.frames.locations(locations);
   }
 
   /** Called every `STATUS_INTERVAL_MS`. */
@@ -249,6 +264,10 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
 
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void {
     this.#renewal = [highestConnection, liveRanges];
+  }
+
+  locate(dialed: MemberLocation): void {
+    this.#dialed ??= dialed;
   }
 
   ping(): void {

@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import type { GatewayFrames } from '../../gateway-protocol/frames.ts';
 import { NEW_OPENING } from '../../gateway-protocol/testing/recorder.ts';
 import { encodeCommands } from '../../redis/encode-commands.ts';
+import type { ReplicaStatus } from '../../replica/replica-api.ts';
+import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import { InputWindow } from './input-window.ts';
 import { LinkMemory } from './link-memory.ts';
 import { LINK_REQUEST, type TestSocket, VirtualPort } from './testing/virtual-port.ts';
@@ -160,6 +162,27 @@ test('with passwords, an idle link stays usable, but grants nothing and shows no
     links.map(({ isOutputEnded }) => isOutputEnded),
     [false, false, true, false, false],
   );
+});
+
+test('only a gateway that has dialed the address of a member is told the locations', () => {
+  class LocatedReplica extends StoreReplica {
+    override status(): ReplicaStatus {
+      const status = super.status();
+      const members = status.members.map((member) => ({
+        ...member,
+        ip: '10.0.0.1',
+        addresses: { ...member.addresses, redisPort: 6379 },
+      }));
+      return { ...status, members };
+    }
+  }
+  const world = new VirtualPort(10, new LocatedReplica());
+  const [direct, behindNat, older] = [world.connect(), world.connect(), world.connect()];
+  direct.frames.locate({ ip: '10.0.0.1', port: 6379 });
+  behindNat.frames.locate({ ip: '192.0.2.1', port: 6379 });
+  for (const link of [direct, behindNat, older]) idle(world, link, 1);
+  assert.deepEqual(direct.fieldsOf('locations'), [[[{ ip: '10.0.0.1', port: 6379 }]]]);
+  assert.deepEqual([behindNat.fieldsOf('locations'), older.fieldsOf('locations')], [[], []]);
 });
 
 test('streams count as clients: a new one beyond the limit is refused, and a resumed one is postponed', () => {

@@ -1,7 +1,12 @@
 /** The links of all gateways to one port. It sends them the replica's status, and enforces their limits. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ReplicationStatus } from '../../../lib/admin-api/replication.ts';
-import type { LinkStatus, MemberAddress, ShardStatus } from '../../gateway-protocol/frames.ts';
+import type {
+  LinkStatus,
+  MemberAddress,
+  MemberLocation,
+  ShardStatus,
+} from '../../gateway-protocol/frames.ts';
 import { LINK_ACCEPTED, type LinkRequest } from '../../gateway-protocol/handshake.ts';
 import { STATUS_INTERVAL_MS } from '../../gateway-protocol/limits.ts';
 import type { RoutingApi } from '../../replica/replica-api.ts';
@@ -21,6 +26,7 @@ export class GatewayLinks implements LinkOwner {
   /** The oldest link comes first. */
   readonly #links = new Set<GatewayLink>();
   #members: readonly MemberAddress[] = [];
+  #locations: readonly MemberLocation[] = [];
   /** The term in which the streams were accepted. Undefined while the cluster is not the primary. */
   #servedTerm: LinkStatus['term'] | undefined;
   #isTicking = false;
@@ -115,7 +121,10 @@ export class GatewayLinks implements LinkOwner {
     const status = this.#status();
     // A replica that is not serving may not know the users yet.
     const areMembersPublic = status.isServing && !this.host.needsPassword;
-    for (const link of links) link.sendStatus(status, areMembersPublic);
+    for (const link of links) {
+      link.sendStatus(status, areMembersPublic);
+      link.sendLocations(this.#locations);
+    }
     const term = status.role === 'primary' ? status.term : undefined;
     if (isDeepStrictEqual(term, this.#servedTerm)) return;
     this.#servedTerm = term;
@@ -135,6 +144,10 @@ export class GatewayLinks implements LinkOwner {
       members.push(...report.members.map(({ host, redisPort }) => ({ id: 0, host, port: redisPort })));
     }
     if (!isDeepStrictEqual(members, this.#members)) this.#members = members;
+    const locations = status.members.flatMap(({ ip, addresses }) =>
+      ip === undefined ? [] : { ip, port: addresses.redisPort },
+    );
+    if (!isDeepStrictEqual(locations, this.#locations)) this.#locations = locations;
     return {
       id: status.id,
       cluster: status.cluster ?? '',
@@ -146,6 +159,7 @@ export class GatewayLinks implements LinkOwner {
       ballot: status.ballot,
       isServing: this.#isServing(),
       hasQuorum: this.#routing.hasQuorum,
+      canLocate: true,
       busyPeers: this.#routing.busyPeers,
       shard,
       members: this.#members,

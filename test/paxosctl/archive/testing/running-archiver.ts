@@ -18,7 +18,7 @@ export class RunningArchiver {
 
   static async start(
     t: TestContext,
-    cluster: RealCluster,
+    cluster: Pick<RealCluster, 'addresses'>,
     options: readonly string[],
     environment: Readonly<Record<string, string>> = {},
     program = PROGRAM,
