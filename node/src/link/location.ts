@@ -28,3 +28,15 @@ export function parseLocation(text: string): Location | undefined {
 export function isDirect(claimedIp: string, remoteIp: string): boolean {
   return claimedIp === remoteIp || isLoopback(remoteIp);
 }
+
+/**
+ * Attempts alternate between a reported address and DNS, because either may be outdated, and a busy peer can
+ * fail an attempt at the right address. `attempt` selects among the addresses of the name.
+ */
+export function nextRoute(
+  failures: number,
+  reportedIp: string | undefined,
+): { readonly ip?: string; readonly attempt: number } {
+  if (reportedIp === undefined) return { attempt: failures };
+  return failures % 2 === 0 ? { ip: reportedIp, attempt: 0 } : { attempt: (failures - 1) / 2 };
+}

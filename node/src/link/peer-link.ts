@@ -26,11 +26,14 @@ import type { Dialled } from './dial.ts';
 import type { Ends, Hello, ObjectionKind, Purpose, Refusal } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
 import type { LinkListener } from './links.ts';
-import { isDirect, type Location } from './location.ts';
+import { isDirect, type Location, nextRoute } from './location.ts';
 import { type PulseDialler, PulseLink } from './pulse-link.ts';
 import { Redial } from './redial.ts';
 import { discard, refuse } from './web-socket-options.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
+
+/** By then, the caches of DNS have expired, and a reported address may belong to another server. */
+const HINT_LIFETIME_MS = 60_000;
 
 export interface PeerListener extends LinkListener {
   /** Called before `up`: an unjoined replica learns here which cluster it is added to. */
@@ -95,8 +98,9 @@ export class PeerLink implements ConnectionOwner {
   readonly #redial: Redial;
   readonly #bulkRedial: Redial;
   #target: PeerTarget | undefined;
-  /** The last reported address. It is dialled instead of the target's name until an attempt fails. */
+  /** The last reported address. */
   #hint: string | undefined;
+  #hintEndsAtMs = 0;
   #consensus: Connection | undefined;
   #bulk: Connection | undefined;
   #pulses: PulseLink | undefined;
@@ -175,6 +179,7 @@ export class PeerLink implements ConnectionOwner {
 
   /** Gives up a running attempt, which may be waiting for a timeout at the previous address. */
   suggest(ip: string): void {
+    this.#hintEndsAtMs = performance.now() + HINT_LIFETIME_MS;
     if (ip === this.#hint) return;
     this.#hint = ip;
     if (this.isUp) return;
@@ -244,8 +249,9 @@ export class PeerLink implements ConnectionOwner {
     if (connection !== this.#consensus || this.#linked === undefined) return;
     if (location.replica === this.id) {
       if (isDirect(location.ip, connection.remoteIp)) this.#linked.ip = location.ip;
-      this.#hint = this.ip;
-      if (this.ip !== undefined) this.#owner.shareLocation(location);
+      if (this.ip === undefined) return;
+      this.suggest(this.ip);
+      this.#owner.shareLocation(location);
     } else if (this.ip !== undefined) this.#owner.useLocation(location);
   }
 
@@ -287,13 +293,12 @@ export class PeerLink implements ConnectionOwner {
     const target = this.#target;
     const redial = purpose === 'bulk' ? this.#bulkRedial : this.#redial;
     if (target === undefined) throw new Error('a peer without an address is never dialled');
-    const ip = this.#hint;
+    if (performance.now() >= this.#hintEndsAtMs) this.#hint = undefined;
     return dial(
       {
         host: target.host,
         port: target.peerPort,
-        ip,
-        attempt: failures,
+        ...nextRoute(failures, this.#hint),
         timeoutMs: this.#owner.timing.handshakeMsMax,
         tls: this.#owner.tls,
         secrets: this.#owner.secrets,
@@ -302,8 +307,6 @@ export class PeerLink implements ConnectionOwner {
       (dialled) => {
         if (this.#opened(purpose, target, dialled)) return redial.succeeded();
         redial.failed();
-        // An attempt that has lost against the peer's own says nothing about the address.
-        if (ip === this.#hint && (purpose === 'bulk' || !this.isUp)) this.#hint = undefined;
         if (purpose === 'consensus') this.#scheduleDial();
         else if (this.#consensus?.facts.dialledHere === true) this.#scheduleBulkDial();
       },

@@ -15,6 +15,7 @@ import { resolveHost } from '../net/resolve-host.ts';
 import type { Tls } from '../tls/tls.ts';
 import { TICKET_BYTES } from './connection.ts';
 import type { LinkTiming } from './link-timing.ts';
+import { nextRoute } from './location.ts';
 import { Redial } from './redial.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
 
@@ -25,7 +26,7 @@ export interface PulseLinkOptions {
   readonly timing: LinkTiming;
   readonly random: () => number;
   readonly tls: Tls | undefined;
-  /** Returns the address that the peer has reported. The first attempt uses it instead of DNS. */
+  /** Returns the address that the peer has reported. */
   readonly peerIp?: () => string | undefined;
   readonly onPulse: (pulse: Pulse) => void;
   /** Called when attempts to open the outgoing connection fail repeatedly. */
@@ -108,9 +109,9 @@ export class PulseLink {
       this.#redial.lost(performance.now() - sinceMs);
       this.#scheduleDial();
     };
-    const ip = failures === 0 ? peerIp?.() : undefined;
+    const { ip, attempt } = nextRoute(failures, peerIp?.());
     let abandon = resolveHost(ip ?? host, (error, addresses) => {
-      const address = addresses[failures % addresses.length];
+      const address = addresses[attempt % addresses.length];
       if (address === undefined) ended(error?.message ?? `${host} has no address`);
       else abandon = dialler.connect({ address, port, tls: tls?.dialOptions(host), ticket }, ended);
     });

@@ -17,6 +17,8 @@ const HTTP = new HttpClient({ keepAlive: false });
 let addresses = 0;
 
 export interface PodChoices {
+  /** The program of the first start. A replacement runs the current one. */
+  readonly program?: string;
   readonly args?: readonly string[];
   readonly credentials?: Pick<HttpTarget, 'tls' | 'secret'>;
 }
@@ -56,13 +58,13 @@ export class Pod {
     return `${this.host}:${PORTS.admin}`;
   }
 
-  start(membership = '--join'): void {
+  start(membership = '--join', program = REPLICA_PROGRAM): void {
     addresses += 1;
     this.ip = `127.0.1.${addresses}`;
     this.#names.pods.set(this.host, this.ip);
     const place = [`--dir=${this.directory}`, `--host=${this.host}`, `--listen-host=${this.ip}`];
     const { args = [] } = this.#choices;
-    this.#child = runDuring(this.#t, [REPLICA_PROGRAM, ...place, membership, '--exit-with-parent', ...args]);
+    this.#child = runDuring(this.#t, [program, ...place, membership, '--exit-with-parent', ...args]);
   }
 
   async stop(): Promise<void> {
@@ -110,7 +112,8 @@ export async function startPods(
   choices?: PodChoices,
 ): Promise<[Pod, Pod, Pod]> {
   const pods = [0, 1, 2].map((ordinal) => new Pod(t, names, `kv-${ordinal}.kv-peers.shop.svc`, choices));
-  for (const pod of pods) pod.start(`--peers=${pods.map(({ host }) => `${host}:${PORTS.peer}`).join(',')}`);
+  for (const pod of pods)
+    pod.start(`--peers=${pods.map(({ host }) => `${host}:${PORTS.peer}`).join(',')}`, choices?.program);
   names.expireCache();
   const statuses = await Promise.all(pods.map((pod) => pod.ready()));
   const leader = pods[statuses.findIndex(({ role }) => role === 'leader')];

@@ -12,6 +12,7 @@ import { Authority } from '../../../../node/src/tls/testing/certificates.ts';
 import { RunningArchiver } from '../../../paxosctl/archive/testing/running-archiver.ts';
 import { paxosctl, PROGRAM, succeeds } from '../../../testing/paxosctl.ts';
 import { RealGateway } from '../../../testing/real-gateway.ts';
+import { releaseNamed, sourcesMissing, writePrograms } from '../../../testing/releases.ts';
 import { RespConnection } from '../../../testing/resp-connection.ts';
 import { scratchDirectory } from '../../../testing/scratch-directory.ts';
 import { NameServer } from './name-server.ts';
@@ -34,7 +35,7 @@ function endpointsOf(pods: readonly Pod[]): string {
 /** A slow machine only lowers the result. */
 async function queriesPerSecond(names: NameServer): Promise<number> {
   const [before, startMs] = [names.queries.length, performance.now()];
-  await eventually('the lookups go on', () => names.queries.length >= before + 200);
+  await eventually('the lookups go on', () => names.queries.length >= before + 1_000);
   return Math.round((1_000 * (names.queries.length - before)) / (performance.now() - startMs));
 }
 
@@ -116,21 +117,25 @@ test('an archiver and a replicator follow a rolling update', async (t) => {
 test('a shard follows the rolling update of another, and sends few queries when that is gone', async (t) => {
   const names = await NameServer.start(t);
   const pods = await startPods(t, names);
-  const other = new Pod(t, names, 'kv-s1-0.kv-s1-peers.shop.svc');
+  const others = [0, 1, 2].map((ordinal) => new Pod(t, names, `kv-s1-${ordinal}.kv-s1-peers.shop.svc`));
   const endpoints = `--endpoints=${endpointsOf(pods)}`;
   await succeeds(() => paxosctl(['shards', 'enable', endpoints]));
-  runDuring(t, [PROGRAM, 'shards', 'split', '--count=2', `--to=${other.adminEndpoint}`, endpoints]);
+  runDuring(t, [PROGRAM, 'shards', 'split', '--count=2', `--to=${endpointsOf(others)}`, endpoints]);
   for (const pod of pods)
     await pod.until<{ handover: unknown }>('splits', '/v1/replication', ({ handover }) => handover !== null);
-  const place = [`--dir=${other.directory}`, `--address=${other.host}`];
+  const place = others.flatMap(({ directory, host }) => [`--dir=${directory}`, `--address=${host}`]);
   await succeeds(() => paxosctl(['seed', '--shard=1', `--primary=${endpointsOf(pods)}`, ...place]));
-  other.start();
+  for (const other of others) other.start();
   names.expireCache();
   const seesKeys = (count: number): Promise<unknown> =>
-    other.until<ShardsOverview>(
-      `sees ${count} keys in shard 0`,
-      '/v1/shards',
-      ({ shards }) => shards.length === 2 && shards[0]?.report?.keys === count,
+    Promise.all(
+      others.map((other) =>
+        other.until<ShardsOverview>(
+          `sees ${count} keys in shard 0`,
+          '/v1/shards',
+          ({ shards }) => shards.length === 2 && shards[0]?.report?.keys === count,
+        ),
+      ),
     );
   await seesKeys(0);
   const gateway = await RealGateway.start([SERVICE], { t });
@@ -145,6 +150,32 @@ test('a shard follows the rolling update of another, and sends few queries when 
   await Promise.all(pods.map((pod) => pod.stop()));
   names.expireCache();
   const rate = await queriesPerSecond(names);
-  t.diagnostic(`a replica and a gateway sent ${rate} queries per second`);
-  assert.ok(rate < 50, `${rate} queries per second`);
+  t.diagnostic(`three replicas and a gateway sent ${rate} queries per second`);
+  assert.ok(rate < 90, `${rate} queries per second`);
 });
+
+const BEFORE_LOCATIONS = { name: '0.4.0', commit: 'ae41586f', version: 5 };
+
+test(
+  'replicas and gateways that know no locations work with those that do',
+  { skip: sourcesMissing(BEFORE_LOCATIONS) },
+  async (t) => {
+    const names = await NameServer.start(t);
+    const sources = scratchDirectory();
+    const pods = await startPods(t, names, { program: writePrograms(BEFORE_LOCATIONS, sources).replica });
+    const program = [process.execPath, path.join(sources, 'node/gateway/main.ts')];
+    const gateways = [
+      await RealGateway.start([SERVICE], { t, program }),
+      await RealGateway.start([SERVICE], { t }),
+    ];
+    const clients = await Promise.all(gateways.map((gateway) => connect(t, gateway)));
+    let count = 0;
+    for (const pod of pods) {
+      await pod.replace();
+      names.expireCache();
+      await pod.ready();
+      for (const client of clients) assert.equal(await client.ask('INCR', 'count'), `:${(count += 1)}\r\n`);
+    }
+    for (const { output } of gateways) assert.doesNotMatch(output, /violated the protocol/);
+  },
+);
