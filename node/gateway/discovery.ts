@@ -11,7 +11,7 @@ import type { Endpoint } from '../src/sentinel/named-master.ts';
 const RESOLVE_INTERVAL_MS = { complete: 5_000, degraded: 1_000 };
 /** The members take turns, so that the rate of queries does not grow with the number of shards. */
 const MEMBER_PAUSE_MS = 300;
-/** An address may have passed to another member, so even a name that leads to a healthy replica is resolved. */
+/** An address may have passed to another member, so even the name of a healthy one is resolved. */
 const HEALTHY_INTERVAL_MS = 30_000;
 
 export interface Target {

@@ -1,5 +1,5 @@
 /**
- * Rolling updates during which DNS keeps returning the old addresses. Whatever depends on DNS therefore fails,
+ * Rolling updates during which DNS keeps returning the old addresses. Whatever depends on DNS thus fails,
  * and no scene has to measure a delay. `cached-dns.test.ts` runs this file.
  */
 import assert from 'node:assert/strict';
@@ -12,7 +12,7 @@ import { Authority } from '../../../../node/src/tls/testing/certificates.ts';
 import { RunningArchiver } from '../../../paxosctl/archive/testing/running-archiver.ts';
 import { paxosctl, PROGRAM, succeeds } from '../../../testing/paxosctl.ts';
 import { RealGateway } from '../../../testing/real-gateway.ts';
-import { releaseNamed, sourcesMissing, writePrograms } from '../../../testing/releases.ts';
+import { sourcesMissing, writePrograms } from '../../../testing/releases.ts';
 import { RespConnection } from '../../../testing/resp-connection.ts';
 import { scratchDirectory } from '../../../testing/scratch-directory.ts';
 import { NameServer } from './name-server.ts';
