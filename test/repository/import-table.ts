@@ -579,6 +579,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The operator. The resource and the objects that it requires, as pure functions.
   'operator/src/resource': ['node/lib/schedule/', 'node/lib/sharding/'],
   'operator/src/desired': [
+    'type operator/src/kube/kube-object.ts',
     'node/lib/sharding/',
     'node/lib/addresses.ts',
     'operator/src/resource/',
@@ -586,6 +587,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   // What to do next.
   'operator/src/plan': [
+    'node/lib/counted.ts',
     'node/lib/sharding/',
     'type node/lib/admin-api/archive-status.ts',
     'type node/lib/admin-api/capacity.ts',

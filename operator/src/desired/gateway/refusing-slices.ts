@@ -3,7 +3,6 @@
  * Service with `internalTrafficPolicy: Local` has endpoints only on other nodes, kube-proxy drops the
  * packets, and the client hangs. These slices give such a node an endpoint: a closed port of the node itself.
  */
-import { isIPv6 } from 'node:net';
 import type { KubeObject } from '../../kube/kube-object.ts';
 
 export const SERVICE_NAME_LABEL = 'kubernetes.io/service-name';
@@ -59,7 +58,7 @@ export function refusingSlices(
     .filter(({ name }) => !served.has(name))
     .toSorted((one, other) => one.name.localeCompare(other.name))
     .flatMap(({ name, addresses }): Endpoint[] => {
-      const address = addresses.find((each) => isIPv6(each) === (model.addressType === 'IPv6'));
+      const address = addresses.find((each) => each.includes(':') === (model.addressType === 'IPv6'));
       return address === undefined ? [] : [{ addresses: [address], nodeName: name, conditions: LAST_RESORT }];
     });
   return Array.from({ length: Math.ceil(endpoints.length / ENDPOINTS_MAX) }, (_, index) =>
