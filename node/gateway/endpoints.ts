@@ -2,21 +2,28 @@
 import { existsSync } from 'node:fs';
 import { counted } from '../lib/counted.ts';
 import { InvalidInput } from '../lib/errors.ts';
+import { readAddressFile, splitAddresses } from '../src/config-files/address-list.ts';
 import { FileReloader, type Report } from '../src/config-files/file-reloader.ts';
-import { readSmallFile } from '../src/config-files/small-files.ts';
 import { endpointOf } from '../src/process/options/address-options.ts';
 import type { Endpoint } from '../src/sentinel/named-master.ts';
 
 export const REDIS_PORT = 6379;
 /** The file may be written when a switchover has begun, and requests wait until it is read. */
 const POLL_INTERVAL_MS = 150;
-const FILE_BYTES_MAX = 64 * 1024;
 
 /** `listen` is the gateway's own address. Throws `InvalidInput`. */
 export function parseEndpoints(option: string, list: string, listen: Endpoint): Endpoint[] {
-  const endpoints = list.split(',').map((text) => endpointOf(option, text.trim(), REDIS_PORT));
+  return endpointsOf(option, splitAddresses(list), listen);
+}
+
+function endpointsOf(option: string, addresses: readonly string[], listen: Endpoint): Endpoint[] {
+  const endpoints = addresses.map((text) => endpointOf(option, text, REDIS_PORT));
   if (endpoints.some(({ host, port }) => host === listen.host && port === listen.port))
-    throw new InvalidInput(option, list, "must not include the gateway's own address; choose another --port");
+    throw new InvalidInput(
+      option,
+      addresses.join(),
+      "must not include the gateway's own address; choose another --port",
+    );
   return endpoints;
 }
 
@@ -29,10 +36,7 @@ export function watchEndpoints(
 ): FileReloader<Endpoint[]> {
   return new FileReloader({
     names: [file],
-    read: () => {
-      const list = existsSync(file) ? readSmallFile(option, file, FILE_BYTES_MAX).toString().trim() : '';
-      return list === '' ? [] : parseEndpoints(option, list, listen);
-    },
+    read: () => (existsSync(file) ? endpointsOf(option, readAddressFile(option, file), listen) : []),
     describe: ({ length }) => counted(length, 'endpoint'),
     report: (text, isValid) => report(`${option} ${text}`, isValid),
     pollIntervalMs: POLL_INTERVAL_MS,

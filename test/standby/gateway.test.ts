@@ -212,7 +212,7 @@ test(
     await publishAtSecond('logged');
     writeFileSync(file, 'west:0');
     await gateway.logged(/--standby-endpoints-file not reloaded/);
-    writeFileSync(file, `127.0.0.1:${portOf(pair.second)}\n`);
+    writeFileSync(file, `\uFEFF# west\r\n127.0.0.1:${portOf(pair.second)}\r\n`, 'utf16le');
     assert.equal(await ask(client, 'INCR n'), ':3\r\n');
     assert.deepEqual(
       pushes.map((push) => push.split('\r\n').at(-2)),

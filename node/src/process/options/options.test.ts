@@ -147,6 +147,8 @@ test('parseOptions() reads a file of hosts with comments and default ports', (t)
   const own = parse('--dir', 'd', '--peer-port', '7005', '--peers-file', file).peers;
   writeFileSync(file, `\uFEFF${readFileSync(file, 'utf8').replaceAll('\n', '\r\n')}`);
   assert.deepEqual(parse('--dir', 'd', '--peer-port', '7005', '--peers-file', file).peers, own);
+  writeFileSync(file, '\uFEFFa:7001, b\r\n127.0.0.1', 'utf16le');
+  assert.deepEqual(parse('--dir', 'd', '--peer-port', '7005', '--peers-file', file).peers, own);
   refuses(
     ['--dir', 'd', '--peers-file', path.join(directory, 'none')],
     /^--peers-file must be a readable file/,

@@ -13,7 +13,7 @@ import {
 import type { Addresses } from '../../paxos/configuration.ts';
 import { type PeerAddress, peerText, samePeer } from '../../net/peer-address.ts';
 import { requireReachable } from '../../net/reachable-host.ts';
-import { LINE_END, readTextFile } from '../../config-files/small-files.ts';
+import { readAddressFile, splitAddresses } from '../../config-files/address-list.ts';
 import type { Endpoint } from '../../sentinel/named-master.ts';
 import { parseSentinelChoice, SENTINEL_SPECS, type SentinelChoice } from './sentinel-options.ts';
 import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options.ts';
@@ -84,7 +84,6 @@ export interface Options extends TracesSettings {
 
 /** The maximum number of members in a configuration. */
 const PEERS_MAX = 64;
-const PEERS_FILE_BYTES_MAX = 64 * 1024;
 /** More than any machine has, and still an exact integer. */
 const DATA_QUOTA_BYTES_MAX = 2 ** 50;
 /** Node.js and the code of a replica take nearly this much. */
@@ -157,7 +156,7 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'peers-file',
     value: 'FILE',
-    help: 'file with the same list, one replica per line; # starts a comment',
+    help: 'file with the same list, separated by commas or lines; # starts a comment',
   },
   {
     name: 'join',
@@ -339,11 +338,14 @@ function parseSentinel(
     throw new InvalidInput('--sentinel-port', choice.port, `must differ from --${taken}`);
   const isAnnounced = line.text('announce-sentinel-port') !== undefined;
   const announcedPort = isAnnounced ? line.integer('announce-sentinel-port', 1, 65_535) : choice.port;
-  const listed = line.text('sentinel-addresses')?.split(',');
+  const listed = line.text('sentinel-addresses');
   return Object.freeze({
     ...choice,
     announcedPort,
-    addresses: listed?.map((each) => endpointOf('--sentinel-addresses', each, announcedPort)),
+    addresses:
+      listed === undefined
+        ? undefined
+        : splitAddresses(listed).map((each) => endpointOf('--sentinel-addresses', each, announcedPort)),
     masterAddress:
       parseEndpoint(line, 'sentinel-master-address', redisPort) ??
       (balancer === undefined ? undefined : { host: balancer, port: redisPort }),
@@ -386,8 +388,8 @@ function parsePeers(line: CommandLine, own: Addresses, defaultPort: number): rea
     return Object.freeze(line.has('join') ? [] : alone);
   }
   const option = file === undefined ? '--peers' : '--peers-file';
-  const texts = file === undefined ? (list ?? '').split(',') : hostLines(file);
-  const peers = texts.map((text) => parsePeer(option, text.trim(), defaultPort));
+  const texts = file === undefined ? splitAddresses(list ?? '') : readAddressFile(option, file);
+  const peers = texts.map((text) => parsePeer(option, text, defaultPort));
 
   if (peers.length === 0 || peers.length > PEERS_MAX) {
     throw new InvalidInput(option, file ?? list, `must list 1 to ${PEERS_MAX} replicas, not ${peers.length}`);
@@ -395,13 +397,6 @@ function parsePeers(line: CommandLine, own: Addresses, defaultPort: number): rea
   const twice = peers.find((peer, index) => peers.findIndex((each) => samePeer(each, peer)) !== index);
   if (twice !== undefined) throw new InvalidInput(option, peerText(twice), 'must list each replica once');
   return Object.freeze(peers);
-}
-
-function hostLines(file: string): string[] {
-  return readTextFile('--peers-file', file, PEERS_FILE_BYTES_MAX)
-    .split(LINE_END)
-    .map((line) => line.replace(/#.*/, '').trim())
-    .filter((line) => line !== '');
 }
 
 function parsePeer(option: string, text: string, defaultPort: number): PeerAddress {
