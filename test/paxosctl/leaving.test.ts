@@ -35,6 +35,8 @@ import { RunningArchiver } from './archive/testing/running-archiver.ts';
 const TARGETS = [
   ['Redis 8', 'redis'],
   ['Valkey', 'valkey'],
+  ['Redis 8.6', 'redis-8.6'],
+  ['Valkey 9.0', 'valkey-9.0'],
 ] as const;
 const DATABASES = ['3', '15', '0'];
 const LONG = ''.padEnd(1_100_000, 'abcdefg');
@@ -226,7 +228,7 @@ test('paxosctl import copies another PaxosKV cluster, directly or from its RDB f
 test('paxosctl export names an option that does not fit the format or the source', async () => {
   for (const [options, message] of [
     ['--target=valkey', /--target.*needs --format rdb/],
-    ['--format=rdb --target=other', /--target.*must be redis or valkey/],
+    ['--format=rdb --target=other', /--target.*must be one of redis, valkey, redis-8.6, valkey-9.0/],
     ['--format=rdb --prefix=a', /--prefix.*must not be given with --format rdb/],
     ['--format=rdb --time=2030-01-31T14:05:00Z', /--time.*needs an archive/],
     ['--format=rdb --from=-', /--from.*must be a backup file/],
@@ -286,7 +288,7 @@ test('a million keys are exported with bounded memory, and both servers load the
   const peaks = `in MiB: file ${statSync(at('live')).size >> 20}, replica ${before} + ${growth}, paxosctl ${live} live and ${offline} from a backup`;
   t.diagnostic(peaks);
   assert.ok(growth < 64 && live < 200 && offline < 350, peaks);
-  for (const [reference] of TARGETS) {
+  for (const reference of ['Redis 8', 'Valkey'] as const) {
     await t.test(reference, async (inner) => {
       const theirs = await load(inner, reference, at(reference === 'Valkey' ? 'saved' : 'live'));
       assert.equal(await call(theirs, 'DBSIZE'), 1_000_000);

@@ -60,7 +60,7 @@ test('SYNC is refused for a replica and in a transaction, and REPLCONF checks it
     ['PSYNC ? -1', /^-ERR unknown command .*a Redis replica cannot follow it/],
     [`MULTI\r\n${SYNC}EXEC`, /not allowed inside a transaction\r\n-EXECABORT/],
     ['REPLCONF rdb-only', /^-ERR syntax error/],
-    ['REPLCONF rdb-target other', /^-ERR REPLCONF rdb-target must be 'redis' or 'valkey', not 'other'/],
+    ['REPLCONF rdb-target other', /^-ERR REPLCONF rdb-target must be 'redis' or 'valkey' or .*, not 'other'/],
     ['REPLCONF other 1', /^-ERR Unrecognized REPLCONF option: other/],
   ] as const)
     assert.match(await answerTo(t, port, `${requests}\r\n`), reply);

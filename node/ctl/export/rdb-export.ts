@@ -9,7 +9,7 @@ import { Progress } from '../../lib/cli/progress.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { rdbTargetOf } from '../../src/kv/dump/dump-format.ts';
 import { FILE_HEADER_BYTES } from '../../src/redis/rdb/encoder/file.ts';
-import { RDB_VERSION, type RdbTarget } from '../../src/redis/rdb/versions.ts';
+import { RDB_TARGETS, type RdbTarget } from '../../src/redis/rdb/versions.ts';
 import { S3_OPTIONS } from '../archive/destination-options.ts';
 import { TARGET_OPTIONS } from '../archive/restore-target.ts';
 import { shardFile } from '../backup/shard-backups.ts';
@@ -19,6 +19,7 @@ import { replicationOf } from '../cluster/cluster-shards.ts';
 import { survey } from '../cluster/cluster-status.ts';
 import { SKIP_OPTIONS } from '../offline/skip-rules.ts';
 import { rdbOfCluster } from './live-rdb.ts';
+import { serversThatLoad } from './rdb-servers.ts';
 import type { RdbSource } from './stored-sources.ts';
 
 const ARCHIVE_OPTIONS = [...TARGET_OPTIONS, ...SKIP_OPTIONS, ...S3_OPTIONS];
@@ -27,7 +28,7 @@ export const RDB_OPTIONS: readonly OptionSpec[] = [
   {
     name: 'target',
     value: 'SERVER',
-    help: 'server that will load the RDB file: redis or valkey (default: redis)',
+    help: 'redis (default) or valkey; redis-8.6 or valkey-9.0 for releases up to those',
   },
   {
     name: 'from',
@@ -37,22 +38,11 @@ export const RDB_OPTIONS: readonly OptionSpec[] = [
   ...ARCHIVE_OPTIONS,
 ];
 
-/** The oldest servers that load each version. */
-const SERVERS: Readonly<Record<number, string>> = {
-  [RDB_VERSION.oldest]: 'Redis 2.6 or newer, or Valkey',
-  [RDB_VERSION.redis5]: 'Redis 5.0 or newer, or Valkey',
-  [RDB_VERSION.redis7]: 'Redis 7.0 or newer, or Valkey',
-  [RDB_VERSION.redis72]: 'Redis 7.2 or newer, or Valkey',
-  [RDB_VERSION.redis74]: 'Redis 7.4 or newer (for Valkey, use --target valkey)',
-  [RDB_VERSION.redis88]: 'Redis 8.8 or newer (for Valkey, use --target valkey)',
-  [RDB_VERSION.valkey9]: 'Valkey 9.0 or newer',
-} satisfies Record<(typeof RDB_VERSION)[keyof typeof RDB_VERSION], string>;
-
 export async function exportRdb(invocation: Invocation, file: string): Promise<ExitCode> {
   const { line, output, signal } = invocation;
   const target = rdbTargetOf(line.text('target') ?? 'redis');
   if (target === undefined)
-    throw new InvalidInput('--target', line.text('target'), 'must be redis or valkey');
+    throw new InvalidInput('--target', line.text('target'), `must be one of ${RDB_TARGETS.join(', ')}`);
   checkOutputFile(file);
   const progress = new Progress(output.streams, 'export');
   const { chunks, origin, time } = await openSource(invocation, file, target, progress).finally(() =>
@@ -77,12 +67,11 @@ export async function exportRdb(invocation: Invocation, file: string): Promise<E
     progress.end();
   }
   const rdbVersion = Number(header.replace(/^\D+/, ''));
-  const servers = SERVERS[rdbVersion] ?? `a server that reads RDB version ${rdbVersion}`;
   printSummary(
     output,
     file,
     { file, bytes, rdbVersion, time },
-    `exported ${bytesText(bytes)} from ${origin}; the file needs ${servers}`,
+    `exported ${bytesText(bytes)} from ${origin}; the file needs ${serversThatLoad(rdbVersion, target)}`,
   );
   return EXIT.ok;
 }

@@ -84,6 +84,9 @@ export const SINCE = {
   resumableSessions: 5,
   /** The log holds the steps of replication to a standby cluster, and snapshots hold its state. */
   replication: 5,
+
+  /** `dump-format` can name older releases of Redis and Valkey. */
+  olderDumpTargets: 6,
 } as const;
 
 /**

@@ -37,7 +37,7 @@ const IN_BOTH = `SET $S new IFEQ old; SET $S new IFEQ other; SET $S new IFEQ old
   HSETEX $N PX 900000000 FIELDS 1 fields 1; HGETEX $H EX 900000 FIELDS 2 b c; HGETEX $H PERSIST FIELDS 2 a b
   HGETEX $H PXAT 1 FIELDS 1 b; HGETDEL $H FIELDS 2 a c; HGETDEL $H FIELDS 2 a b`;
 
-const WRITES: Readonly<Record<Reference, string>> = {
+const WRITES: Readonly<Record<'Redis 8' | 'Valkey', string>> = {
   'Redis 8': `${IN_BOTH}; SET $S new IFNE other; SET $N new IFNE old; SET $S new IFDEQ ${DIGEST}
     SET $S new IFDNE ${DIGEST}; SET $N new IFDNE ${DIGEST} EX 900000; DELEX $S; DELEX $H; DELEX $S IFEQ old
     DELEX $S IFNE old; DELEX $S IFNE other; DELEX $S IFDEQ ${DIGEST}; DELEX $S IFDNE 0000000000000000

@@ -36,6 +36,8 @@ export interface Setting {
    * of the log.
    */
   readonly since: number;
+  /** The first cluster version of each value that was added later than the setting. */
+  readonly laterValues?: ReadonlyMap<string, number>;
   readonly initial: string;
   /** Returns the value as CONFIG GET shows it, or the rule that the text violates. */
   readonly parse: (text: string) => string | { readonly rule: string };
@@ -67,6 +69,11 @@ const MEMORY_UNITS: ReadonlyMap<string, number> = new Map([
   ['gb', 2 ** 30],
 ]);
 
+const LATER_DUMP_FORMATS: ReadonlyMap<string, number> = new Map([
+  ['redis-8.6', SINCE.olderDumpTargets],
+  ['valkey-9.0', SINCE.olderDumpTargets],
+]);
+
 export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ...settingsSince(SINCE.settings, [
     ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
@@ -94,7 +101,9 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ...settingsSince(SINCE.safeQuota, [[ENFORCE_MEMORY_SETTING, oneOf('auto', 'yes', 'no')]]),
   ...settingsSince(SINCE.databases, [[DATABASES_SETTING, integer(DATABASES_DEFAULT, 1, DATABASES_MAX)]]),
   ...settingsSince(SINCE.idleTimeout, [[IDLE_TIMEOUT_SETTING, integer(0, 0, 2 ** 31 - 1)]]),
-  ...settingsSince(SINCE.dumpFormat, [[DUMP_FORMAT_SETTING, oneOf(...DUMP_FORMATS)]]),
+  ...settingsSince(SINCE.dumpFormat, [
+    [DUMP_FORMAT_SETTING, { ...oneOf(...DUMP_FORMATS), laterValues: LATER_DUMP_FORMATS }],
+  ]),
   ...settingsSince(SINCE.evictionSettings, [
     [QUOTA_SETTING, removable(UNSET, parseMemory)],
     [POLICY_SETTING, removable(POLICY_DEFAULT, parsePolicy)],
@@ -155,6 +164,11 @@ export function findSetting(name: string): Setting | undefined {
   if (setting !== undefined) return setting;
   const own = parseDatabaseSettingName(name);
   return own && DATABASE_SETTINGS[own.setting];
+}
+
+/** The first cluster version in which the setting can have this value. */
+export function versionOfValue({ since, laterValues }: Setting, text: string): number {
+  return laterValues?.get(text.toLowerCase()) ?? since;
 }
 
 /** The settings of the table, and those that single databases have. */

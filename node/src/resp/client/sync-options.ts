@@ -1,10 +1,11 @@
 /** The options that a client has set with `REPLCONF`, for its next `SYNC`. */
+import { RDB_TARGETS } from '../../redis/rdb/versions.ts';
 
 const SYNC_OPTION_VALUES = {
   'rdb-only': ['0', '1'],
   /** If it is set, the file has no keys. */
   'rdb-filter-only': ['functions', ''],
-  'rdb-target': ['redis', 'valkey'],
+  'rdb-target': RDB_TARGETS,
 } as const;
 
 type Name = keyof typeof SYNC_OPTION_VALUES;

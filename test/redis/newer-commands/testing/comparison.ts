@@ -7,7 +7,12 @@ import { runServer } from '../../../../node/src/resp/testing/running-server.ts';
 import { RespConnection } from '../../../testing/resp-connection.ts';
 
 /** The environment variables that name the programs. */
-const VARIABLES = { 'Redis 8': 'PAXOSKV_TEST_REDIS_8', Valkey: 'PAXOSKV_TEST_VALKEY' } as const;
+const VARIABLES = {
+  'Redis 8': 'PAXOSKV_TEST_REDIS_8',
+  Valkey: 'PAXOSKV_TEST_VALKEY',
+  'Redis 8.6': 'PAXOSKV_TEST_REDIS_8_6',
+  'Valkey 9.0': 'PAXOSKV_TEST_VALKEY_9_0',
+} as const;
 export type Reference = keyof typeof VARIABLES;
 
 /** A text is split at its spaces. */

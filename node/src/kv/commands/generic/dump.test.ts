@@ -80,7 +80,7 @@ describe('DUMP', () => {
     assert.equal(versionAfter('XGROUP CREATECONSUMER k g idle'), 11);
   });
 
-  it('raises the RDB version of a stream whose lengths would crash older servers', () => {
+  it('raises the RDB version of a stream whose lengths would crash older servers, unless it is for them', () => {
     for (const [format, name, value, version] of [
       ['redis', 1, 125, 9],
       ['redis', 16_377, 16_379, 9],
@@ -88,6 +88,8 @@ describe('DUMP', () => {
       ['redis', 16_378, 1, 14],
       ['redis', 1, 2_097_146, 14],
       ['valkey', 1, 16_378, 80],
+      ['valkey-9.0', 1, 16_378, 9],
+      ['redis-8.6', 16_378, 2_097_146, 9],
     ] as const) {
       const client = new Caller();
       client.store.state.definitions.set('setting', 'dump-format', format);

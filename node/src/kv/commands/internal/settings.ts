@@ -8,7 +8,7 @@ import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { parseDatabaseSettingName, QUOTA_SETTING } from '../../state/eviction-settings.ts';
 import { managedSettingsOf, setManagedNames } from '../../state/managed-settings.ts';
 import { effectiveQuotaBytes } from '../../state/safe-quota.ts';
-import { findSetting, olderValueOf, settingName, UNSET } from '../../state/settings.ts';
+import { findSetting, olderValueOf, settingName, UNSET, versionOfValue } from '../../state/settings.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 
 /**
@@ -145,7 +145,8 @@ function versionOfSettings(args: readonly string[]): number {
   let version = 0;
   for (const [name, text] of pairsIn(args)) {
     if (name === QUOTA_SETTING || text.toLowerCase() === olderValueOf(name)) continue;
-    version = Math.max(version, findSetting(name)?.since ?? 0);
+    const setting = findSetting(name);
+    if (setting !== undefined) version = Math.max(version, versionOfValue(setting, text));
   }
   return version;
 }

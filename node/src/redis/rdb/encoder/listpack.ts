@@ -9,25 +9,26 @@ export type ListpackItem = Integer | Text;
 const FIXED_BYTES = 7;
 
 /**
- * Older servers, such as Redis 7.0, store these item sizes in one more byte than Redis 8.8 and Valkey 9.1
- * do. Each of them crashes on the other form, and no encoding suits both. This file writes the newer form.
+ * Redis up to 8.6 and Valkey up to 9.0 pad these item sizes with a leading zero, and later releases do not.
+ * A server computes the width instead of reading it, whatever the RDB version, and crashes on the other form.
+ * No encoding suits both, because a string of such a length has only one possible head.
  */
 const BOUNDARY_SIZES: ReadonlySet<number> = new Set([2 ** 14 - 1, 2 ** 21 - 1, 2 ** 28 - 1]);
 
 /** Yields the listpack as an RDB string. Returns whether an item has one of the `BOUNDARY_SIZES`. */
-export function* encodeListpack(items: readonly ListpackItem[]): Pieces<boolean> {
+export function* encodeListpack(items: readonly ListpackItem[], padsBoundaries: boolean): Pieces<boolean> {
   let bytes = FIXED_BYTES;
   let hasBoundarySize = false;
   for (const item of items) {
     const itemBytes = headOf(item).length + bodyOf(item).length;
-    bytes += itemBytes + backLength(itemBytes).length;
+    bytes += itemBytes + tailOf(itemBytes, padsBoundaries).length;
     hasBoundarySize ||= BOUNDARY_SIZES.has(itemBytes);
     yield '';
   }
   yield encodeLength(bytes) + littleEndian(bytes, 4) + littleEndian(Math.min(items.length, UNCOUNTED), 2);
   for (const item of items) {
     const [head, body] = [headOf(item), bodyOf(item)];
-    yield* framed(head, body, backLength(head.length + body.length));
+    yield* framed(head, body, tailOf(head.length + body.length, padsBoundaries));
   }
   yield String.fromCharCode(END_OF_SEQUENCE);
   return hasBoundarySize;
@@ -54,6 +55,11 @@ function encodeInteger(integer: Integer): string {
   if (integer >= -(2 ** 15) && integer < 2 ** 15) return `\u00f1${littleEndian(integer, 2)}`;
   if (integer >= -(2 ** 31) && integer < 2 ** 31) return `\u00f3${littleEndian(integer, 4)}`;
   return `\u00f4${littleEndian(integer, 8)}`;
+}
+
+function tailOf(bytes: number, padsBoundaries: boolean): string {
+  const tail = backLength(bytes);
+  return padsBoundaries && BOUNDARY_SIZES.has(bytes) ? `\0${'\u00ff'.repeat(tail.length)}` : tail;
 }
 
 /** The size is read backwards, seven bits per byte. The highest bit says that another byte precedes. */

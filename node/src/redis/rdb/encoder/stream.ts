@@ -31,7 +31,11 @@ export function* chooseLayout({
 }
 
 /** Returns whether a field or a value has a boundary size: see `listpack.ts`. */
-export function* encodeStream(stream: SourceStream, layout: StreamLayout): Pieces<boolean> {
+export function* encodeStream(
+  stream: SourceStream,
+  layout: StreamLayout,
+  padsBoundaries: boolean,
+): Pieces<boolean> {
   let blocks = 0;
   let firstId: string | undefined;
   for (const block of blocksOf(stream)) {
@@ -41,7 +45,7 @@ export function* encodeStream(stream: SourceStream, layout: StreamLayout): Piece
   }
   yield encodeLength(blocks);
   let hasBoundarySize = false;
-  for (const block of blocksOf(stream)) if (yield* encodeBlock(block)) hasBoundarySize = true;
+  for (const block of blocksOf(stream)) if (yield* encodeBlock(block, padsBoundaries)) hasBoundarySize = true;
   yield encodeLength(stream.length) + encodeId(stream.lastId);
   if (layout >= SINCE.counters)
     yield encodeId(firstId ?? ZERO_ID) + encodeId(stream.highestDeletedId) + encodeLength(stream.added);
@@ -66,7 +70,7 @@ function* blocksOf(stream: SourceStream): Generator<SourceEntry[]> {
   if (block.length > 0) yield block;
 }
 
-function* encodeBlock(entries: readonly SourceEntry[]): Pieces<boolean> {
+function* encodeBlock(entries: readonly SourceEntry[], padsBoundaries: boolean): Pieces<boolean> {
   const first = entries[0] as SourceEntry;
   const [firstMs, firstNumber] = halvesOf(first.id);
   const firstFields = first.fields();
@@ -84,7 +88,7 @@ function* encodeBlock(entries: readonly SourceEntry[]): Pieces<boolean> {
     items.push(items.length - start);
   }
   yield* encodeString(first.id);
-  return yield* encodeListpack(items);
+  return yield* encodeListpack(items, padsBoundaries);
 }
 
 function hasNames(fields: readonly Text[], names: readonly Text[]): boolean {

@@ -5,7 +5,7 @@
  * charged for.
  */
 import { LIBRARY_OPCODE } from '../libraries.ts';
-import { RDB_VERSION, type RdbTarget } from '../versions.ts';
+import { DIALECTS, RDB_VERSION, type RdbTarget, type ServerFamily } from '../versions.ts';
 import { encodeLength, encodeString, littleEndian, type Pieces } from './pieces.ts';
 import type { SourceHash, SourceValue } from './source-value.ts';
 import { chooseLayout, encodeStream } from './stream.ts';
@@ -24,30 +24,34 @@ const STREAM_ENCODINGS = {
   3: { code: 21, version: RDB_VERSION.redis72 },
 } as const;
 
-const EXPIRING_HASH_ENCODINGS: Readonly<Record<RdbTarget, Encoding>> = {
+const EXPIRING_HASH_ENCODINGS: Readonly<Record<ServerFamily, Encoding>> = {
   redis: { code: 24, version: RDB_VERSION.redis74 },
   valkey: { code: 22, version: RDB_VERSION.valkey9 },
 };
 
-/** These versions make older servers reject a stream on which they would crash: see `listpack.ts`. */
-const BOUNDARY_SIZE_VERSIONS: Readonly<Record<RdbTarget, number>> = {
+/**
+ * These versions make older servers reject a stream on which they would crash: see `listpack.ts`. The
+ * exception is Valkey 9.0, which has the same version as 9.1.
+ */
+const BOUNDARY_SIZE_VERSIONS: Readonly<Record<ServerFamily, number>> = {
   redis: RDB_VERSION.redis88,
   valkey: RDB_VERSION.valkey9,
 };
 
 /** Yields the type, the key if one is given, and the value. Returns the RDB version that they need. */
 export function* encodeValue(value: SourceValue, target: RdbTarget, key?: string): Pieces<number> {
+  const { family, padsBoundaries } = DIALECTS[target];
   if (value.type === 'stream') {
     const layout = yield* chooseLayout(value);
     const { code, version } = STREAM_ENCODINGS[layout];
     yield* encodeHead(code, key);
-    const hasBoundarySize = yield* encodeStream(value, layout);
-    return hasBoundarySize ? BOUNDARY_SIZE_VERSIONS[target] : version;
+    const hasBoundarySize = yield* encodeStream(value, layout, padsBoundaries);
+    return hasBoundarySize && !padsBoundaries ? BOUNDARY_SIZE_VERSIONS[family] : version;
   }
   if (value.type === 'hash' && value.firstDeadlineMs !== 0) {
-    const { code, version } = EXPIRING_HASH_ENCODINGS[target];
+    const { code, version } = EXPIRING_HASH_ENCODINGS[family];
     yield* encodeHead(code, key);
-    yield* encodeHash(value, target);
+    yield* encodeHash(value, family);
     return version;
   }
   yield* encodeHead(PLAIN_CODES[value.type], key);
@@ -88,7 +92,7 @@ function encodeScore(score: number): string {
 }
 
 /** Redis stores an expiry time before its field, relative to the earliest one. Valkey stores it after it. */
-function* encodeHash(hash: SourceHash, deadlines: RdbTarget | undefined): Pieces {
+function* encodeHash(hash: SourceHash, deadlines: ServerFamily | undefined): Pieces {
   if (deadlines === 'redis') yield littleEndian(hash.firstDeadlineMs, 8);
   yield encodeLength(hash.length);
   for (const field of hash.all()) {
