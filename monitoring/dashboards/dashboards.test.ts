@@ -127,7 +127,9 @@ for (const { name, dashboard } of dashboardFiles()) {
   });
 
   test(`${name}: it fits into a ConfigMap`, () => {
-    assert.ok(Buffer.byteLength(JSON.stringify(dashboard, null, 2)) < FILE_BYTES_MAX);
+    // The chart compacts the JSON, and the annotation holds it as a string.
+    const bytes = Buffer.byteLength(JSON.stringify(JSON.stringify(dashboard)));
+    assert.ok(bytes < 0.8 * FILE_BYTES_MAX, `${bytes} bytes`);
   });
 }
 

@@ -77,6 +77,7 @@ export function labelValuesOf(definition: string): { readonly selector: string; 
  */
 const BUILT_IN: Readonly<Record<string, string>> = {
   __rate_interval: `${4 * SCRAPE_INTERVAL_SECONDS}s`,
+  __interval: `${3 * SCRAPE_INTERVAL_SECONDS}s`,
   __range: '1m',
 };
 

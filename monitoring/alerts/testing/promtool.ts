@@ -10,7 +10,7 @@ const PROMTOOL_TIMEOUT_MS = 180_000;
 
 export interface InputSeries {
   readonly series: string;
-  /** One value a minute; `_`: no sample. */
+  /** One value for each interval; `_`: no sample. */
   readonly values: string;
 }
 
@@ -21,7 +21,7 @@ export interface ExpectedAlert {
 
 export interface RuleTest {
   readonly name: string;
-  readonly interval: '1m';
+  readonly interval: string;
   readonly input_series: readonly InputSeries[];
   readonly alert_rule_test: readonly {
     readonly eval_time: string;

@@ -2,9 +2,8 @@
 import { AnnotationQueryBuilder } from '@grafana/grafana-foundation-sdk/dashboard';
 import type { DashboardLayout } from '../panels/dashboard-layout.ts';
 import { graph } from '../panels/graph.ts';
-import { ofClusters, ofPods, PER_CLUSTER } from '../panels/label-selectors.ts';
+import { ofPods } from '../panels/label-selectors.ts';
 import { DATA_SOURCE, units } from '../panels/panel.ts';
-import { increase, max } from '../panels/promql.ts';
 import { warnAbove } from '../panels/thresholds.ts';
 import { clusterVariable, dataSourceVariable, namespaceVariable, podVariable } from '../panels/variables.ts';
 import { processPanels } from '../process-panels.ts';
@@ -22,6 +21,7 @@ import { overview } from './overview.ts';
 import { replication } from './replication.ts';
 import { shards } from './shards.ts';
 import { standby } from './standby.ts';
+import { leaderChangesPerStep } from './shared-queries.ts';
 
 export const CLUSTER_UID = 'paxoskv-cluster';
 
@@ -31,7 +31,7 @@ const leaderChanges = new AnnotationQueryBuilder()
   .datasource(DATA_SOURCE)
   .enable(true)
   .iconColor('purple')
-  .expr(`${max(increase(ofClusters('paxoskv_leader_changes_total')), PER_CLUSTER)} > 0`)
+  .expr(`${leaderChangesPerStep()} > 0`)
   .titleFormat('Leader changed')
   .step('15s');
 

@@ -4,7 +4,7 @@ import { CLUSTER_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
 import { CLUSTER_LABEL, ofClusters, ofPods, PER_CLUSTER } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
-import { derivative, increase, max, orZero } from '../panels/promql.ts';
+import { derivative, max, orZero, rate } from '../panels/promql.ts';
 import { warnAbove } from '../panels/thresholds.ts';
 
 export const data: PanelRow = {
@@ -63,7 +63,7 @@ export const data: PanelRow = {
     }),
     graph({
       title: 'Revisions and sessions',
-      shows: 'Revisions per second, open sessions and evicted sessions.',
+      shows: 'Revisions per second, open sessions and evicted sessions per second.',
       normal: 'One revision for each write that changes data.',
       ifNot:
         'Sessions are evicted when clients use more of them than the limit allows. If such a client retries a write, it receives an error instead of the original reply.',
@@ -73,7 +73,7 @@ export const data: PanelRow = {
           legend: `revisions {{${CLUSTER_LABEL}}}`,
         },
         { expression: max(ofPods('paxoskv_sessions')), legend: 'sessions' },
-        { expression: max(increase(ofPods('paxoskv_sessions_evicted_total'))), legend: 'evicted sessions' },
+        { expression: max(rate(ofPods('paxoskv_sessions_evicted_total'))), legend: 'evicted sessions' },
       ],
       unit: units.count,
       width: 6,

@@ -2,11 +2,11 @@
 import type { PanelRow } from '../panels/dashboard-layout.ts';
 import { POD_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
-import { CLUSTER_LABEL, ofClusters, ofPods, PER_CLUSTER, PER_POD } from '../panels/label-selectors.ts';
+import { CLUSTER_LABEL, ofPods, PER_CLUSTER, PER_POD } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
-import { increase, max, orNone, orZero, quantile, rate, sum } from '../panels/promql.ts';
+import { increase, orNone, orZero, quantile, rate, sum } from '../panels/promql.ts';
 import { warnAbove, warnIfAny } from '../panels/thresholds.ts';
-import { WITH_ADDRESS } from './shared-queries.ts';
+import { WITH_ADDRESS, leaderChangesPerStep } from './shared-queries.ts';
 
 export const leadership: PanelRow = {
   title: 'Leader and peer links',
@@ -19,7 +19,7 @@ export const leadership: PanelRow = {
         'Check "Log sync latency, p99", "Event loop delay" and "Replicas" for the same period. If the leader changes repeatedly while all replicas are up, the network is losing packets, or a disk is stalling for half a second or longer.',
       queries: [
         {
-          expression: max(increase(ofClusters('paxoskv_leader_changes_total')), PER_CLUSTER),
+          expression: leaderChangesPerStep(),
           legend: `{{${CLUSTER_LABEL}}}`,
         },
       ],

@@ -4,7 +4,7 @@ import { LEADER_IS_KNOWN, LEADER_RESPONDS, POD_KNOWS_LEADER, POD_RESPONDS } from
 import { graph } from '../panels/graph.ts';
 import { ONLY_REPLICAS, ofClusters, ofPods } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
-import { increase, max, min, onlyWhile, orZero, quantile, rate, SHOWN_RANGE, sum } from '../panels/promql.ts';
+import { max, min, onlyWhile, orZero, quantile, rate, sum, totalIncrease } from '../panels/promql.ts';
 import { stat } from '../panels/stat.ts';
 import { CRITICAL, NEUTRAL, OK, warnAbove, warnBelow, warnIfAny, WARNING } from '../panels/thresholds.ts';
 import { timeline } from '../panels/timeline.ts';
@@ -170,7 +170,7 @@ export const overview: PanelRow = {
         'A leader steps down when it cannot reach a quorum, or when its disk or event loop stalls. Compare "Log sync latency, p99", "Event loop delay" and "Peer round trip, p99" at these times.',
       query: {
         expression: onlyWhile(
-          max(increase(ofClusters('paxoskv_leader_changes_total'), SHOWN_RANGE)),
+          max(totalIncrease(ofClusters('paxoskv_leader_changes_total'))),
           LEADER_IS_KNOWN,
         ),
         legend: 'changes',

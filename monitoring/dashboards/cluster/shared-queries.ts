@@ -1,6 +1,6 @@
 /** Queries that several panels use. */
 import { ofClusters, ofPods, PER_CLUSTER } from '../panels/label-selectors.ts';
-import { max, sum } from '../panels/promql.ts';
+import { atPreviousStep, increase, max, sum } from '../panels/promql.ts';
 
 export const VOTERS: string = max(ofClusters('paxoskv_members', 'role="voter"'), PER_CLUSTER);
 export const READY_VOTERS: string = sum(
@@ -14,6 +14,18 @@ export const READY_VOTERS: string = sum(
  */
 export function spareVoters(): string {
   return `${READY_VOTERS} - floor(${VOTERS} / 2) - 1`;
+}
+
+/**
+ * The leader changes of each cluster in one step. All replicas count the same change, but their scrapes can
+ * fall into different steps. It therefore counts only in the step in which the new ballot first appears.
+ */
+export function leaderChangesPerStep(): string {
+  const [round, hasLeader] = [ofClusters('paxoskv_ballot_round'), ofClusters('paxoskv_has_leader')];
+  const current = max(`${round} and ${hasLeader} == 1`, PER_CLUSTER);
+  const previous = max(`${atPreviousStep(round)} and ${atPreviousStep(hasLeader)} == 1`, PER_CLUSTER);
+  const seen = max(increase(ofClusters('paxoskv_leader_changes_total')), PER_CLUSTER);
+  return `(${current} - ${previous} == 0 or ${seen})`;
 }
 
 /**

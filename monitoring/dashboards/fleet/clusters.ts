@@ -6,7 +6,7 @@ import type { PanelRow } from '../panels/dashboard-layout.ts';
 import { LEADER_IS_KNOWN } from '../panels/evidence.ts';
 import { CLUSTER_LABEL, ofClusters, PER_CLUSTER } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
-import { increase, max, min, onlyWhile, quantile, rate, SHOWN_RANGE, sum } from '../panels/promql.ts';
+import { max, min, onlyWhile, quantile, rate, sum, totalIncrease } from '../panels/promql.ts';
 import { table } from '../panels/table.ts';
 import { CRITICAL, NEUTRAL, OK, warnAbove, warnBelow, warnIfAny, WARNING } from '../panels/thresholds.ts';
 import { condition, perCluster, shouldBeFalse, shouldBeTrue } from './operator-status.ts';
@@ -82,7 +82,7 @@ export const clusters: PanelRow = {
         {
           title: 'Leader changes',
           expression: onlyWhile(
-            max(increase(ofClusters('paxoskv_leader_changes_total'), SHOWN_RANGE), PER_CLUSTER),
+            max(totalIncrease(ofClusters('paxoskv_leader_changes_total')), PER_CLUSTER),
             LEADER_IS_KNOWN,
             PER_CLUSTER,
           ),

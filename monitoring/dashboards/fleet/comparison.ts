@@ -4,10 +4,11 @@ import { CLUSTER_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
 import { CLUSTER_LABEL, ofClusters, PER_CLUSTER } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
-import { increase, max, min, orNone, quantile, rate, sum } from '../panels/promql.ts';
+import { min, orNone, quantile, rate, sum } from '../panels/promql.ts';
 import { CRITICAL, warnAbove, warnBelow, warnIfAny } from '../panels/thresholds.ts';
 import { timeline } from '../panels/timeline.ts';
 import { condition, shouldBeTrue } from './operator-status.ts';
+import { leaderChangesPerStep } from '../cluster/shared-queries.ts';
 
 const LEGEND = `{{namespace}}/{{${CLUSTER_LABEL}}}`;
 
@@ -67,7 +68,7 @@ export const comparison: PanelRow = {
         'If many clusters change leaders at once, check for a failed node or a network problem between zones.',
       queries: [
         {
-          expression: max(increase(ofClusters('paxoskv_leader_changes_total')), PER_CLUSTER),
+          expression: leaderChangesPerStep(),
           legend: LEGEND,
         },
       ],

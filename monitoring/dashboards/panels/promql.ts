@@ -1,29 +1,53 @@
 /** PromQL expressions that the queries are built from. */
 import type { Select } from './label-selectors.ts';
 
-/** Grafana's variable: at least four scrape intervals, so that each step has two samples. */
-const STEP = '$__rate_interval';
+/** Grafana's variable: at least four scrape intervals, so the windows of successive steps overlap. */
+const RATE_WINDOW = '$__rate_interval';
+/** The time between two points of a graph. */
+const STEP = '$__interval';
+/** Events are still counted after failed scrapes for this long, which is Prometheus's own lookback. */
+const SCRAPE_GAP_MAX = '5m';
 /**
  * The shortest step of a panel. Grafana assumes the data source's scrape interval, 15 s by default, but our
  * monitors scrape every 30 s. With this minimum, one missed scrape leaves no gap.
  */
 export const MIN_INTERVAL = '1m';
 /** The time range that the dashboard shows. */
-export const SHOWN_RANGE = '$__range';
+const SHOWN_RANGE = '$__range';
 
 /** A counter's increase per second. */
 export function rate(counter: string): string {
-  return `rate(${counter}[${STEP}])`;
+  return `rate(${counter}[${RATE_WINDOW}])`;
 }
 
-/** A counter's increase in one step, or in `range`. It is rounded, because Prometheus extrapolates. */
-export function increase(counter: string, range = STEP): string {
-  return `round(increase(${counter}[${range}]))`;
+/**
+ * A counter's increase since the previous step, which puts each event into exactly one step. Prometheus's
+ * `increase` cannot do that: it misses the events between two adjacent windows and extrapolates the others,
+ * and it repeats events if the windows overlap.
+ *
+ * A restart shows as a peak below the previous value, or as a last value below the peak. If a counter regains
+ * its old value within one step, that step counts too little.
+ */
+export function increase(counter: string): string {
+  const [lowest, peak, last] = ['min', 'max', 'last'].map((kind) => `${kind}_over_time(${counter}[${STEP}])`);
+  const previous = `last_over_time(${atPreviousStep(`${counter}[${SCRAPE_GAP_MAX}]`)})`;
+  const untilPeak = `${peak} - (${previous} or ${lowest}) >= 0 or ${peak}`;
+  const afterPeak = `${last} < ${peak} or 0 * ${last}`;
+  return `((${untilPeak}) + (${afterPeak}))`;
+}
+
+export function atPreviousStep(selector: string): string {
+  return `${selector} offset ${STEP}`;
+}
+
+/** A counter's increase in the shown time range. It is rounded, because Prometheus extrapolates. */
+export function totalIncrease(counter: string): string {
+  return `round(increase(${counter}[${SHOWN_RANGE}]))`;
 }
 
 /** The increase per second of a gauge that only rises. */
 export function derivative(gauge: string): string {
-  return `deriv(${gauge}[${STEP}])`;
+  return `deriv(${gauge}[${RATE_WINDOW}])`;
 }
 
 export function sum(expression: string, labels = ''): string {
