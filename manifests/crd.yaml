@@ -257,10 +257,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
@@ -270,10 +268,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                     limits:
                       description: Upper limits.
@@ -293,10 +289,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
@@ -306,10 +300,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                   x-kubernetes-validations:
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -1775,10 +1767,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -1788,10 +1778,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
                           description: Upper limits.
@@ -1811,10 +1799,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -1824,10 +1810,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -3309,10 +3293,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -3322,10 +3304,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
                           description: Upper limits.
@@ -3345,10 +3325,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -3358,10 +3336,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -4048,10 +4024,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -4061,10 +4035,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
                           description: Upper limits.
@@ -4084,10 +4056,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -4097,10 +4067,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 95dbd7c54b3c24a3a52cdaf6d4dcf6c4a9c4eccc37112b3380ad43c087c09cd5
+# sha256 of the chart's files: 3203d2f8fc3eb2082247427f8194015ab60671f457c57f8874d25b4c08838733
 ---
 apiVersion: v1
 kind: Namespace
@@ -331,10 +331,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
@@ -344,10 +342,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                     limits:
                       description: Upper limits.
@@ -367,10 +363,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
@@ -380,10 +374,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                   x-kubernetes-validations:
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -1849,10 +1841,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -1862,10 +1852,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
                           description: Upper limits.
@@ -1885,10 +1873,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -1898,10 +1884,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -3383,10 +3367,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -3396,10 +3378,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
                           description: Upper limits.
@@ -3419,10 +3399,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -3432,10 +3410,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -4122,10 +4098,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -4135,10 +4109,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
                           description: Upper limits.
@@ -4158,10 +4130,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -4171,10 +4141,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'

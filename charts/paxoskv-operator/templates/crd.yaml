@@ -264,10 +264,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
@@ -277,10 +275,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                     limits:
                       description: Upper limits.
@@ -300,10 +296,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
@@ -313,10 +307,8 @@ spec:
                           x-kubernetes-int-or-string: true
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                              message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                   x-kubernetes-validations:
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -1782,10 +1774,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -1795,10 +1785,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
                           description: Upper limits.
@@ -1818,10 +1806,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -1831,10 +1817,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -3316,10 +3300,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -3329,10 +3311,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
                           description: Upper limits.
@@ -3352,10 +3332,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -3365,10 +3343,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -4055,10 +4031,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -4068,10 +4042,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
                           description: Upper limits.
@@ -4091,10 +4063,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -4104,10 +4074,8 @@ spec:
                               x-kubernetes-int-or-string: true
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))
+                                  message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'

@@ -66,8 +66,12 @@ export interface ChoiceNode extends Described {
 export interface QuantityNode extends Described {
   readonly kind: 'quantity';
   /**
-   * Which numbers are allowed without quotes. With `whole`, rules must use `string(self)`. With `any`, the
-   * field has no type, since a schema has none for "number or string", and CEL cannot read it.
+   * Which numbers are allowed without quotes. With `any`, the field has no type, since a schema has none for
+   * "number or string", and CEL cannot read it.
+   *
+   * With `whole`, rules must use `string(self)`. Kubernetes 1.31 ignores the length limit of such a field,
+   * and charges 0.6 % of the CRD's cost budget each time a rule parses it. To parse it less often, the API
+   * server checks the syntax only in the field's own rule, which must call `isQuantity`.
    */
   readonly numbers: 'none' | 'whole' | 'any';
   readonly rules: readonly Rule<string>[];
@@ -219,9 +223,8 @@ export function quantity(
 }
 
 function isQuantity(allowsNumbers: boolean): Rule<string> {
-  const self = allowsNumbers ? 'string(self)' : 'self';
   return {
-    cel: `isQuantity(${self}) && quantity(${self}).compareTo(quantity('0')) >= 0`,
+    ...(allowsNumbers ? {} : { cel: "isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0" }),
     holds: (value) => (parseQuantity(value) ?? -1n) >= 0n,
     must: allowsNumbers ? 'must be a quantity, such as 2, 500m or 1Gi' : 'must be a quantity, such as 10Gi',
   };

@@ -7,8 +7,8 @@ const MEMORY_LIMIT_MIN = '128Mi';
 
 /** Kubernetes accepts `512m` and `512` as amounts of memory, but nobody means them. */
 const MEGABYTES = forNewValues(
-  "!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0",
-  'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi',
+  "isQuantity(string(self)) && [quantity(string(self))].all(bytes, bytes.compareTo(quantity('0')) == 0 || !bytes.isLessThan(quantity('1M')))",
+  'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi',
 );
 
 const AMOUNTS = {

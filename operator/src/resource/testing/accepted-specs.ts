@@ -107,6 +107,10 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
     },
   },
   {
+    what: 'the smallest amounts of memory and disk space',
+    spec: { resources: { requests: { memory: 1_000_000, 'ephemeral-storage': '0' } } },
+  },
+  {
     what: 'half a processor',
     spec: { resources: { requests: { cpu: 0.5, memory: '512M' }, limits: { cpu: '1.5' } } },
   },

@@ -165,6 +165,12 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     path: 'spec.resources.requests.cpu',
     server: 'greater than or equal to 0',
   },
+  ...['1GB', '-1Gi', -1].map((memory) => ({
+    what: `${memory} as an amount of memory`,
+    spec: { resources: { requests: { memory } } },
+    path: 'spec.resources.requests.memory',
+    must: 'must be a quantity',
+  })),
   {
     what: 'more memory asked for than allowed',
     spec: { resources: { requests: { memory: '2Gi' }, limits: { memory: '2G' } } },
