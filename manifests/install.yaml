@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 3203d2f8fc3eb2082247427f8194015ab60671f457c57f8874d25b4c08838733
+# sha256 of the chart's files: 897d756352351fead50f91bcf03f7fa1c6e5614b272476645b5396d5e66aa520
 ---
 apiVersion: v1
 kind: Namespace

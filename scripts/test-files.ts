@@ -3,7 +3,7 @@ import { globSync } from 'node:fs';
 import path from 'node:path';
 
 const OWN_SCRIPT =
-  /^test\/(?:containers|crd|demo|ecosystem|lua-suite|e2e|memory|package|alerts|programs|simulation)\//;
+  /^test\/(?:api-servers|containers|crd|demo|ecosystem|lua-suite|e2e|memory|package|alerts|programs|simulation)\//;
 
 export function testFiles(): string[] {
   return globSync('{node,operator,test,bench,monitoring,scripts}/**/*.test.ts', {

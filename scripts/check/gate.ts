@@ -29,6 +29,7 @@ const SAME_IMAGES = `E2E_NODE_IMAGE=${RELEASE_IMAGES[0]} E2E_OPERATOR_IMAGE=${RE
 
 export const GATE: readonly Stage[] = [
   ...STATIC_STAGES,
+  { name: 'api-servers', commands: ['npm run test:api-servers'], needs: ['micromamba'] },
   {
     name: 'simulator',
     commands: [

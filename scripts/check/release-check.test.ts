@@ -1,5 +1,6 @@
 /** No test is forgotten: what the gate leaves out, the release check runs. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
@@ -37,6 +38,8 @@ test('the release check runs every test script', () => {
 test('each test that npm test leaves out has a script', () => {
   // Another test checks that the list of stories is complete.
   const patterns = ['test/e2e/*', ...testScripts.flatMap(([, command]) => command.split(' '))];
+  const runner = readFileSync(path.join(import.meta.dirname, '../../test/api-servers/main.ts'), 'utf8');
+  patterns.push(...Array.from(runner.matchAll(/api-servers\/[\w-]+/g), ([name]) => `test/${name}.test.ts`));
   const isRun = (file: string) => patterns.some((pattern) => path.matchesGlob(file, pattern));
   assert.deepEqual(
     files.filter((file) => hasOwnScript(file) && !isRun(file)),

@@ -97,9 +97,18 @@ export const RELEASE_CHECK: readonly Stage[] = [
   },
   script('demo', 'chromium', 'docker'),
   {
+    name: 'api-servers',
+    commands: ['npm run test:api-servers -- --all'],
+    needs: ['git history', 'micromamba'],
+  },
+  {
     name: 'kubernetes',
-    commands: [`${TEST} test/kubernetes/`, 'npm run test:crd'],
-    needs: [...KUBERNETES, 'kubectl 1.35'],
+    commands: [
+      `${TEST} test/kubernetes/`,
+      'npm run test:crd',
+      'npm run test:api-servers -- --all --test-cluster',
+    ],
+    needs: [...KUBERNETES, 'git history', 'kubectl 1.35', 'micromamba'],
     images: [],
   },
   {

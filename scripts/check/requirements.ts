@@ -28,6 +28,7 @@ const REQUIREMENTS = {
     'test -n "$E2E_BOUNDED_STORAGE_CLASS" || test -z "$E2E_KUBECONFIG$PAXOSKV_TEST_KUBERNETES"',
     'set E2E_BOUNDED_STORAGE_CLASS (see test/e2e/README.md)',
   ],
+  micromamba: ['micromamba --version', 'install micromamba, which downloads programs from conda-forge'],
   nchan: ['test -f /usr/lib/nginx/modules/ngx_nchan_module.so', 'install libnginx-mod-nchan'],
   openssl: ['openssl version', 'install openssl'],
   prometheus: ['prometheus --version && promtool --version', 'install prometheus and promtool'],

@@ -77,9 +77,13 @@ export function tryToApply(object: unknown): Promise<Answer> {
 export async function applyDefinition(): Promise<void> {
   const file = path.join(ROOT, 'manifests', 'crd.yaml');
   await mustKubectl(['apply', '--server-side', '--force-conflicts', '-f', file]);
+  await untilEstablished('paxosclusters.paxoskv.dev');
+}
+
+export async function untilEstablished(...definitions: readonly string[]): Promise<void> {
   // `--for=condition` is not usable, because it fails on an object that has no conditions yet.
   const established = `jsonpath={.status.conditions[?(@.type=="Established")].status}=True`;
-  await mustKubectl(['wait', `--for=${established}`, '--timeout=30s', '-f', file]);
+  await mustKubectl(['wait', `--for=${established}`, '--timeout=30s', 'crd', ...definitions]);
 }
 
 /** Creates a namespace that enforces the strictest Pod Security Standard. */

@@ -20,6 +20,7 @@ import {
   tryToApply,
   tryToCreate,
 } from './api-server.ts';
+import { droppedFields } from './dropped-fields.ts';
 
 const missing = await apiServerMissing();
 const CONCURRENCY = 4;
@@ -60,8 +61,9 @@ describe(
     ]) {
       it(`takes what is made of a spec with ${what}`, async () => {
         const items = desiredObjects(wantedHere('tried', spec));
-        const { accepted, stderr } = await tryToApply({ apiVersion: 'v1', kind: 'List', items });
+        const { accepted, stdout, stderr } = await tryToApply({ apiVersion: 'v1', kind: 'List', items });
         assert.ok(accepted, stderr);
+        assert.deepEqual(droppedFields({ items }, JSON.parse(stdout)), []);
         assert.doesNotMatch(stderr, /Warning/);
       });
 

@@ -20,8 +20,6 @@ import {
 const missing = await apiServerMissing();
 const ROOT = path.join(import.meta.dirname, '../..');
 const WITHOUT_EFFECT = ['--server-side', '--force-conflicts', '--dry-run=server', '--validate=strict'];
-/** The namespace that the manifest creates for the operator. */
-const OWN_NAMESPACE = 'paxoskv-system';
 
 async function apply(what: string, args: readonly string[], object?: unknown): Promise<string> {
   const answer = await kubectl(['apply', ...WITHOUT_EFFECT, ...args], object);
@@ -55,21 +53,6 @@ describe('the manifests on a real API server', { skip: missing ?? false }, () =>
       assert.equal(parsePaxosCluster({ ...stored, metadata }).kind, 'parsed');
     });
   }
-
-  it('takes manifests/install.yaml, object by object', async () => {
-    const objects = objectsIn(readFileSync(path.join(ROOT, 'manifests/install.yaml'), 'utf8'));
-    assert.deepEqual(
-      objects.filter(({ kind }) => ['Namespace', 'CustomResourceDefinition', 'Deployment'].includes(kind))
-        .length,
-      3,
-    );
-    // A dry run does not create the namespace that the following objects need.
-    for (const object of objects) {
-      const { metadata } = object;
-      const moved = metadata.namespace === OWN_NAMESPACE ? { ...metadata, namespace } : metadata;
-      await apply(`${object.kind} ${metadata.name}`, ['--filename', '-'], { ...object, metadata: moved });
-    }
-  });
 
   it('takes the pod of manifests/install.yaml in a restricted namespace', async () => {
     const objects = objectsIn(readFileSync(path.join(ROOT, 'manifests/install.yaml'), 'utf8'));

@@ -1,4 +1,4 @@
-/** The generated manifests have the right contents, and stay within the size limits of Kubernetes. */
+/** The generated manifests have the right contents. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -9,25 +9,12 @@ import {
   REPLACEMENT_PERMISSIONS,
 } from '../../operator/src/controller/permissions.ts';
 import { customResourceDefinition } from '../../operator/src/resource/custom-resource-definition.ts';
-import { Draft } from '../../scripts/generate/draft.ts';
 import { INSTALL_MANIFEST } from '../../scripts/generate/install-manifest.ts';
-import { manifestFiles } from '../../scripts/generate/manifest-files.ts';
 import { bundleFiles } from '../../scripts/operator-bundle.ts';
 import { leaseRules, rulesOf } from '../../scripts/generate/operator-chart.ts';
 import { objectsIn } from '../testing/helm.ts';
 
 const root = path.join(import.meta.dirname, '../..');
-/** The size limit of the annotation in which `kubectl apply` stores an object. */
-const ANNOTATION_BYTES_MAX = 256 * 1024;
-
-for (const file of manifestFiles(new Draft())) {
-  test(`${file.path} fits into the annotation of a client-side kubectl apply`, () => {
-    // The annotation has the object as JSON, without the deep indentation of the definition.
-    const text = file.path.endsWith('/crd.yaml') ? JSON.stringify(customResourceDefinition()) : file.text;
-    assert.ok(Buffer.byteLength(text) < ANNOTATION_BYTES_MAX);
-  });
-}
-
 const install = readFileSync(path.join(root, INSTALL_MANIFEST), 'utf8');
 
 test(`${INSTALL_MANIFEST} holds the definition, and the rights that the operator uses and no others`, () => {

@@ -766,6 +766,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'js-yaml',
     'node:',
   ],
+  'test/api-servers': ['node/lib/', 'scripts/check/', 'test/api-servers/testing/control-plane.ts', 'node:'],
   // Validates the operator's objects against a real API server, through kubectl.
   'test/crd': ['operator/src/resource/', 'operator/src/desired/', 'node:'],
   test: [

@@ -1,0 +1,80 @@
+/** `kubectl apply` accepts all that we publish, with no warning, no lost field, and room below each limit. */
+import assert from 'node:assert/strict';
+import { before, describe, it } from 'node:test';
+import { FULL_SPEC } from '../../operator/src/desired/testing/input-example.ts';
+import { kubectl, mustKubectl, untilEstablished } from '../crd/api-server.ts';
+import { droppedFields } from '../crd/dropped-fields.ts';
+import { type Manifest, objectsIn } from '../testing/helm.ts';
+import {
+  ALL_FEATURES,
+  DEFINITION,
+  itemsOf,
+  listOf,
+  manifestsIn,
+  mustHelm,
+  removeDefinition,
+  serveOptionalKinds,
+  SIDES,
+} from './testing/installation.ts';
+import { assertHeadroom, sizesOf } from './testing/limits.ts';
+
+const NAMESPACE = 'paxoskv-system';
+/** A dry run passes through all checks, and returns the object as it would be stored. */
+const DRY_RUN = '--dry-run=server';
+const INSTALL = manifestsIn('manifests/install.yaml');
+
+serveOptionalKinds();
+
+function chart(name: string, values: object): Manifest[] {
+  return objectsIn(mustHelm(NAMESPACE, ['template', name, `charts/${name}`], values));
+}
+
+for (const [side, options] of Object.entries(SIDES)) {
+  const apply = async (objects: readonly Manifest[], ...more: readonly string[]): Promise<string> => {
+    const { accepted, stdout, stderr } = await kubectl(
+      ['apply', ...options, ...more, '--output=json', '--show-managed-fields', '--filename=-'],
+      listOf(objects),
+    );
+    assert.ok(accepted, stderr);
+    assert.doesNotMatch(stderr, /Warning/);
+    const stored = itemsOf(stdout);
+    assert.deepEqual(
+      objects.flatMap((sent, index) => droppedFields(sent, stored[index], sent.kind)),
+      [],
+    );
+    return assertHeadroom(stored.flatMap(sizesOf));
+  };
+
+  describe(`an apply on the ${side} side`, () => {
+    before(async () => {
+      await removeDefinition();
+      // The dry runs of the other objects need these to exist.
+      await apply(INSTALL.filter(({ kind }) => kind === 'Namespace' || kind === 'ServiceAccount'));
+      await mustKubectl(['wait', '--for=create', '--namespace', NAMESPACE, 'serviceaccount/default']);
+    });
+
+    it('accepts install.yaml', async (t) => {
+      t.diagnostic(await apply(INSTALL, DRY_RUN));
+    });
+
+    it("accepts the operator's chart with all features", async (t) => {
+      t.diagnostic(await apply(chart('paxoskv-operator', ALL_FEATURES), DRY_RUN));
+    });
+
+    it("accepts the operator's chart for selected namespaces", async () => {
+      const values = {
+        watchNamespaces: ['default'],
+        rbac: { replaceMembers: true },
+        crds: { create: false },
+      };
+      await apply(chart('paxoskv-operator', values), DRY_RUN);
+    });
+
+    it("accepts crd.yaml, and then all samples and the cluster's chart", async () => {
+      await apply(manifestsIn('manifests/crd.yaml'));
+      await untilEstablished(DEFINITION);
+      const charts = [{}, FULL_SPEC].flatMap((values) => chart('paxoskv-cluster', values));
+      await apply([...manifestsIn('manifests/samples/**/*.yaml'), ...charts], DRY_RUN);
+    });
+  });
+}
