@@ -12,7 +12,7 @@ import { Authority } from '../../../../node/src/tls/testing/certificates.ts';
 import { RunningArchiver } from '../../../paxosctl/archive/testing/running-archiver.ts';
 import { paxosctl, PROGRAM, succeeds } from '../../../testing/paxosctl.ts';
 import { RealGateway } from '../../../testing/real-gateway.ts';
-import { sourcesMissing, writePrograms } from '../../../testing/releases.ts';
+import { releasesAt, sourcesMissing, writePrograms } from '../../../testing/releases.ts';
 import { RespConnection } from '../../../testing/resp-connection.ts';
 import { scratchDirectory } from '../../../testing/scratch-directory.ts';
 import { NameServer } from './name-server.ts';
@@ -154,28 +154,29 @@ test('a shard follows the rolling update of another, and sends few queries when 
   assert.ok(rate < 90, `${rate} queries per second`);
 });
 
-const BEFORE_LOCATIONS = { name: '0.4.0', commit: 'ae41586f', version: 5 };
-
-test(
-  'replicas and gateways that know no locations work with those that do',
-  { skip: sourcesMissing(BEFORE_LOCATIONS) },
-  async (t) => {
-    const names = await NameServer.start(t);
-    const sources = scratchDirectory();
-    const pods = await startPods(t, names, { program: writePrograms(BEFORE_LOCATIONS, sources).replica });
-    const program = [process.execPath, path.join(sources, 'node/gateway/main.ts')];
-    const gateways = [
-      await RealGateway.start([SERVICE], { t, program }),
-      await RealGateway.start([SERVICE], { t }),
-    ];
-    const clients = await Promise.all(gateways.map((gateway) => connect(t, gateway)));
-    let count = 0;
-    for (const pod of pods) {
-      await pod.replace();
-      names.expireCache();
-      await pod.ready();
-      for (const client of clients) assert.equal(await client.ask('INCR', 'count'), `:${(count += 1)}\r\n`);
-    }
-    for (const { output } of gateways) assert.doesNotMatch(output, /violated the protocol/);
-  },
-);
+// The releases of this cluster version have gateways, but know no locations.
+for (const release of releasesAt(5)) {
+  test(
+    `the replicas and gateways of ${release.name} work with the current ones`,
+    { skip: sourcesMissing(release) },
+    async (t) => {
+      const names = await NameServer.start(t);
+      const sources = scratchDirectory();
+      const pods = await startPods(t, names, { program: writePrograms(release, sources).replica });
+      const program = [process.execPath, path.join(sources, 'node/gateway/main.ts')];
+      const gateways = [
+        await RealGateway.start([SERVICE], { t, program }),
+        await RealGateway.start([SERVICE], { t }),
+      ];
+      const clients = await Promise.all(gateways.map((gateway) => connect(t, gateway)));
+      let count = 0;
+      for (const pod of pods) {
+        await pod.replace();
+        names.expireCache();
+        await pod.ready();
+        for (const client of clients) assert.equal(await client.ask('INCR', 'count'), `:${(count += 1)}\r\n`);
+      }
+      for (const { output } of gateways) assert.doesNotMatch(output, /violated the protocol/);
+    },
+  );
+}
