@@ -69,7 +69,10 @@ export class Dialer {
     // The core has closed the links to serving replicas of other clusters.
     const serving = links.filter((link) => link.lastStatus?.isServing === true);
     this.#noteMembers(serving.map((link) => link.members));
-    discovery.setLocations(serving.flatMap((link) => link.memberLocations));
+    discovery.setLocations(
+      serving.flatMap((link) => link.memberLocations),
+      nowMs,
+    );
     const isComplete = this.unreachable === 0 && gateway.isAvailable;
     const healthy = links.filter(({ lastStatus }) => isHealthy(lastStatus));
     this.#hasFoundQuorum ||= healthy.length > 0;

@@ -52,3 +52,12 @@ test('the targets follow the addresses of a name and the members, and survive a 
   await finds('127.0.0.4:1');
   assert.deepEqual(failed, ['kv.test']);
 });
+
+test('a location that no replica reports any longer is dropped after a minute', () => {
+  const discovery = new Discovery([], (host) => assert.fail(host));
+  discovery.setLocations([{ ip: '127.0.0.2', port: 1 }], 1_000);
+  discovery.setLocations([], 60_999);
+  assert.deepEqual([...discovery.targets.keys()], ['127.0.0.2:1']);
+  discovery.setLocations([], 61_000);
+  assert.equal(discovery.targets.size, 0);
+});

@@ -13,6 +13,8 @@ const RESOLVE_INTERVAL_MS = { complete: 5_000, degraded: 1_000 };
 const MEMBER_PAUSE_MS = 300;
 /** An address may have passed to another member, so even the name of a healthy one is resolved. */
 const HEALTHY_INTERVAL_MS = 30_000;
+/** By then, DNS has caught up, and the address may belong to another server. */
+const LOCATION_LIFETIME_MS = 60_000;
 
 export interface Target {
   readonly ip: string;
@@ -37,6 +39,7 @@ export class Discovery {
   readonly #lookups = new Map<string, Lookup>();
   #members: readonly Endpoint[] = [];
   #locations: readonly MemberLocation[] = [];
+  #locatedAtMs = 0;
   #memberTurnAtMs = 0;
 
   /** `onFailure` is called when a host stops resolving. */
@@ -85,9 +88,11 @@ export class Discovery {
     if (members.length > 0) this.#members = members;
   }
 
-  /** As with the members, an empty list keeps the previous locations. */
-  setLocations(locations: readonly MemberLocation[]): void {
-    if (locations.length > 0) this.#locations = locations;
+  /** After an empty list, the previous locations are kept for a while. */
+  setLocations(locations: readonly MemberLocation[], nowMs: number): void {
+    if (locations.length === 0 && nowMs < this.#locatedAtMs + LOCATION_LIFETIME_MS) return;
+    this.#locations = locations;
+    this.#locatedAtMs = nowMs;
   }
 
   /**

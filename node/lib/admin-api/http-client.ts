@@ -126,9 +126,8 @@ export class HttpClient {
     const located = ip === undefined ? target : { serverName: target.host, ...target, host: ip };
     try {
       return await this.#negotiate(located, request, (response) => {
-        const header = response.headers[MEMBER_IPS_HEADER];
-        if (typeof header === 'string')
-          this.#memberIps.learn(target, response.socket.remoteAddress ?? '', header, performance.now());
+        const header = String(response.headers[MEMBER_IPS_HEADER] ?? '');
+        this.#memberIps.learn(target, response.socket.remoteAddress ?? '', header, performance.now());
         return receive(response);
       });
     } catch (error) {

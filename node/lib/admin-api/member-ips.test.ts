@@ -23,3 +23,12 @@ test('a server behind NAT, at a reused address or without the secret redirects n
   ips.learn({ host: 'kv-0' }, '10.0.0.1', HEADER, 0);
   assert.equal(ips.find({ host: 'kv-1', secret: 'ours' }, 0), undefined);
 });
+
+test('a reported address is dropped when another server answers there', () => {
+  for (const header of ['', 'other-0=fd00%3A%3A2']) {
+    const ips = new MemberIps();
+    ips.learn({ host: 'kv-0' }, '10.0.0.1', HEADER, 0);
+    ips.learn({ host: 'kv-1' }, 'fd00::2', header, 1);
+    assert.equal(ips.find({ host: 'kv-1' }, 2), undefined);
+  }
+});

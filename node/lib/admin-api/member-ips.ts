@@ -23,10 +23,16 @@ interface Server {
 export class MemberIps {
   readonly #known = new Map<string, { readonly ip: string; readonly untilMs: number }>();
 
-  /** A server that is not in its own list is behind NAT or a proxy, so its addresses mean nothing here. */
+  /**
+   * A server that is not in its own list is behind NAT or a proxy, or has inherited the address of a member.
+   * Its addresses mean nothing here.
+   */
   learn(server: Server, remoteIp: string, header: string, nowMs: number): void {
     const members = new URLSearchParams(header.toLowerCase());
-    if (members.get(server.host.toLowerCase()) !== remoteIp) return;
+    if (members.get(server.host.toLowerCase()) !== remoteIp) {
+      this.forget(server, remoteIp);
+      return;
+    }
     for (const [key, { untilMs }] of this.#known) if (nowMs >= untilMs) this.#known.delete(key);
     for (const [host, ip] of members) {
       if (isIP(host) === 0 && isIP(ip) !== 0)
