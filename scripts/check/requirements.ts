@@ -30,6 +30,14 @@ const REQUIREMENTS = {
   ],
   micromamba: ['micromamba --version', 'install micromamba, which downloads programs from conda-forge'],
   nchan: ['test -f /usr/lib/nginx/modules/ngx_nchan_module.so', 'install libnginx-mod-nchan'],
+  'network namespaces': [
+    'unshare --map-root-user --net --mount ip link set lo up',
+    'install iproute2, and allow user namespaces',
+  ],
+  'older servers': [
+    '"$PAXOSKV_TEST_REDIS_8_6" --version && "$PAXOSKV_TEST_VALKEY_9_0" --version',
+    'set PAXOSKV_TEST_REDIS_8_6 and PAXOSKV_TEST_VALKEY_9_0 to the servers of Redis 8.6 and Valkey 9.0',
+  ],
   openssl: ['openssl version', 'install openssl'],
   prometheus: ['prometheus --version && promtool --version', 'install prometheus and promtool'],
   python: [
