@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 897d756352351fead50f91bcf03f7fa1c6e5614b272476645b5396d5e66aa520
+# sha256 of the chart's files: 42261ab13aef51877cf7d3928e5e4a2d3bee2d56e387b3bd837aa70073e5eeee
 ---
 apiVersion: v1
 kind: Namespace
@@ -4804,6 +4804,12 @@ spec:
                       maximum: 2147483647
                     updatedNodes:
                       description: The number of nodes whose gateway has the current settings.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
+                    misscheduledNodes:
+                      description: The number of further nodes whose gateway is not updated because of a taint.
                       type: integer
                       format: int32
                       minimum: 0

@@ -1,7 +1,7 @@
 /** Gateways on nodes that join, are tainted, and leave. */
 import assert from 'node:assert/strict';
 import { mustKubectl } from '../crd/api-server.ts';
-import { fromGatewayBinding, startApplication } from './testing/application.ts';
+import { type Application, fromGatewayBinding, startApplication } from './testing/application.ts';
 import type { Cluster } from './testing/cluster.ts';
 import type { Pod } from './testing/kube.ts';
 import { TAINT } from './testing/nodes.ts';
@@ -36,7 +36,10 @@ story(
     const scene = { ...world, cluster, node, probe };
     await join(scene);
     await taintLater(scene);
-    await leave(scene);
+    const env = [fromGatewayBinding('REDIS_URL', 'uri')];
+    const worker = await startApplication(world.namespace, { name: 'worker', env, spec: placementOn(node) });
+    await restartOnlyReplica(scene, worker);
+    await leave(scene, worker);
   },
   { workers: 2, installed: false },
 );
@@ -75,11 +78,18 @@ async function taintLater(scene: Scene): Promise<void> {
   scene.log('the condition reported the tainted node, and its advice got the gateway updated');
 }
 
+/** No peer can report the new address, and waiting for DNS could exceed the quorum timeout. */
+async function restartOnlyReplica({ cluster, log }: Scene, worker: Application): Promise<void> {
+  await cluster.patch({ pod: { annotations: { restarted: 'once' } } });
+  await cluster.healthy(CHANGE_MS);
+  const { closedConnections, longestWaitMs } = await worker.assertExact();
+  assert.equal(closedConnections, 0);
+  log(`the only replica was restarted, and the worker waited ${longestWaitMs} ms`);
+}
+
 /** As in the shutdown of a node, the gateway gets SIGTERM and no successor. */
-async function leave(scene: Scene): Promise<void> {
+async function leave(scene: Scene, worker: Application): Promise<void> {
   const { namespace, nodes, node } = scene;
-  const env = [fromGatewayBinding('REDIS_URL', 'uri')];
-  const worker = await startApplication(namespace, { name: 'worker', env, spec: placementOn(node) });
   const [gateway = ''] = await gatewaysOfNode(scene);
   await mustKubectl(['drain', node, '--ignore-daemonsets', '--pod-selector=paxoskv.dev/gateway-of=demo']);
   assert.equal((await namespace.get('pod', gateway)).metadata.deletionTimestamp, undefined);

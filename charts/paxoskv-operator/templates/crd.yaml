@@ -4741,6 +4741,12 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
+                    misscheduledNodes:
+                      description: The number of further nodes whose gateway is not updated because of a taint.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
                 backup:
                   description: The archive, as the archiver last reported it.
                   type: object

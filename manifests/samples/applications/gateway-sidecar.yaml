@@ -17,7 +17,7 @@ spec:
           image: paxoskv/node:0.5.0
           command: [paxoskv-gateway]
           # Only the probes and metrics are reachable from outside the pod.
-          args: ['--endpoints=demo-peers:6379', '--listen-host=127.0.0.1', '--admin-host=::']
+          args: ['--endpoints=demo-peers:6379,demo:6379', '--listen-host=127.0.0.1', '--admin-host=::']
           ports:
             - { name: gateway-admin, containerPort: 9379 }
           # The application starts when the gateway has reached the cluster.

@@ -38,7 +38,7 @@ function liveCluster(server: FakeApiServer): LiveCluster {
       secrets: new SharedSecrets(api, cached, () => {}),
       network: DEFAULT_NETWORK,
       infrastructure: new Infrastructure(api, Date.now),
-      refusingSlices: { isForbidden: false },
+      refusingSlices: { isForbidden: false, countServedNodes: () => undefined },
       watchPeriods: new WatchPeriods(),
       podUsers: new PodUserResolver(api),
       events: new EventRecorder({ api, controller: 'paxoskv.dev/operator', observer: () => {} }),

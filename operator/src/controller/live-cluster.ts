@@ -47,7 +47,7 @@ import { executeAction } from './execute-action.ts';
 import { isFollowerKnown } from './follower-labels.ts';
 import type { Infrastructure } from './infrastructure.ts';
 import { LiveArchive } from './live-archive.ts';
-import { observeGateways } from './live-gateways.ts';
+import { type GatewaySources, observeGateways } from './live-gateways.ts';
 import { observeStandby, seedingSplit, seedSource } from './live-standby.ts';
 import { applySettings } from './managed-settings.ts';
 import { applyUsers } from './managed-users.ts';
@@ -84,7 +84,7 @@ export interface ClusterDependencies {
   readonly secrets: SharedSecrets;
   readonly podUsers: PodUserResolver;
   readonly infrastructure: Infrastructure;
-  readonly refusingSlices: { readonly isForbidden: boolean };
+  readonly refusingSlices: GatewaySources['refusingSlices'];
   readonly watchPeriods: WatchPeriods;
   readonly events: EventRecorder;
   readonly operator: OperatorPods | undefined;

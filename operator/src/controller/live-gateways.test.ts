@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { Refused } from '../../testing/refused.ts';
-import { DAEMON_SET, NETWORK_POLICY, STATEFUL_SET } from '../kube/builtin-kinds.ts';
+import { DAEMON_SET, ENDPOINT_SLICE, NETWORK_POLICY, SERVICE, STATEFUL_SET } from '../kube/builtin-kinds.ts';
 import { OWNED_KINDS } from './cluster-objects.ts';
 import { ControlledCluster } from './testing/controlled-cluster.ts';
 
@@ -123,12 +123,22 @@ suite('gateways', { concurrency: true }, () => {
     await schedule(cluster, 1, 1, 1);
   });
 
-  test('are not ready while one runs on a node that was tainted later', async (t) => {
+  test('are not ready while one runs on a node that was tainted later, unless that node is down', async (t) => {
     const cluster = await running(t, undefined, { gateway: {} });
     await schedule(cluster, 2, 2, 2);
     cluster.server.setStatus(DAEMON_SET, GATEWAY, { numberMisscheduled: 1 });
     await reports(cluster, /^False GatewaysMisscheduled: .* on 1 node .*spec.gateway.tolerations/);
-    cluster.server.setStatus(DAEMON_SET, GATEWAY, { numberMisscheduled: 0 });
+    const { labels } = cluster.server.get(SERVICE, GATEWAY).metadata;
+    cluster.server.create(ENDPOINT_SLICE, {
+      apiVersion: ENDPOINT_SLICE.apiVersion,
+      kind: ENDPOINT_SLICE.kind,
+      metadata: { ...GATEWAY, labels: { ...labels, 'kubernetes.io/service-name': GATEWAY.name } },
+      endpoints: ['a', 'b', 'down'].map((nodeName) => ({
+        nodeName,
+        conditions: { serving: nodeName !== 'down' },
+      })),
+    });
+    await cluster.whileOperatorIsDown(() => undefined);
     await reports(cluster, /^True Serving: every selected node has a ready gateway$/);
   });
 

@@ -10,9 +10,10 @@ import { DAEMON_SET, NETWORK_POLICY, SECRET } from '../kube/builtin-kinds.ts';
 import type { Observed, ObservedGateways } from '../plan/observed.ts';
 import { whyVersionTooLow } from '../plan/version-obstacle.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
-import type { CachedObjects, LooseObject } from './cluster-objects.ts';
+import { type CachedObjects, type LooseObject, PAXOS_CLUSTER } from './cluster-objects.ts';
 import type { GatewayCertificates } from './gateway-certificates.ts';
 import { templateSpec } from './pod-specs.ts';
+import type { RefusingSliceController } from './refusing-slice-controller.ts';
 import { dataOf } from './secret-data.ts';
 import { rootName } from '../desired/sharding/shard-labels.ts';
 
@@ -39,9 +40,9 @@ const NO_REPLICAS: Obstacle = {
   message: 'the gateways start when the replicas respond',
 };
 
-interface GatewaySources {
+export interface GatewaySources {
   readonly cached: CachedObjects;
-  readonly refusingSlices: { readonly isForbidden: boolean };
+  readonly refusingSlices: Pick<RefusingSliceController, 'isForbidden' | 'countServedNodes'>;
 }
 
 export function observeGateways(
@@ -61,18 +62,22 @@ export function observeGateways(
     certificateObstacle(fault) ??
     // Gateways that exist can be changed during an outage, too.
     (exist ? undefined : versionObstacle(cluster, reports));
-  const { status, isCurrent, misscheduledNodes } = readDaemonSet(daemonSet, cluster);
+  const servedNodes = refusingSlices.countServedNodes({ namespace, name: gatewayName(name) });
+  const { status, isCurrent } = readDaemonSet(daemonSet, cluster, servedNodes);
   // With the lineage, a gateway accepts the other cluster even if its own has never answered.
   const isPaired = cluster.spec.standby?.source?.gatewayEndpoints !== undefined;
   const clusterId = isPaired ? cluster.status.standby?.lineage : cluster.status.clusterId;
   const published = dataOf(cached.find(SECRET, { namespace, name: gatewayAuthorityName(name) }));
   const isUpdating =
-    exist && (obstacle !== undefined || !isCurrent || status.updatedNodes < status.nodes + misscheduledNodes);
+    exist &&
+    (obstacle !== undefined ||
+      !isCurrent ||
+      status.updatedNodes < status.nodes + (status.misscheduledNodes ?? 0));
   const bound = isUpdating
     ? dataOf(cached.find(SECRET, { namespace, name: gatewayBindingName(name) }))
     : undefined;
   return {
-    observed: { status, isCurrent, misscheduledNodes, mayRefuse: !refusingSlices.isForbidden, obstacle },
+    observed: { status, isCurrent, mayRefuse: !refusingSlices.isForbidden, obstacle },
     state: {
       exist,
       havePolicy,
@@ -95,10 +100,15 @@ export function gatewayTlsObstacle(
   });
   if (live === undefined || (spec.gateway ?? spec.shardOf) === undefined) return undefined;
   const status: DaemonSetStatus = live['status'] ?? {};
+  const root = cached.find(PAXOS_CLUSTER, {
+    namespace: metadata.namespace,
+    name: rootName({ metadata, spec }),
+  });
+  const recorded = root?.['status'] as PaxosCluster['status'] | undefined;
   const isRolledOut =
     status.observedGeneration === live.metadata.generation &&
     (status.updatedNumberScheduled ?? 0) >=
-      (status.desiredNumberScheduled ?? 0) + (status.numberMisscheduled ?? 0);
+      (status.desiredNumberScheduled ?? 0) + (recorded?.gateway?.misscheduledNodes ?? 0);
   const args = templateSpec(live).containers?.[0]?.args ?? [];
   const hasTls = args.some((arg) => arg.startsWith(`--${CERTIFICATE_OPTION}=`));
   const canFollow = args.includes(ALLOW_PLAINTEXT_OPTION) || hasTls === (spec.tls !== undefined);
@@ -111,15 +121,18 @@ export function gatewayTlsObstacle(
 function readDaemonSet(
   live: LooseObject | undefined,
   { metadata, spec }: PaxosCluster,
+  servedNodes = Infinity,
 ): Omit<ObservedGateways, 'obstacle' | 'mayRefuse'> {
   const status: DaemonSetStatus = live?.['status'] ?? {};
+  // Kubernetes also taints a node that is down, but its gateway serves nobody and must hold up nothing.
+  const misscheduledNodes = Math.min(status.numberMisscheduled ?? 0, servedNodes - (status.numberReady ?? 0));
   return {
     status: {
       nodes: status.desiredNumberScheduled ?? 0,
       readyNodes: status.numberReady ?? 0,
       updatedNodes: status.updatedNumberScheduled ?? 0,
+      ...(misscheduledNodes > 0 && { misscheduledNodes }),
     },
-    misscheduledNodes: status.numberMisscheduled ?? 0,
     isCurrent:
       live !== undefined &&
       live.metadata.deletionTimestamp === undefined &&

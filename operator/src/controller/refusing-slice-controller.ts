@@ -6,13 +6,14 @@ import {
   type EndpointSlice,
   isRefusing,
   refusingSlices,
+  servedNodes,
   SERVICE_NAME_LABEL,
 } from '../desired/gateway/refusing-slices.ts';
 import { GATEWAY_SERVICE, MANAGED_BY } from '../desired/labels.ts';
 import { ENDPOINT_SLICE, NODE } from '../kube/builtin-kinds.ts';
 import { Informer } from '../kube/informer.ts';
 import type { KubeApi, Selection } from '../kube/kube-api.ts';
-import { keyOf, type KubeObject, type Live, nameOfKey } from '../kube/kube-object.ts';
+import { keyOf, type KubeObject, type Live, nameOfKey, type ObjectName } from '../kube/kube-object.ts';
 import { type Reconciled, ReconcileLoop } from '../kube/reconcile-loop.ts';
 import type { RuntimeObserver } from '../kube/runtime-event.ts';
 import { ServerSideApplier } from '../kube/server-side-apply.ts';
@@ -80,6 +81,12 @@ export class RefusingSliceController {
     return [this.#nodes, ...this.#slices].some(({ isForbidden }) => isForbidden);
   }
 
+  /** The number of nodes with a working gateway, or undefined if the slices of the Service are unknown. */
+  countServedNodes(service: ObjectName): number | undefined {
+    const slices = this.#slicesOf(service);
+    return slices.length === 0 ? undefined : servedNodes(slices).size;
+  }
+
   /** Further calls have no effect. */
   start(): void {
     for (const part of [this.#nodes, ...this.#slices, this.loop]) part.start();
@@ -87,6 +94,10 @@ export class RefusingSliceController {
 
   async stop(): Promise<void> {
     await Promise.all([this.#nodes, ...this.#slices, this.loop].map(async (part) => await part.stop()));
+  }
+
+  #slicesOf({ namespace, name }: ObjectName): Live<EndpointSlice>[] {
+    return this.#select({ namespace, labels: { [SERVICE_NAME_LABEL]: name } });
   }
 
   #select(selection: Selection): Live<EndpointSlice>[] {
@@ -102,8 +113,7 @@ export class RefusingSliceController {
   async #reconcile(key: string): Promise<Reconciled> {
     // The first list of nodes enqueues all Services again.
     if (!this.#nodes.hasSynced) return {};
-    const { namespace, name } = nameOfKey(key);
-    const slices = this.#select({ namespace, labels: { [SERVICE_NAME_LABEL]: name } });
+    const slices = this.#slicesOf(nameOfKey(key));
     const nodes = this.#nodes.cache
       .select()
       .map((node) => ({ name: node.metadata.name, addresses: addressesOf(node) }));

@@ -105,8 +105,6 @@ export interface ObservedGateways {
   readonly status: GatewayStatus;
   /** The DaemonSet has the settings of the spec, and its controller has observed them. */
   readonly isCurrent: boolean;
-  /** Nodes that were tainted after they got their gateway. The numbers in `status` do not include them. */
-  readonly misscheduledNodes: number;
   /** Whether the operator has the permissions to make nodes without a gateway refuse connections. */
   readonly mayRefuse: boolean;
   /** Why the DaemonSet is not created or changed. */

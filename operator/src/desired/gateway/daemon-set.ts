@@ -89,14 +89,16 @@ function container(input: DesiredStateInput, gateway: GatewaySpec, clusterId: st
   const { metadata, spec, network } = input;
   const mounts = gatewayTlsMounts(input);
   const source = knowsSource(input) ? spec.standby?.source : undefined;
+  // The headless Service has the addresses of all replicas, so scaling restarts no gateway. The other has a
+  // fixed address, which works while the caches of DNS know no current replica.
+  const services = [peerServiceName(metadata.name), metadata.name];
   return {
     name: 'gateway',
     image: spec.image,
     imagePullPolicy: spec.imagePullPolicy,
     command: ['paxoskv-gateway'],
     args: [
-      // The headless Service has the addresses of all replicas, so scaling restarts no gateway.
-      `--endpoints=${serviceHost(peerServiceName(metadata.name), metadata.namespace)}:${PORTS.redis}`,
+      `--endpoints=${services.map((name) => `${serviceHost(name, metadata.namespace)}:${PORTS.redis}`).join()}`,
       // A pod of another cluster can get the address of a replica. A recovery changes the id.
       `--cluster-id=${clusterId}`,
       `--listen-host=${network.listenHost}`,

@@ -42,6 +42,6 @@ export function lastToLeave({ metadata }: DesiredStateInput, gateway: GatewaySpe
     env: [
       { name: 'PAXOSKV_LINGER_TIME', value: `${lingerSeconds}s` },
       { name: 'PAXOSKV_SUCCESSOR', value: successor },
-    ],
+    ].filter(({ name }) => gateway.pod?.env?.some((given) => given.name === name) !== true),
   };
 }

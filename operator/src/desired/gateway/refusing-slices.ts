@@ -39,19 +39,23 @@ export function isRefusing({ metadata }: EndpointSlice): boolean {
   return metadata.labels?.[MANAGER_LABEL] === MANAGER;
 }
 
+/** The nodes whose gateway accepts connections, according to the slices of one Service. */
+export function servedNodes(slices: readonly EndpointSlice[]): Set<string> {
+  return new Set(
+    slices
+      .flatMap((slice) => (isRefusing(slice) ? [] : (slice.endpoints ?? [])))
+      .filter(({ conditions }) => conditions?.serving !== false)
+      .flatMap(({ nodeName }) => nodeName ?? []),
+  );
+}
+
 /** `slices` are those of one Service. The result has the same labels, and is deleted with the Service. */
 export function refusingSlices(
   slices: readonly EndpointSlice[],
   nodes: readonly NodeAddresses[],
 ): EndpointSlice[] {
-  const ofGateways = slices.filter((slice) => !isRefusing(slice));
-  const served = new Set(
-    ofGateways
-      .flatMap(({ endpoints }) => endpoints ?? [])
-      .filter(({ conditions }) => conditions?.serving !== false)
-      .map(({ nodeName }) => nodeName),
-  );
-  const [model] = ofGateways;
+  const served = servedNodes(slices);
+  const model = slices.find((slice) => !isRefusing(slice));
   // A Service without any endpoint refuses connections by itself.
   if (model === undefined || served.size === 0) return [];
   const endpoints = nodes

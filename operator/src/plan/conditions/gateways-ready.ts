@@ -23,7 +23,7 @@ function findingOf({ gateways, spec, name }: Observed): Omit<Condition, 'type'> 
   if (spec.hibernated)
     return { status: 'Unknown', reason: 'Hibernated', message: 'the gateways are stopped with the replicas' };
   if (gateways.obstacle !== undefined) return gateways.obstacle;
-  const { nodes, readyNodes, updatedNodes } = gateways.status;
+  const { nodes, readyNodes, updatedNodes, misscheduledNodes = 0 } = gateways.status;
   const advice = `If this lasts, run "kubectl describe daemonset,pods -l paxoskv.dev/gateway-of=${name}"`;
   if (!gateways.isCurrent)
     return {
@@ -31,7 +31,7 @@ function findingOf({ gateways, spec, name }: Observed): Omit<Condition, 'type'> 
       reason: 'GatewaysUpdating',
       message: `the DaemonSet ${name}-gateway does not have the current settings yet`,
     };
-  if (nodes + gateways.misscheduledNodes === 0)
+  if (nodes + misscheduledNodes === 0)
     return {
       status: 'False',
       reason: 'NoGatewayNodes',
@@ -49,14 +49,14 @@ function findingOf({ gateways, spec, name }: Observed): Omit<Condition, 'type'> 
       reason: 'GatewaysUpdating',
       message: `${updatedNodes} of ${nodes} nodes have a gateway with the current settings. ${advice}`,
     };
-  if (gateways.misscheduledNodes > 0)
+  if (misscheduledNodes > 0)
     return {
       status: 'False',
       reason: 'GatewaysMisscheduled',
       message:
-        `Kubernetes does not update or replace the gateway on ${counted(gateways.misscheduledNodes, 'node')} ` +
+        `Kubernetes does not update or replace the gateway on ${counted(misscheduledNodes, 'node')} ` +
         'with a taint that it does not tolerate: add the taint to spec.gateway.tolerations, or move the ' +
-        'applications and then delete that gateway',
+        'applications and then delete that gateway. If the node is down, repair or delete it',
     };
   return { status: 'True', reason: 'Serving', message: 'every selected node has a ready gateway' };
 }
