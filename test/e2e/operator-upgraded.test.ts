@@ -49,6 +49,8 @@ async function upgradeFrom(world: World, release: Release): Promise<void> {
   await cluster.healthy(CREATION_TIMEOUT_MS);
   const load = await world.load(cluster);
   const lives = await livesOf(cluster);
+  // Release 0.4.0 introduced automatic replacements, and the label by which the Service selects its pods.
+  const isSince040 = release.version >= 5;
   const { clusterId } = (await cluster.read()).status ?? {};
 
   const steps = [
@@ -63,14 +65,15 @@ async function upgradeFrom(world: World, release: Release): Promise<void> {
     await cluster.patch({ service: { annotations: { 'example.com/seen-by': leader } } });
     const { status } = await cluster.healthy(OBSERVED_MS);
     assert.equal(status?.clusterId, clusterId);
-    assert.ok(
-      !Object.hasOwn(status ?? {}, 'replacesByDefault'),
-      'an existing cluster must opt in to replacements',
+    assert.equal(
+      Object.hasOwn(status ?? {}, 'replacesByDefault'),
+      isSince040,
+      'a cluster keeps the default for replacements with which it was created',
     );
     await load.progress(300);
     assert.deepEqual(await livesOf(cluster), lives, 'no pod was replaced or restarted');
     const selector = await world.namespace.must('get', 'service', 'demo', '-o', 'jsonpath={.spec.selector}');
-    assert.equal(selector.includes('paxoskv.dev/serving'), image === OPERATOR_IMAGE, selector);
+    assert.equal(selector.includes('paxoskv.dev/serving'), isSince040 || image === OPERATOR_IMAGE, selector);
     assert.equal(await load.command(['PING']), '+PONG\r\n', 'the Service accepts new connections');
     if (image === OPERATOR_IMAGE) await assertUntracked(world.namespace);
     world.log(`the operator is ${what}: ${leader} is active, and no pod has restarted`);

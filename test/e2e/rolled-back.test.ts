@@ -1,21 +1,23 @@
 /** Holds the cluster version during an upgrade, and returns to the previous release. */
 import assert from 'node:assert/strict';
+import { RELEASES } from '../testing/releases.ts';
 import { imagesOfRelease, NODE_IMAGE } from './images.ts';
 import { story } from './testing/story.ts';
 
 const ROLLED_MS = 240_000;
+const { name, version } = RELEASES.at(-1) ?? assert.fail('there is no earlier release');
 
-story('with a held cluster version, an upgrade from 0.3.0 is rolled back under load', async (world) => {
-  const earlier = imagesOfRelease('0.3.0').node;
+story(`with a held cluster version, an upgrade from ${name} is rolled back under load`, async (world) => {
+  const earlier = imagesOfRelease(name).node;
   const cluster = await world.createCluster(3, { image: earlier });
   const load = await world.load(cluster);
   for (const image of [NODE_IMAGE, earlier]) {
-    await cluster.patch({ image, engine: { maxClusterVersion: 4, quorumLossTimeoutSeconds: 20 } });
+    await cluster.patch({ image, engine: { maxClusterVersion: version, quorumLossTimeoutSeconds: 20 } });
     await cluster.healthy(ROLLED_MS);
     await load.progress(300);
     for (const { spec } of await cluster.pods()) assert.equal(spec.containers[0]?.image, image);
-    assert.partialDeepStrictEqual(await cluster.replicas(), [{ version: 4 }, { version: 4 }, { version: 4 }]);
-    world.log(`all replicas run ${image} at cluster version 4`);
+    assert.partialDeepStrictEqual(await cluster.replicas(), [{ version }, { version }, { version }]);
+    world.log(`all replicas run ${image} at cluster version ${version}`);
   }
   world.log(await load.assertNothingLost());
 });

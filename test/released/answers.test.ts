@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RELEASES } from '../testing/releases.ts';
-import { type Answers, answersOf } from './testing/answers.ts';
+import { type Answers, answersOf, isKept } from './testing/answers.ts';
 import { MENDED } from './testing/mended.ts';
 import { recorded } from './testing/recorded.ts';
 
@@ -22,13 +22,3 @@ test('programs written against a release get the answers that they got', async (
   }
   assert.deepEqual(wrong, []);
 });
-
-/** Fields and names may be added but not removed. Everything else must stay the same. */
-function isKept(was: unknown, is: unknown, areFields = false): boolean {
-  if (Array.isArray(was) && areFields) return Array.isArray(is) && was.every((each) => is.includes(each));
-  if (typeof was !== 'object' || was === null) return was === is;
-  if (typeof is !== 'object' || is === null) return false;
-  return Object.entries(was).every(([name, value]) =>
-    isKept(value, (is as Record<string, unknown>)[name], name === 'fields' || name === 'body'),
-  );
-}

@@ -57,6 +57,8 @@ export function sourcesMissing(...releases: readonly Release[]): string | false 
 export interface ReleasePrograms {
   readonly replica: string;
   readonly paxosctl: string;
+  /** The file exists from 0.4.0 on. */
+  readonly gateway: string;
 }
 
 /**
@@ -67,8 +69,13 @@ export interface ReleasePrograms {
 export function writePrograms(release: Release, directory: string): ReleasePrograms {
   writeSources(release.commit, directory, ['package.json', 'node']);
   symlinkSync(path.join(ROOT, 'node_modules'), path.join(directory, 'node_modules'));
+  return programsIn(directory);
+}
+
+export function programsIn(directory: string): ReleasePrograms {
   return {
     replica: path.join(directory, 'node/src/main.ts'),
     paxosctl: path.join(directory, 'node/ctl/main.ts'),
+    gateway: path.join(directory, 'node/gateway/main.ts'),
   };
 }

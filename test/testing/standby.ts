@@ -32,6 +32,8 @@ import { poll } from './poll.ts';
 import { type ClusterChoices, RealCluster } from './real-cluster.ts';
 import { DistantLink } from './standby-link.ts';
 
+type PaxosctlChoices = Pick<RunOptions, 'program' | 'environment'>;
+
 /** One cluster of a pair, in either role. */
 export class Site {
   readonly cluster: RealCluster;
@@ -39,6 +41,8 @@ export class Site {
   readonly replicatorLines: string[] = [];
   /** The options with which its replicator reaches the other cluster. */
   peerArguments: readonly string[] = [];
+  /** These apply to its commands and to its next replicator. */
+  paxosctlChoices: PaxosctlChoices = {};
   readonly #access: CredentialFiles;
   readonly #arguments: readonly string[];
   readonly connections: Connections;
@@ -71,14 +75,18 @@ export class Site {
 
   async paxosctl(args: readonly string[], options?: RunOptions): Promise<Said> {
     const password = givenArguments({ 'password-file': this.#access.password });
-    return await paxosctl([...args, ...this.#arguments, ...password], options);
+    return await paxosctl([...args, ...this.#arguments, ...password], {
+      ...this.paxosctlChoices,
+      ...options,
+    });
   }
 
   /** Starts another replicator. It is not restarted if it exits. */
   startReplicator(args: readonly string[] = this.peerArguments): void {
-    const command = [PROGRAM, 'follow', ...this.#arguments, ...args, '--exit-with-parent'];
+    const { program = PROGRAM } = this.paxosctlChoices;
+    const command = [program, 'follow', ...this.#arguments, ...args, '--exit-with-parent'];
     // Without keys, the AWS SDK would ask the metadata service of this machine.
-    const environment = { AWS_EC2_METADATA_DISABLED: 'true' };
+    const environment = { ...this.paxosctlChoices.environment, AWS_EC2_METADATA_DISABLED: 'true' };
     const replicator = new ReplicaProcess({ index: 0, command, restart: false, environment }, (event) => {
       this.replicatorLines.push(describeEvent(event, 'replicator') ?? '');
     });
@@ -193,16 +201,21 @@ export async function startStandby(
   source: readonly string[],
   replicas = 1,
   choices: ClusterChoices = {},
+  paxosctlChoices: PaxosctlChoices = {},
 ): Promise<Site> {
   const directory =
     choices.directory ?? mkdtempSync(path.join(choices.parent ?? tmpdir(), 'paxoskv-standby-'));
   const portBase = choices.portBase ?? (await freePortBase(replicas));
-  const said = await paxosctl(['seed', ...source, ...directoryArguments(directory, portBase, replicas)]);
+  const said = await paxosctl(
+    ['seed', ...source, ...directoryArguments(directory, portBase, replicas)],
+    paxosctlChoices,
+  );
   if (said.code !== 0) rmSync(directory, { recursive: true, force: true });
   succeeded(said);
   const cluster = await RealCluster.start(t, replicas, { ...choices, directory, portBase });
   const site = new Site(t, cluster, choices.access);
   site.peerArguments = source;
+  site.paxosctlChoices = paxosctlChoices;
   return site;
 }
 

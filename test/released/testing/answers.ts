@@ -2,12 +2,14 @@
 import type { TestContext } from 'node:test';
 import { paxosctlAt } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
+import { GATEWAY_PROGRAM, RealGateway } from '../../testing/real-gateway.ts';
 import { RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { DATA_TYPES_PROGRAM } from './data-types-program.ts';
 import { type HttpAnswer, runHttpProgram } from './http-program.ts';
 import { type PaxosctlAnswer, runPaxosctlProgram } from './paxosctl-program.ts';
 import { type Answer, type Fields, runRedisProgram } from './redis-program.ts';
 import { SENTINEL_PROGRAM, VERSION_4_PROGRAM } from './version-4-program.ts';
+import { VERSION_5_PROGRAM } from './version-5-program.ts';
 
 export interface Answers {
   readonly redis: Readonly<Record<string, Answer>>;
@@ -20,6 +22,9 @@ export interface Answers {
   readonly sentinel?: Readonly<Record<string, Answer>>;
   /** The names that a running replica lists. */
   readonly names?: Readonly<Record<string, Fields>>;
+  /** This and the next one are recorded from 0.4.0 on. */
+  readonly version5?: Readonly<Record<string, Answer>>;
+  readonly gateway?: Readonly<Record<string, Answer>>;
   readonly http: Readonly<Record<string, HttpAnswer>>;
   readonly paxosctl: Readonly<Record<string, PaxosctlAnswer>>;
 }
@@ -28,6 +33,7 @@ export interface Answers {
 export interface Release {
   readonly program?: string;
   readonly paxosctl?: string;
+  readonly gateway?: string;
 }
 
 export async function answersOf(t: TestContext, release: Release = {}): Promise<Answers> {
@@ -40,6 +46,10 @@ export async function answersOf(t: TestContext, release: Release = {}): Promise<
     paxosctlAt(cluster, [0], args, { ...options, cwd: cluster.directory }),
   );
   const { redisPort, clusterPort } = cluster.address(0);
+  const gateway = await RealGateway.start(overHttp, {
+    t,
+    program: [process.execPath, release.gateway ?? GATEWAY_PROGRAM],
+  });
   const answers = {
     redis: await atPort(redisPort),
     redisCluster: await atPort(clusterPort),
@@ -52,10 +62,12 @@ export async function answersOf(t: TestContext, release: Release = {}): Promise<
       settings: await namesIn(redisPort, 'CONFIG GET *', 2),
       master: await namesIn(cluster.sentinelPort(0), 'SENTINEL MASTER mymaster', 2),
     },
+    version5: await atPort(redisPort, VERSION_5_PROGRAM),
+    gateway: await atPort(gateway.port),
     http,
     paxosctl,
   };
-  await Promise.all([overHttp.end(), cluster.end()]);
+  await Promise.all([gateway.close(), overHttp.end(), cluster.end()]);
   return answers;
 }
 
@@ -74,4 +86,14 @@ async function atPort(port: number, program?: readonly string[]): Promise<Record
   } finally {
     connection.close();
   }
+}
+
+/** Fields and names may be added but not removed. Everything else must stay the same. */
+export function isKept(was: unknown, is: unknown, areFields = false): boolean {
+  if (Array.isArray(was) && areFields) return Array.isArray(is) && was.every((each) => is.includes(each));
+  if (typeof was !== 'object' || was === null) return was === is;
+  if (typeof is !== 'object' || is === null) return false;
+  return Object.entries(was).every(([name, value]) =>
+    isKept(value, (is as Record<string, unknown>)[name], name === 'fields' || name === 'body'),
+  );
 }

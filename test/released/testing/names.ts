@@ -59,6 +59,7 @@ function programsOf(root: string): Record<string, string[][]> {
     console.log(JSON.stringify(COMMANDS.map(({ name }) => name.split(' '))))`;
   return {
     'node/src/main.ts': [[]],
+    'node/gateway/main.ts': [[]],
     'node/local/main.ts': [[]],
     'operator/src/main.ts': [[]],
     'node/ctl/main.ts': printedBy(root, list) as string[][],

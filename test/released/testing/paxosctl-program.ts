@@ -38,7 +38,7 @@ export const PAXOSCTL_PROGRAM: readonly string[] = requests(`
   status --endpoints 127.0.0.1:1 --timeout 1s | nonsense | status --nonsense | --help
   list | list a --limit 1 | export exported | import exported | del --prefix none | archive list --from restored
   put d 1 --db 2 | get d --db 2 | config set db2-maxmemory 1mb --force | config get db2-* | config unset db2-maxmemory
-  member trust 000000000002 --yes
+  member trust 000000000002 --yes | export exported.rdb --format rdb | shards status | shards abort | promote
 `);
 
 /** `run` receives the arguments, including the option for JSON output. */

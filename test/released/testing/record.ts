@@ -1,15 +1,16 @@
 /**
  * Records what a release offers to programs and what it stores, for the tests beside this file:
  *
- *     node_modules/.bin/node test/released/testing/record.ts 0.3.0
+ *     node_modules/.bin/node test/released/testing/record.ts 0.4.0
  *
  * It takes the release from git, runs its replicas with the same programs as the tests, and writes
  * `answers.json`, `names.json` and `commands.json` into the folder of the release. Below `data/` it keeps
  * three data directories (of a replica with its whole log, of one whose log was trimmed, and of one that got
- * a snapshot from a peer), a backup and an archive. Record a release once: what is recorded never changes.
+ * a snapshot from a peer), a backup and an archive. The folders `sessions`, `standby` and `shards` hold the
+ * data of those features. Record a release once: what is recorded never changes.
  * The programs follow the newest release, so extend them with its features before you record it.
  */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -18,19 +19,23 @@ import { writeSources } from '../../testing/commit-sources.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
-import { releaseNamed } from '../../testing/releases.ts';
+import { programsIn, releaseNamed } from '../../testing/releases.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import { answersOf } from './answers.ts';
 import { commandListOf } from './command-list.ts';
 import { contentOf, definitionsOf } from './content.ts';
 import { namesOf } from './names.ts';
 import { packDirectory, packFile } from './packed-directory.ts';
+import { recordedPath, writeRecorded } from './recorded.ts';
+import { RecordedSites } from './recorded-sites.ts';
 import { fillStore, overfillLog } from './stored-data.ts';
+import { recordSessions, useSessions } from './stored-sessions.ts';
+import { recordShards, useShards } from './stored-shards.ts';
+import { recordStandby, useStandby } from './stored-standby.ts';
 import { blockClients, storeTypes } from './stored-types.ts';
 import { snapshotDuringUpload, storeVersion4 } from './stored-version-4.ts';
 
 const { name: releaseName, commit } = releaseNamed(process.argv[2] ?? '');
-const target = path.join(import.meta.dirname, '..', releaseName);
 
 /** The release as it was, with the current packages. */
 function checkout(t: TestContext): string {
@@ -41,18 +46,12 @@ function checkout(t: TestContext): string {
   return directory;
 }
 
-function write(name: string, content: unknown): void {
-  mkdirSync(path.dirname(path.join(target, name)), { recursive: true });
-  writeFileSync(path.join(target, name), `${JSON.stringify(content, undefined, 1)}\n`);
-}
-
-test(`records ${releaseName}`, async (t) => {
+test(`records the names, answers and data of ${releaseName}`, async (t) => {
   const release = checkout(t);
-  const program = path.join(release, 'node/src/main.ts');
-  write('names.json', namesOf(release));
-  write('commands.json', await commandListOf(release));
-  const paxosctl = path.join(release, 'node/ctl/main.ts');
-  write('answers.json', await answersOf(t, { program, paxosctl }));
+  const { replica: program, paxosctl, gateway } = programsIn(release);
+  writeRecorded(releaseName, 'names.json', namesOf(release));
+  writeRecorded(releaseName, 'commands.json', await commandListOf(release));
+  writeRecorded(releaseName, 'answers.json', await answersOf(t, { program, paxosctl, gateway }));
 
   await recordAlone(t, program, paxosctl);
 
@@ -93,10 +92,29 @@ test(`records ${releaseName}`, async (t) => {
   rmSync(copy, { recursive: true, force: true });
 });
 
+for (const [feature, record, use] of [
+  ['sessions', recordSessions, useSessions],
+  ['standby', recordStandby, useStandby],
+  ['shards', recordShards, useShards],
+] as const) {
+  test(`records the ${feature} of ${releaseName}`, async (t) => {
+    const programs = programsIn(checkout(t));
+    rmSync(recordedPath(releaseName, feature), { recursive: true, force: true });
+    await t.test('writes the data', (step) =>
+      record(step, new RecordedSites(step, releaseName, feature, programs)),
+    );
+    await t.test('uses it with the release itself', async (step) => {
+      const sites = new RecordedSites(step, releaseName, feature, programs);
+      await use(step, sites);
+      sites.write('answers.json', sites.answers);
+    });
+  });
+}
+
 /** The directory, the backup and the archive have the same data. In the archive, all of it is in the log. */
 async function recordAlone(t: TestContext, program: string, paxosctl: string): Promise<void> {
   const alone = await RealCluster.start(t, 1, { program });
-  const archive = path.join(target, 'data/archive');
+  const archive = recordedPath(releaseName, 'data/archive');
   rmSync(archive, { recursive: true, force: true });
   mkdirSync(archive, { recursive: true });
   const archiver = await RunningArchiver.start(
@@ -114,7 +132,7 @@ async function recordAlone(t: TestContext, program: string, paxosctl: string): P
   await describe(alone, 0, 'log-alone');
   const backup = path.join(alone.directory, 'backup');
   succeeded(await paxosctlAt(alone, [0], ['backup', backup], { program: paxosctl }));
-  packFile(backup, path.join(target, 'data/backup.zst'));
+  packFile(backup, recordedPath(releaseName, 'data/backup.zst'));
   await archiver.caughtUp();
   await archiver.stop('SIGTERM');
   await keep(alone, 0, 'log-alone');
@@ -122,13 +140,17 @@ async function recordAlone(t: TestContext, program: string, paxosctl: string): P
 
 /** Records what the replica itself says about its data. */
 async function describe(cluster: RealCluster, index: number, name: string): Promise<void> {
-  write(path.join('data', `${name}.json`), await contentOf(cluster, index));
-  write(path.join('data', `${name}.definitions.json`), await definitionsOf(cluster, index));
+  writeRecorded(releaseName, path.join('data', `${name}.json`), await contentOf(cluster, index));
+  writeRecorded(
+    releaseName,
+    path.join('data', `${name}.definitions.json`),
+    await definitionsOf(cluster, index),
+  );
 }
 
 async function keep(cluster: RealCluster, index: number, name: string): Promise<void> {
   await cluster.kill(index);
-  packDirectory(cluster.directoryOf(index), path.join(target, 'data', name));
+  packDirectory(cluster.directoryOf(index), recordedPath(releaseName, `data/${name}`));
   await cluster.end();
 }
 

@@ -8,11 +8,14 @@ import type { QueuedCommand } from '../../../node/src/kv/wrappers/multi-exec.ts'
 import type { Entry } from '../../../node/src/paxos/entry.ts';
 import { snapshotName, snapshotSlot } from '../../../node/src/snapshot/file-name.ts';
 
+export function newestSnapshotIn(directory: string): string {
+  return snapshotName(Math.max(...readdirSync(directory).map((name) => snapshotSlot(name) ?? 0)));
+}
+
 /** Returns the state in the newest snapshot. */
 export async function snapshotStateOf(directory: string): Promise<ReplicaState> {
-  const slot = Math.max(...readdirSync(directory).map((name) => snapshotSlot(name) ?? 0));
   const state = new ReplicaState();
-  await state.takeSnapshot(new ReadOnlyFiles(directory), snapshotName(slot));
+  await state.takeSnapshot(new ReadOnlyFiles(directory), newestSnapshotIn(directory));
   return state;
 }
 

@@ -4,7 +4,7 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { VERSION } from '../../../node/src/paxos/cluster-version.ts';
-import type { ReleasePrograms } from '../../testing/releases.ts';
+import { programsIn, type ReleasePrograms } from '../../testing/releases.ts';
 import { temporaryFolder } from './mixed-cluster.ts';
 
 const ROOT = path.join(import.meta.dirname, '../../..');
@@ -56,5 +56,5 @@ export function futureRelease(t: TestContext, edits: readonly Edit[]): ReleasePr
     assert.match(text, pattern, `${name} has changed: adapt the edit`);
     writeFileSync(file, text.replace(pattern, replacement));
   }
-  return { replica: path.join(folder, 'node/src/main.ts'), paxosctl: path.join(folder, 'node/ctl/main.ts') };
+  return programsIn(folder);
 }

@@ -3,7 +3,7 @@
  * the releases do, or a mixed cluster diverges and a replay changes the data. If this test fails, make the
  * change depend on a version that is not released yet.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -12,13 +12,18 @@ import { VERSION } from '../../../node/src/paxos/cluster-version.ts';
 import * as fc from '../../../node/src/testing/fast-check.ts';
 import { THOROUGH } from '../../../node/src/testing/thorough.ts';
 import { SCRIPTS } from '../../redis/lua/scripts.arbitrary.ts';
+import { unpackDirectory } from '../../released/testing/packed-directory.ts';
+import { recordedPath } from '../../released/testing/recorded.ts';
+import { logTailOf, newestSnapshotIn } from '../../released/testing/stored-state.ts';
 import {
   RELEASED_VERSIONS,
   RELEASES,
+  releasesAt,
   releasesSupporting,
   sourcesMissing,
   writePrograms,
 } from '../../testing/releases.ts';
+import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { asUser, growth, isKnown, multi, script, setUser } from './log-commands.ts';
 import {
   CALL,
@@ -36,6 +41,7 @@ import { PAYLOAD_CASES } from './rule-cases/payloads.ts';
 import { assertSome, type RuleCase } from './rule-cases/rule-case.ts';
 import { STRING_CASES } from './rule-cases/strings.ts';
 import { VERSION_4_CASES } from './rule-cases/version-4.ts';
+import { VERSION_5_CASES } from './rule-cases/version-5.ts';
 import { loadSources, type Sources, StateMachines } from './state-machines.ts';
 
 /** The number of random logs for each family and version. */
@@ -43,6 +49,8 @@ const RUNS = Number(process.env['PAXOSKV_TEST_RUNS'] ?? (THOROUGH ? 5 : 1));
 const SEEDS = fc.sample(fc.nat(), { numRuns: RUNS, unbiased: true });
 const LOG_COMMANDS = 600;
 const BATCH_COMMANDS = 5;
+/** The logs of these directories have both sides of a switchover and of a split. */
+const HANDOVERS = ['standby/primary', 'standby/standby', 'shards/shard-0', 'shards/shard-1'];
 
 const released: Sources[] = [];
 let present: Sources;
@@ -56,6 +64,13 @@ function runAt(version: number, run: RuleCase['run']): void {
   prepare(machines);
   run(machines);
   machines.restart();
+}
+
+async function replayRecorded(version: number, packed: string): Promise<void> {
+  const directory = scratchDirectory();
+  unpackDirectory(packed, directory);
+  const snapshot = readFileSync(path.join(directory, newestSnapshotIn(directory)));
+  new StateMachines(released, present, version).replay(snapshot, await logTailOf(directory));
 }
 
 function randomLog(machines: StateMachines, family: LogFamily, seed: number): void {
@@ -150,6 +165,7 @@ function casesAt(version: number): RuleCase[] {
     ...PAYLOAD_CASES,
     ...COMMAND_CASES,
     ...VERSION_4_CASES,
+    ...VERSION_5_CASES,
     { name: 'names that only later versions know', since: 3, run: newerNames },
   ];
   for (const later of RELEASED_VERSIONS.filter((each) => each > version))
@@ -196,6 +212,9 @@ export function describeSameRules(isSelected: (version: number) => boolean): voi
       const names = releasesSupporting(version).map(({ name }) => name);
       describe(`${names.join(', ')} at version ${version}`, () => {
         for (const { name, run } of casesAt(version)) test(name, () => runAt(version, run));
+        for (const { name } of version >= 5 ? releasesAt(version) : [])
+          for (const kept of HANDOVERS)
+            test(`the log of ${name}/${kept}`, () => replayRecorded(version, recordedPath(name, kept)));
       });
     }
   });

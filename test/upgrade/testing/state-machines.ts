@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type * as Batches from '../../../node/src/codec/command-batch.ts';
+import type { SessionTag } from '../../../node/src/codec/session-tag.ts';
 import type { Store } from '../../../node/src/kv/store.ts';
 import type { Configuration } from '../../../node/src/paxos/configuration.ts';
 import type { Entry } from '../../../node/src/paxos/entry.ts';
@@ -187,10 +188,30 @@ export class StateMachines {
    * only there do all replicas execute it, so that its reply is part of the rules.
    */
   apply(...given: readonly Words[]): string[] {
-    for (const words of given)
+    return this.#applyBatch(given.map((words) => (isRead(words) ? multi(words) : words)));
+  }
+
+  /** Applies a request of a gateway's session. All replicas execute it, even if it is a read. */
+  applyTagged(tag: SessionTag, words: Words): string {
+    return this.#applyBatch([words], tag).join('');
+  }
+
+  /** Continues from a real snapshot with the entries that follow it, and compares the state after each. */
+  replay(snapshot: Buffer, entries: readonly Entry[]): void {
+    const machines = [...this.#released, this.#present];
+    for (const machine of machines) machine.restartFrom(snapshot);
+    for (const entry of entries) {
+      this.#slot = entry.slot;
+      for (const machine of machines) machine.apply(entry);
+      if (entry.value.kind !== 'noop') this.restart();
+    }
+  }
+
+  #applyBatch(commands: readonly Words[], firstTag?: SessionTag): string[] {
+    for (const words of commands)
       assert.ok(isKnown(words, this.#version), `version ${this.#version} has no command ${words[0]}`);
-    const commands = given.map((words) => (isRead(words) ? multi(words) : words));
     const writer = new this.#encoder.BundleWriter(PROCESS);
+    if (firstTag !== undefined) writer.addTag(firstTag);
     for (const words of commands) writer.add(codeOf(words), words.slice(1));
     this.#batches += 1;
     const header = {
