@@ -5,9 +5,13 @@ import { CommandFailure } from '../../lib/cli/failure.ts';
 import { Corruption } from '../../lib/errors.ts';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { SnapshotWriter } from '../../src/snapshot/format/snapshot.ts';
+import { isEmpty } from '../archive/catalog.ts';
 import type { Destination } from '../archive/destination.ts';
+import { inOrder } from '../archive/in-order.ts';
+import type { ListedArchive } from '../archive/listed-archives.ts';
 import { archiveFor, type PastState, startsFor, stateAt } from '../archive/point-in-time.ts';
 import { readBackupHeader } from '../backup/backup-stream.ts';
+import { stepsOf } from '../offline/logged-steps.ts';
 import { requirePrimary } from './require-primary.ts';
 import { requireMemory } from './room.ts';
 import { type Seeded, type SeedTarget, writeStandby } from './write-standby.ts';
@@ -21,15 +25,18 @@ export async function copyFromArchive(
 ): Promise<Seeded> {
   const { progress, memoryBytes } = target;
   const warn = (message: string): void => progress.warn(message);
-  const { archive, catalog } = await archiveFor(destination, { cluster }, warn, 'archive');
+  const show = (text: string): void => progress.show(undefined, text);
+  const listed = await archiveFor(destination, { cluster }, warn, 'archive');
+  const { archive, catalog } = listed;
   for (const backup of startsFor(catalog, {})) {
     requireMemory(backup.bytes, memoryBytes);
     const header = await archive.readBackup(backup.name, (chunks) =>
       headerOf(chunks, archive.cluster, backup),
     );
     if (header === undefined) continue;
-    if ((header.applier.replication?.role ?? 'primary') !== 'primary') {
-      const past = await stateAt(destination, { cluster }, warn, (text) => progress.show(undefined, text));
+    const role = header.applier.replication?.role ?? 'primary';
+    if (role !== 'primary' || (await becomesPrimaryAfter(backup, listed, show))) {
+      const past = await stateAt(destination, { cluster }, warn, show);
       return await copyState(past, peerEndpoints, target);
     }
     const source = {
@@ -61,9 +68,26 @@ async function headerOf(
   throw new Corruption(`it holds slot ${header.applier.applied} of cluster ${header.cluster}`);
 }
 
+/** Whether the log after the backup has a step that ends a time as a standby. */
+async function becomesPrimaryAfter(
+  { slot }: ArchivedBackup,
+  { archive, catalog }: ListedArchive,
+  show: (text: string) => void,
+): Promise<boolean> {
+  const files = catalog.log.filter((span) => span.last > slot && !isEmpty(span));
+  let checked = 0;
+  for await (const entries of inOrder(files, (file) => archive.readLog(file))) {
+    const steps = (entries ?? []).flatMap((entry) => (entry.slot > slot ? [...stepsOf(entry)] : []));
+    if (steps.some(({ step }) => step === 'take' || step === 'promote')) return true;
+    checked += 1;
+    show(`checked ${checked} of ${files.length} log files for changes of role`);
+  }
+  return false;
+}
+
 /**
  * A standby cannot replay the part of a log that a cluster wrote while it was a standby itself. If the newest
- * backup is from that time, the data must be loaded and brought up to date here.
+ * backup is from that time or before it, the data must be loaded and brought up to date here.
  */
 async function copyState(
   { state: { applier, active }, cluster, backup, time }: PastState,
