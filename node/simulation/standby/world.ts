@@ -19,7 +19,9 @@ export function drawStandbyRunOptions(random: Random): StandbyRunOptions {
   return {
     standbys: random.chance(0.15) ? 2 : 1,
     largeGroupShare: random.chance(0.27) ? 0.6 : 0,
-    firstVersion: random.chance(0.1) ? FOLLOWED_VERSION_OLDEST : VERSION,
+    firstVersion: random.chance(0.1)
+      ? random.fork('version').integer(FOLLOWED_VERSION_OLDEST, VERSION - 1)
+      : VERSION,
     moversPerGroup: random.pick([1, 1, 2]),
     delayMeanMs: random.pick([0.3, 1, 2]),
     messageFaultShare: random.pick([0, 0.02, 0.08]),

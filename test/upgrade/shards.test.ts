@@ -1,0 +1,85 @@
+/** Each shard has its own cluster version, so shards can be upgraded in any order, and during a split. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { CounterLoad } from '../sharding/testing/counter-load.ts';
+import { incrementSpreadKeys } from '../sharding/testing/spread-keys.ts';
+import { logged } from '../standby/testing/replicator-checks.ts';
+import { replyOf } from '../standby/testing/single-requests.ts';
+import { poll } from '../testing/poll.ts';
+import { GATEWAY_PROGRAM, RealGateway } from '../testing/real-gateway.ts';
+import { call, connectTo } from '../testing/redis-contents.ts';
+import { releasesSupporting, sourcesMissing } from '../testing/releases.ts';
+import { ShardedCluster } from '../testing/sharded-cluster.ts';
+import { programsOf } from './testing/mixed-cluster.ts';
+import { upgradeSite } from './testing/upgrade-site.ts';
+
+for (const release of releasesSupporting(5)) {
+  describe(`shards of ${release.name}`, { skip: sourcesMissing(release) }, () => {
+    for (const order of [
+      [0, 1],
+      [1, 0],
+    ]) {
+      test(`serve clients and both gateways if shard ${order[0]} is upgraded first`, async (t) => {
+        const older = programsOf(t, release);
+        const cluster = await ShardedCluster.start(t, { program: older.replica });
+        const clients = await Promise.all(
+          [older.gateway, GATEWAY_PROGRAM].map(async (file) => {
+            const gateway = await RealGateway.start(cluster.shard(0).cluster, {
+              t,
+              program: [process.execPath, file],
+            });
+            return await connectTo(t, gateway.port);
+          }),
+        );
+        let count = 0;
+        const increment = async (): Promise<void> => {
+          for (const client of clients) {
+            count += 1;
+            for (const shard of order) assert.equal(await call(client, 'INCR', cluster.keyIn(shard)), count);
+          }
+        };
+        const load = new CounterLoad(t);
+        for (const site of cluster.shards) load.add(site.cluster);
+        await increment();
+        for (const shard of order) {
+          await upgradeSite(cluster.shard(shard));
+          await increment();
+          await load.progress();
+          const user = `after-${shard}`;
+          assert.equal(
+            await replyOf(cluster.address(0).clusterPort, ['ACL', 'SETUSER', user, 'on', '>secret']),
+            'OK',
+          );
+          await poll(
+            'the user reaches shard 1',
+            async () => (await replyOf(cluster.address(1).clusterPort, ['AUTH', user, 'secret'])) === 'OK',
+          );
+        }
+        await load.assertLinearizable();
+      });
+    }
+
+    test('finish a split once its source has the version of its target', async (t) => {
+      const cluster = await ShardedCluster.start(t, { shards: 1, program: programsOf(t, release).replica });
+      const split = await cluster.seedSplit(2);
+      await upgradeSite(split.target);
+      await split.startMover();
+      await logged(split.target, new RegExp(`has cluster version ${release.version}, but`));
+      await incrementSpreadKeys(cluster.address(0).clusterPort, 1);
+      await upgradeSite(split.source);
+      await split.finish();
+      await incrementSpreadKeys(cluster.address(0).clusterPort, 2);
+    });
+
+    test('return a given range to its source if only the target is upgraded', async (t) => {
+      const cluster = await ShardedCluster.start(t, { shards: 1, program: programsOf(t, release).replica });
+      await incrementSpreadKeys(cluster.address(0).clusterPort, 1);
+      const split = await cluster.beginSplit();
+      await split.runThrough('give');
+      await upgradeSite(split.target);
+      await split.startMover();
+      await split.source.until('the range is reclaimed', ({ handover }) => handover?.phase === 'reclaimed');
+      await incrementSpreadKeys(cluster.address(0).clusterPort, 2);
+    });
+  });
+}
