@@ -33,5 +33,6 @@ process.on('SIGTERM', () => {
   void election.stop().then(() => process.exit(0));
 });
 election.start();
+console.log('started');
 await election.acquired();
 console.log('leading');

@@ -32,6 +32,8 @@ class CandidateProcess {
   }
 
   async leading(): Promise<void> {
+    // The time that the process needs to load is not part of a takeover.
+    await eventually('the start', () => this.#output.includes('started'));
     await eventually('leadership', () => this.leads, TAKEOVER_MS);
   }
 
