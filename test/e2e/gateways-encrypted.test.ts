@@ -30,6 +30,8 @@ story('a gateway on a selected node follows the cluster to TLS, and is removed',
   await change({ tls: { allowPlaintext: null } });
   log(JSON.stringify(await encrypted.assertExact()));
 
+  // The gateway would wait for this application.
+  await namespace.killPod('encrypted');
   await cluster.patch({ gateway: null });
   const kinds = 'daemonsets,pods,services,secrets,serviceaccounts,networkpolicies';
   await untilTrue(
