@@ -37,6 +37,7 @@ test('leaderService() selects the leader, or all pods while no leader is known',
   const [known, unknown] = [true, false].map((leaderKnown) =>
     specOf(leaderService(inputExample({}, { leaderKnown }))),
   );
+  assert.deepEqual([known.publishNotReadyAddresses, unknown.publishNotReadyAddresses], [true, undefined]);
   assert.deepEqual(known.selector, { ...unknown.selector, 'paxoskv.dev/role': 'leader' });
   assert.deepEqual(unknown.selector, { ...podSelector('demo'), 'paxoskv.dev/serving': 'true' });
 });

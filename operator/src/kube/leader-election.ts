@@ -37,7 +37,7 @@ export const LEASE_TIMING: LeaseTiming = { leaseMs: 15_000, renewDeadlineMs: 10_
 
 /**
  * A drain may evict the active operator together with the leader of a cluster, whose pod stays in its Service
- * for only two more seconds. A follower must notice the released Lease well within that time.
+ * for only five more seconds. A follower must notice the released Lease well within that time.
  */
 const CHECKS_PER_RENEWAL = 4;
 

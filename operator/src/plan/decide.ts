@@ -64,7 +64,7 @@ function decideForReplicas(observed: Observed): Decision {
       // Also while the cluster is paused, which is when people restore volumes.
       volumeClaims: volumeClaims(observed),
     },
-    leaderKnown: isLeaderReachable(serving, state.view),
+    leaderKnown: isLeaderReachable(observed, serving, state.view),
     cutOff: state.cutOff,
     servingFollowers: serving.map(({ name }) => name).filter((name) => name !== state.view?.leaderPod),
     actions,

@@ -6,7 +6,7 @@ import { isLeaderReachable, labelLeader } from './leader-label.ts';
 import { servingPods } from './serving-label.ts';
 
 const reachable = (observed: Observed, led = true): boolean =>
-  isLeaderReachable(servingPods(observed, []), led ? viewExample(observed) : undefined);
+  isLeaderReachable(observed, servingPods(observed, []), led ? viewExample(observed) : undefined);
 suite("the leader's label", () => {
   test('is added to the new leader before it is removed from the old one', () => {
     const observed = ledBy(2, healthy());

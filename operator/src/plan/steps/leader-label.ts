@@ -12,12 +12,18 @@ export function labelLeader(observed: Observed, view: ClusterView): Action[] {
 }
 
 /**
- * Whether the label leads to one of the `serving` pods, both before and after it moves to a new leader. If it
- * does not, the leader's Service selects all serving pods.
+ * Whether the label leads to `serving` pods and no others, both before and after it moves to a new leader. If
+ * it does not, the leader's Service selects all serving pods.
  */
-export function isLeaderReachable(serving: readonly ObservedPod[], view: ClusterView | undefined): boolean {
+export function isLeaderReachable(
+  { pods }: Observed,
+  serving: readonly ObservedPod[],
+  view: ClusterView | undefined,
+): boolean {
+  const labelled = pods.filter(({ labelledLeader }) => labelledLeader);
   return (
-    serving.some(({ labelledLeader }) => labelledLeader) &&
+    labelled.length > 0 &&
+    labelled.every((pod) => serving.includes(pod)) &&
     (view === undefined || serving.some(({ name }) => name === view.leaderPod))
   );
 }

@@ -82,6 +82,15 @@ suite('the serving label', () => {
     assert.deepEqual(servingFollowers, ['demo-2']);
   });
 
+  test("keeps a stopping pod with the leader's label from getting connections once the operator knows of it", () => {
+    const moved = withPods(ledBy(1, healthy()), {
+      0: { labelledLeader: false },
+      1: { labelledLeader: true },
+    });
+    assert.equal(decide(moved).leaderKnown, true);
+    assert.equal(decide(withPods(moved, { 0: { labelledLeader: true, deleting: true } })).leaderKnown, false);
+  });
+
   test('takes out the pods that a scale-down removes, unless no other pod serves', () => {
     const shrinking = withReplicas(1, healthy());
     assert.deepEqual(changes(shrinking), ['demo-1 out', 'demo-2 out']);
