@@ -4,8 +4,12 @@
  */
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { text as readText } from 'node:stream/consumers';
+import { isDeepStrictEqual } from 'node:util';
+import { load } from 'js-yaml';
+import { poll } from '../testing/poll.ts';
 
 const ROOT = path.join(import.meta.dirname, '..', '..');
 const KUBECTL_TIMEOUT_MS = 60_000;
@@ -73,17 +77,37 @@ export function tryToApply(object: unknown): Promise<Answer> {
   return kubectl(['apply', '--server-side', ...WITHOUT_EFFECT], object);
 }
 
+interface Definition {
+  readonly metadata: { readonly name: string };
+  readonly spec: { readonly versions: unknown };
+  readonly status?: {
+    readonly conditions: readonly { readonly type: string; readonly status: string }[] | null;
+  };
+}
+
+async function findDefinition(name: string): Promise<Definition | undefined> {
+  const text = await mustKubectl(['get', 'crd', name, '--ignore-not-found', '--output=json']);
+  return text === '' ? undefined : (JSON.parse(text) as Definition);
+}
+
 /** Installs this repository's PaxosCluster CRD, and waits until it is established. */
 export async function applyDefinition(): Promise<void> {
   const file = path.join(ROOT, 'manifests', 'crd.yaml');
-  await mustKubectl(['apply', '--server-side', '--force-conflicts', '-f', file]);
-  await untilEstablished('paxosclusters.paxoskv.dev');
+  const { metadata, spec } = load(readFileSync(file, 'utf8')) as Definition;
+  // Even an apply without effect compiles all CEL rules, which can time out on a busy machine.
+  if (!isDeepStrictEqual((await findDefinition(metadata.name))?.spec.versions, spec.versions))
+    await mustKubectl(['apply', '--server-side', '--force-conflicts', '-f', file]);
+  await untilEstablished(metadata.name);
 }
 
-export async function untilEstablished(...definitions: readonly string[]): Promise<void> {
-  // `--for=condition` is not usable, because it fails on an object that has no conditions yet.
-  const established = `jsonpath={.status.conditions[?(@.type=="Established")].status}=True`;
-  await mustKubectl(['wait', `--for=${established}`, '--timeout=30s', 'crd', ...definitions]);
+/** `kubectl wait` is not usable, because it fails on a CRD that has no conditions yet. */
+export async function untilEstablished(...names: readonly string[]): Promise<void> {
+  for (const name of names) {
+    await poll(`${name} is established`, async () => {
+      const conditions = (await findDefinition(name))?.status?.conditions ?? [];
+      return conditions.some(({ type, status }) => type === 'Established' && status === 'True');
+    });
+  }
 }
 
 /** Creates a namespace that enforces the strictest Pod Security Standard. */
