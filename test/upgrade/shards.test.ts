@@ -5,7 +5,6 @@ import { CounterLoad } from '../sharding/testing/counter-load.ts';
 import { incrementSpreadKeys } from '../sharding/testing/spread-keys.ts';
 import { logged } from '../standby/testing/replicator-checks.ts';
 import { replyOf } from '../standby/testing/single-requests.ts';
-import { poll } from '../testing/poll.ts';
 import { GATEWAY_PROGRAM, RealGateway } from '../testing/real-gateway.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
 import { releasesSupporting, sourcesMissing } from '../testing/releases.ts';
@@ -45,15 +44,12 @@ for (const release of releasesSupporting(5)) {
           await upgradeSite(cluster.shard(shard));
           await increment();
           await load.progress();
-          const user = `after-${shard}`;
-          assert.equal(
-            await replyOf(cluster.address(0).clusterPort, ['ACL', 'SETUSER', user, 'on', '>secret']),
-            'OK',
-          );
-          await poll(
-            'the user reaches shard 1',
-            async () => (await replyOf(cluster.address(1).clusterPort, ['AUTH', user, 'secret'])) === 'OK',
-          );
+          for (const [index, client] of clients.entries()) {
+            const user = `after-${shard}-${index}`;
+            assert.equal(await call(client, 'ACL', 'SETUSER', user, 'on', '>secret'), 'OK');
+            for (const each of order)
+              assert.equal(await replyOf(cluster.address(each).clusterPort, ['AUTH', user, 'secret']), 'OK');
+          }
         }
         await load.assertLinearizable();
       });
@@ -71,14 +67,18 @@ for (const release of releasesSupporting(5)) {
       await incrementSpreadKeys(cluster.address(0).clusterPort, 2);
     });
 
-    test('return a given range to its source if only the target is upgraded', async (t) => {
+    test('serve a given range again if only the target is upgraded', async (t) => {
       const cluster = await ShardedCluster.start(t, { shards: 1, program: programsOf(t, release).replica });
       await incrementSpreadKeys(cluster.address(0).clusterPort, 1);
       const split = await cluster.beginSplit();
       await split.runThrough('give');
       await upgradeSite(split.target);
       await split.startMover();
-      await split.source.until('the range is reclaimed', ({ handover }) => handover?.phase === 'reclaimed');
+      // The target declines the range only if it hears of the source's version before it can take the range.
+      await split.source.until(
+        'the split ends',
+        ({ handover }) => handover?.phase === 'reclaimed' || handover?.phase === 'completed',
+      );
       await incrementSpreadKeys(cluster.address(0).clusterPort, 2);
     });
   });
