@@ -768,7 +768,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'test/api-servers': ['node/lib/', 'scripts/check/', 'test/api-servers/testing/control-plane.ts', 'node:'],
   // Validates the operator's objects against a real API server, through kubectl.
-  'test/crd': ['operator/src/resource/', 'operator/src/desired/', 'node:'],
+  'test/crd': ['operator/src/resource/', 'operator/src/desired/', 'test/testing/poll.ts', 'node:', 'js-yaml'],
   test: [
     // The end-to-end runner gets its cluster in the same way as the gate.
     'scripts/check/',
