@@ -19,8 +19,8 @@ const HOME = 'paxoskv-system';
 const OPERATOR_MARK = 'app.kubernetes.io/name=paxoskv-operator';
 const CLUSTER_MARK = 'paxoskv.dev/cluster=minimal';
 const CLUSTER_OBJECTS = 'pods,persistentvolumeclaims,secrets';
-/** Time for the namespaces of earlier stories to disappear. */
-const ALONE_MS = 90_000;
+/** Time for the namespaces of earlier stories to disappear, which depends on the grace period of gateways. */
+const ALONE_MS = 180_000;
 
 const list = (...args: string[]): Promise<string> => mustKubectl(['get', ...args, '--no-headers']);
 const run = promisify(execFile);
