@@ -108,7 +108,7 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
   },
   {
     what: 'the smallest amounts of memory and disk space',
-    spec: { resources: { requests: { memory: 1_000_000, 'ephemeral-storage': '0' } } },
+    spec: { resources: { requests: { cpu: '1', memory: 1_000_000, 'ephemeral-storage': '0' } } },
   },
   {
     what: 'half a processor',
