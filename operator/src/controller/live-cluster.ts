@@ -155,7 +155,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     ]);
     const memory = await this.#memoryOf(cluster, objects, credentials, reports);
     this.#holdsMemoryLimit = holdMemoryLimit({ memory, reports, status }) !== undefined;
-    const gateways = observeGateways(this.#dependencies, cluster, reports, credentials.ofGateways);
+    const gateways = await observeGateways(this.#dependencies, cluster, reports, credentials.ofGateways);
     const observed: Observed = {
       name,
       resourceVersion: metadata.resourceVersion,

@@ -3,7 +3,14 @@ import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { Refused } from '../../testing/refused.ts';
-import { DAEMON_SET, ENDPOINT_SLICE, NETWORK_POLICY, SERVICE, STATEFUL_SET } from '../kube/builtin-kinds.ts';
+import {
+  DAEMON_SET,
+  ENDPOINT_SLICE,
+  NETWORK_POLICY,
+  POD,
+  SERVICE,
+  STATEFUL_SET,
+} from '../kube/builtin-kinds.ts';
 import { OWNED_KINDS } from './cluster-objects.ts';
 import { ControlledCluster } from './testing/controlled-cluster.ts';
 
@@ -126,8 +133,24 @@ suite('gateways', { concurrency: true }, () => {
   test('are not ready while one runs on a node that was tainted later, unless that node is down', async (t) => {
     const cluster = await running(t, undefined, { gateway: {} });
     await schedule(cluster, 2, 2, 2);
+    const podLabels = { 'paxoskv.dev/gateway-of': 'demo', 'app.kubernetes.io/component': 'gateway' };
+    const setReady = (name, status) =>
+      cluster.server.setStatus(POD, { ...DEMO, name }, { conditions: [{ type: 'Ready', status }] });
+    for (const name of ['a', 'b', 'tainted']) {
+      cluster.server.create(POD, {
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata: { ...DEMO, name, labels: podLabels },
+      });
+      setReady(name, 'True');
+    }
     cluster.server.setStatus(DAEMON_SET, GATEWAY, { numberMisscheduled: 1 });
     await reports(cluster, /^False GatewaysMisscheduled: .* on 1 node .*spec.gateway.tolerations/);
+    // Without EndpointSlices, the pods tell whether the node is down.
+    await cluster.whileOperatorIsDown(() => void setReady('tainted', 'False'));
+    await reports(cluster, /^True Serving/);
+    await cluster.whileOperatorIsDown(() => void setReady('tainted', 'True'));
+    await reports(cluster, /^False GatewaysMisscheduled/);
     const { labels } = cluster.server.get(SERVICE, GATEWAY).metadata;
     cluster.server.create(ENDPOINT_SLICE, {
       apiVersion: ENDPOINT_SLICE.apiVersion,

@@ -1,18 +1,20 @@
 /** Reads the gateways of one cluster, and finds out whether they can get the settings of the spec. */
 import type { GatewayState } from '../desired/desired-state-input.ts';
 import { SOURCE_AUTHORITY_KEY } from '../desired/gateway/gateway-tls.ts';
-import { CLUSTER_LABEL } from '../desired/labels.ts';
+import { CLUSTER_LABEL, gatewayPodSelector } from '../desired/labels.ts';
 import { ALLOW_PLAINTEXT_OPTION, CERTIFICATE_OPTION } from '../desired/mounts.ts';
 import { gatewayAuthorityName, gatewayBindingName, gatewayName } from '../desired/names.ts';
 import { GENERATION_ANNOTATION } from '../desired/owned-object.ts';
 import type { TlsObstacle } from '../desired/tls-transition.ts';
-import { DAEMON_SET, NETWORK_POLICY, SECRET } from '../kube/builtin-kinds.ts';
+import { DAEMON_SET, NETWORK_POLICY, POD, SECRET } from '../kube/builtin-kinds.ts';
+import type { KubeApi } from '../kube/kube-api.ts';
 import type { Observed, ObservedGateways } from '../plan/observed.ts';
 import { whyVersionTooLow } from '../plan/version-obstacle.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import { type CachedObjects, type LooseObject, PAXOS_CLUSTER } from './cluster-objects.ts';
 import type { GatewayCertificates } from './gateway-certificates.ts';
 import { templateSpec } from './pod-specs.ts';
+import { isReady } from './read-objects.ts';
 import type { RefusingSliceController } from './refusing-slice-controller.ts';
 import { dataOf } from './secret-data.ts';
 import { rootName } from '../desired/sharding/shard-labels.ts';
@@ -41,16 +43,18 @@ const NO_REPLICAS: Obstacle = {
 };
 
 export interface GatewaySources {
+  readonly api: KubeApi;
   readonly cached: CachedObjects;
   readonly refusingSlices: Pick<RefusingSliceController, 'isForbidden' | 'countServedNodes'>;
 }
 
-export function observeGateways(
-  { cached, refusingSlices }: GatewaySources,
+export async function observeGateways(
+  sources: GatewaySources,
   cluster: PaxosCluster,
   reports: Observed['reports'],
   { fault, managedSecret, sourceAuthority }: GatewayCertificates,
-): { readonly state: GatewayState; readonly observed?: ObservedGateways } {
+): Promise<{ readonly state: GatewayState; readonly observed?: ObservedGateways }> {
+  const { cached, refusingSlices } = sources;
   const { name, namespace, generation } = cluster.metadata;
   const daemonSet = cached.find(DAEMON_SET, { namespace, name: gatewayName(name) });
   const exist = daemonSet !== undefined;
@@ -62,17 +66,14 @@ export function observeGateways(
     certificateObstacle(fault) ??
     // Gateways that exist can be changed during an outage, too.
     (exist ? undefined : versionObstacle(cluster, reports));
-  const servedNodes = refusingSlices.countServedNodes({ namespace, name: gatewayName(name) });
-  const { status, isCurrent } = readDaemonSet(daemonSet, cluster, servedNodes);
+  const misscheduledNodes = await countMisscheduled(sources, cluster, daemonSet?.['status'] ?? {});
+  const { status, isCurrent } = readDaemonSet(daemonSet, cluster, misscheduledNodes);
   // With the lineage, a gateway accepts the other cluster even if its own has never answered.
   const isPaired = cluster.spec.standby?.source?.gatewayEndpoints !== undefined;
   const clusterId = isPaired ? cluster.status.standby?.lineage : cluster.status.clusterId;
   const published = dataOf(cached.find(SECRET, { namespace, name: gatewayAuthorityName(name) }));
   const isUpdating =
-    exist &&
-    (obstacle !== undefined ||
-      !isCurrent ||
-      status.updatedNodes < status.nodes + (status.misscheduledNodes ?? 0));
+    exist && (obstacle !== undefined || !isCurrent || status.updatedNodes < status.nodes + misscheduledNodes);
   const bound = isUpdating
     ? dataOf(cached.find(SECRET, { namespace, name: gatewayBindingName(name) }))
     : undefined;
@@ -118,14 +119,28 @@ export function gatewayTlsObstacle(
   return { message, needsPerson: false };
 }
 
+/** Kubernetes also taints a node that is down, but its gateway serves nobody and must hold up nothing. */
+async function countMisscheduled(
+  { api, refusingSlices }: GatewaySources,
+  { metadata: { namespace, name } }: PaxosCluster,
+  { numberMisscheduled = 0, numberReady = 0 }: DaemonSetStatus,
+): Promise<number> {
+  if (numberMisscheduled === 0) return 0;
+  let servedNodes = refusingSlices.countServedNodes({ namespace, name: gatewayName(name) });
+  if (servedNodes === undefined) {
+    // The pods cost more to read than the cached slices, but need no optional permission.
+    const { items } = await api.list<LooseObject>(POD, { namespace, labels: gatewayPodSelector(name) });
+    servedNodes = items.filter((pod) => isReady(pod) && pod.metadata.deletionTimestamp === undefined).length;
+  }
+  return Math.max(0, Math.min(numberMisscheduled, servedNodes - numberReady));
+}
+
 function readDaemonSet(
   live: LooseObject | undefined,
   { metadata, spec }: PaxosCluster,
-  servedNodes = Infinity,
+  misscheduledNodes: number,
 ): Omit<ObservedGateways, 'obstacle' | 'mayRefuse'> {
   const status: DaemonSetStatus = live?.['status'] ?? {};
-  // Kubernetes also taints a node that is down, but its gateway serves nobody and must hold up nothing.
-  const misscheduledNodes = Math.min(status.numberMisscheduled ?? 0, servedNodes - (status.numberReady ?? 0));
   return {
     status: {
       nodes: status.desiredNumberScheduled ?? 0,

@@ -172,12 +172,8 @@ export class Informer<T extends KubeObject = KubeObject> {
   async #list(): Promise<void> {
     const recovering = this.#resourceVersion === undefined;
     const startedMs = performance.now();
-    const items: Live<T>[] = [];
-    let resourceVersion = '';
-    for await (const page of this.#api.pages<T>(this.#kind, this.#selection, this.#stop.signal)) {
-      for (const object of page.items) items.push(this.#trim(object));
-      resourceVersion = page.resourceVersion;
-    }
+    const { signal } = this.#stop;
+    const { items, resourceVersion } = await this.#api.list(this.#kind, this.#selection, signal, this.#trim);
     this.#lastAnswerMs = startedMs;
     this.#listedMs = startedMs;
     this.#resourceVersion = resourceVersion;

@@ -80,11 +80,12 @@ export class KubeApi {
     kind: Kind,
     selection: Selection = {},
     signal?: AbortSignal,
+    trim: (object: Live<T>) => Live<T> = (object) => object,
   ): Promise<Listed<T>> {
     const items: Live<T>[] = [];
     let resourceVersion = '';
     for await (const page of this.pages<T>(kind, selection, signal)) {
-      for (const item of page.items) items.push(item);
+      for (const item of page.items) items.push(trim(item));
       resourceVersion = page.resourceVersion;
     }
     return { items, resourceVersion };
