@@ -73,9 +73,7 @@ for (const release of RELEASES) {
     });
   }
 
-  // The directory `from-a-peer` of 0.4.0 was filled from a peer's log, not from its snapshot.
-  const absent = release.name === '0.4.0' ? 'skipped' : undefined;
-  test(`the data of ${release.name} has every kind of record${absent ? ` except ${absent}` : ''}`, (t) => {
+  test(`the data of ${release.name} has every kind of record`, (t) => {
     const kinds = new Set<string>();
     for (const kept of DIRECTORIES) {
       const directory = temporaryDirectory(t);
@@ -86,10 +84,7 @@ for (const release of RELEASES) {
           kinds.add(found.record.kind === 'entry' ? found.record.entry.value.kind : found.record.kind);
       }
     }
-    assert.deepEqual(
-      [...kinds].toSorted(),
-      RECORD_KINDS.filter((kind) => kind !== absent),
-    );
+    assert.deepEqual([...kinds].toSorted(), RECORD_KINDS);
   });
 }
 

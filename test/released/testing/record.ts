@@ -10,7 +10,7 @@
  * data of those features. Record a release once: what is recorded never changes.
  * The programs follow the newest release, so extend them with its features before you record it.
  */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -33,7 +33,7 @@ import { recordSessions, useSessions } from './stored-sessions.ts';
 import { recordShards, useShards } from './stored-shards.ts';
 import { recordStandby, useStandby } from './stored-standby.ts';
 import { blockClients, storeTypes } from './stored-types.ts';
-import { snapshotDuringUpload, storeVersion4 } from './stored-version-4.ts';
+import { post, snapshotDuringUpload, storeVersion4 } from './stored-version-4.ts';
 
 const { name: releaseName, commit } = releaseNamed(process.argv[2] ?? '');
 
@@ -46,15 +46,21 @@ function checkout(t: TestContext): string {
   return directory;
 }
 
-test(`records the names, answers and data of ${releaseName}`, async (t) => {
+test(`records the names and answers of ${releaseName}`, async (t) => {
   const release = checkout(t);
   const { replica: program, paxosctl, gateway } = programsIn(release);
   writeRecorded(releaseName, 'names.json', namesOf(release));
   writeRecorded(releaseName, 'commands.json', await commandListOf(release));
   writeRecorded(releaseName, 'answers.json', await answersOf(t, { program, paxosctl, gateway }));
+});
 
-  await recordAlone(t, program, paxosctl);
+test(`records the log, backup and archive of ${releaseName}`, async (t) => {
+  const { replica, paxosctl } = programsIn(checkout(t));
+  await recordAlone(t, replica, paxosctl);
+});
 
+test(`records the snapshots of ${releaseName}`, async (t) => {
+  const { replica: program } = programsIn(checkout(t));
   const full = await RealCluster.start(t, 3, { program, dataQuota: '1GiB' });
   const left = (await full.leader()) === 0 ? 1 : 0;
   await fillStore(full, await full.leader());
@@ -62,6 +68,12 @@ test(`records the names, answers and data of ${releaseName}`, async (t) => {
   await storeVersion4(full, await full.leader(), 'snapshot');
   await full.kill(left);
   await overfillLog(full, await full.leader());
+  // Replicas postpone their snapshots while clients overwrite the same keys.
+  for (const index of full.indexes.filter((each) => each !== left)) {
+    await post(full, index, '/v1/snapshot');
+    const segment = path.join(full.directoryOf(index), 'log-000000000002');
+    await eventually(`${segment} is removed`, () => !existsSync(segment));
+  }
   full.restart(left);
   await full.allReady();
   await full.assertSameState();

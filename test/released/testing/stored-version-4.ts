@@ -33,7 +33,7 @@ async function send(connection: RespConnection, program: string): Promise<void> 
     assert.doesNotMatch((await connection.ask(...line.split(' '))) ?? '-lost', /^-/m, line.slice(0, 80));
 }
 
-async function post(cluster: RealCluster, index: number, route: string): Promise<void> {
+export async function post(cluster: RealCluster, index: number, route: string): Promise<void> {
   const response = await fetch(`http://127.0.0.1:${cluster.address(index).adminPort}${route}`, {
     method: 'POST',
   });
