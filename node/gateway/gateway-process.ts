@@ -168,10 +168,10 @@ export class GatewayProcess implements AdminPages {
   async #linger(): Promise<void> {
     this.#phase = 'lingering';
     this.#logger.log('info', 'lingering', 'the gateway will stop when its applications no longer need it');
-    const reason = await linger(this.#options.linger, () => ({
+    const reason = await linger(this.#options.linger, this.#options.quorumTimeoutMs, () => ({
       openConnections: this.#gateway.connections.size,
       acceptedConnections: this.#counters.connections,
-      isAvailable: this.#gateway.isAvailable,
+      isAvailable: this.#gateway.shards.needed.some((shard) => shard.isAvailable),
     }));
     this.#logger.log('info', 'lingering', `the gateway stops now, because ${reason}`);
   }

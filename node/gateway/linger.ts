@@ -7,7 +7,7 @@ import type { Endpoint } from '../src/sentinel/named-master.ts';
 import { isReadyToTakeOver } from './admin-server.ts';
 
 const POLL_MS = 500;
-/** This covers an election, and the pauses of an application that connects for each request. */
+/** This covers the pauses of an application that connects for each request. */
 const UNUSED_MS_MAX = 10_000;
 
 export interface LingerSettings {
@@ -19,21 +19,29 @@ export interface LingerSettings {
 export interface Usage {
   readonly openConnections: number;
   readonly acceptedConnections: number;
+  /** Whether at least one shard is available. */
   readonly isAvailable: boolean;
 }
 
 /** Resolves with the reason why the gateway can stop. */
-export async function linger({ timeMs, successor }: LingerSettings, usage: () => Usage): Promise<string> {
+export async function linger(
+  { timeMs, successor }: LingerSettings,
+  quorumTimeoutMs: number,
+  usage: () => Usage,
+): Promise<string> {
   const startedMs = performance.now();
   let usedMs = startedMs;
+  let availableMs = startedMs;
   let accepted = usage().acceptedConnections;
   while (performance.now() - startedMs < timeMs) {
     if (successor !== undefined && (await isReadyToTakeOver(successor))) return 'its successor is ready';
     const { openConnections, acceptedConnections, isAvailable } = usage();
-    if (isAvailable && (openConnections > 0 || acceptedConnections > accepted)) usedMs = performance.now();
+    const nowMs = performance.now();
+    if (openConnections > 0 || acceptedConnections > accepted) usedMs = nowMs;
+    if (isAvailable) availableMs = nowMs;
     accepted = acceptedConnections;
-    if (performance.now() - usedMs >= UNUSED_MS_MAX)
-      return isAvailable ? 'no application uses it' : 'the cluster is unavailable';
+    if (nowMs - usedMs >= UNUSED_MS_MAX) return 'no application uses it';
+    if (nowMs - availableMs >= quorumTimeoutMs) return 'the cluster is unavailable';
     await pause(POLL_MS);
   }
   return '--linger-time has passed';

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
 import { suite, test, type TestContext } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { GATEWAY_PROGRAM, RealGateway } from '../testing/real-gateway.ts';
@@ -61,8 +62,19 @@ suite('a lingering gateway', { concurrency: true }, () => {
     await stopsBecause(/its successor is ready/);
   });
 
+  test('keeps its clients through an outage that is shorter than the quorum timeout', async (t) => {
+    const { cluster, worker } = await lingering(t, 'PAXOSKV_QUORUM_TIMEOUT=5m');
+    await cluster.kill(0);
+    // The outage lasts longer than an unused gateway would linger.
+    await pause(12_000);
+    cluster.restart(0);
+    await cluster.allReady();
+    assert.equal(await worker.ask('INCR', 'n'), ':2\r\n');
+    worker.close();
+  });
+
   test('stops when the cluster is gone', async (t) => {
-    const { cluster, stopsBecause } = await lingering(t);
+    const { cluster, stopsBecause } = await lingering(t, 'PAXOSKV_QUORUM_TIMEOUT=5s');
     await cluster.kill(0);
     await stopsBecause(/the cluster is unavailable/);
   });
