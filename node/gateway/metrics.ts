@@ -2,6 +2,7 @@
 import { PAXOSKV_VERSION } from '../lib/release.ts';
 import { CLOSE_REASONS, type GatewayEvent, MOVE_REASONS } from './core/gateway-io.ts';
 import type { Gateway } from './core/gateway.ts';
+import type { Link } from './core/link.ts';
 
 export class Counters {
   connections = 0;
@@ -60,11 +61,16 @@ export const GATEWAY_METRICS: readonly GatewayMetric[] = [
   ),
   metric(
     'replicas',
-    'Known addresses of replicas, by state: serving, standby, unavailable (connected, but not usable) or unreachable.',
+    'Known replicas, by state: serving, standby, unavailable (connected, but not usable) or unreachable (counted by address).',
     ({ gateway: { shards, links }, unreachable }) => {
-      const serving = shards.all.flatMap(({ replicas }) => replicas.usable).length;
-      const standby = shards.all.flatMap(({ replicas }) => replicas.standingBy).length;
-      return { serving, standby, unavailable: links.size - serving - standby, unreachable };
+      const serving = new Set(shards.all.flatMap(({ replicas }) => replicas.usable));
+      const standby = new Set(shards.all.flatMap(({ replicas }) => replicas.standingBy));
+      return {
+        serving: countReplicas(serving),
+        standby: countReplicas(standby),
+        unavailable: countReplicas(links.keys().filter((link) => !serving.has(link) && !standby.has(link))),
+        unreachable,
+      };
     },
     'state',
   ),
@@ -146,4 +152,13 @@ function metric(suffix: string, help: string, read: GatewayMetric['read'], label
     labelNames: label === undefined ? [] : [label],
     read,
   };
+}
+
+/** The address of a Service or a load balancer adds a second link to one of the replicas. */
+function countReplicas(links: Iterable<Link>): number {
+  return new Set(
+    Array.from(links, (link) =>
+      link.lastStatus?.cluster ? `${link.lastStatus.cluster} ${link.lastStatus.id}` : link,
+    ),
+  ).size;
 }

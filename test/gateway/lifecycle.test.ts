@@ -186,3 +186,12 @@ test('during the drain time, the gateway is not ready but accepts connections', 
   await gateway.reaches(0, 'ready');
   assert.equal(await (await RespConnection.open(gateway.port)).ask('PING'), '+PONG\r\n');
 });
+
+test('a replica with two addresses is counted once', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const { redisPort } = cluster.address(0);
+  const gateway = await RealGateway.start([redisPort, `localhost:${redisPort}`], { t });
+  await gateway.reaches(0, 'replicas', 'unreachable');
+  await gateway.reaches(0, 'replicas', 'unavailable');
+  assert.equal(await gateway.metric('replicas', 'serving'), 1);
+});
