@@ -129,7 +129,7 @@ async function labelPod(
   labels: Readonly<Record<string, string | null>>,
   { api, cluster }: ActionContext,
 ): Promise<void> {
-  await api.patch(POD, { name, namespace: cluster.namespace }, { metadata: { uid, labels } });
+  await unlessGone(api.patch(POD, { name, namespace: cluster.namespace }, { metadata: { uid, labels } }));
 }
 
 async function deletePod(

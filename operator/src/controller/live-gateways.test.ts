@@ -134,7 +134,7 @@ suite('gateways', { concurrency: true }, () => {
     const cluster = await running(t, undefined, { gateway: {} });
     await schedule(cluster, 2, 2, 2);
     const podLabels = { 'paxoskv.dev/gateway-of': 'demo', 'app.kubernetes.io/component': 'gateway' };
-    const setReady = (name, status) =>
+    const setReady = (name: string, status: string) =>
       cluster.server.setStatus(POD, { ...DEMO, name }, { conditions: [{ type: 'Ready', status }] });
     for (const name of ['a', 'b', 'tainted']) {
       cluster.server.create(POD, {

@@ -21,9 +21,13 @@ suite("the leader's label", () => {
     );
   });
 
-  test('stays on a pod that is being deleted', () => {
+  test('stays on a pod that is being deleted only while that pod is ready', () => {
     const observed = withPods(ledBy(2, healthy()), { 0: { deleting: true } });
     assert.equal(labelLeader(observed, viewExample(observed)).length, 1);
+    const stuck = withPods(observed, { 0: { ready: false }, 2: { labelledLeader: true } });
+    assert.partialDeepStrictEqual(labelLeader(stuck, viewExample(stuck)), [
+      { pod: { name: 'demo-0' }, leads: false },
+    ]);
   });
 
   test('counts only on a ready pod', () => {
