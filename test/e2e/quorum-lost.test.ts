@@ -49,6 +49,12 @@ story('the operator reports a lost quorum, and recovers it only on order', async
   assert.match(event?.message ?? '', /docs\/kubernetes\/operator\.md#when-the-quorum-is-lost/);
   assert.equal(event?.type, 'Warning');
 
+  // The quorum is unknown while a new pod is running but has not yet reported its empty volume.
+  await cluster.condition(
+    'QuorumAvailable',
+    ({ message }) => /demo-1 has lost its volume; demo-2 has lost its volume/.test(message),
+    RECOVERED_MS,
+  );
   await pause(LEFT_ALONE_MS);
   assert.match(await cluster.names('VolumeLost'), / QuorumLost,VolumeLost /);
   const untouched = await cluster.read();

@@ -23,8 +23,8 @@ const CONNECT_MS = 1_000;
 /** Replicas reply within five seconds, if only with an error. */
 const ANSWER_MS = 8_000;
 const RECONNECT_MS = 20;
-/** How long the final check waits for a replica. */
-const SERVING_MS = 15_000;
+/** How long the final check waits for a replica. DNS may return its old address for 30 s. */
+const SERVING_MS = 45_000;
 /** The keys of this many turns share a hash tag, so that one MGET can read them in a sharded cluster. */
 const TURNS_PER_TAG = 300;
 const LOST_SHOWN_MAX = 20;
