@@ -1,24 +1,32 @@
 /** While the cluster version is held, an upgrade of all replicas can be rolled back. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { podTemplate } from '../../operator/src/desired/pod-template.ts';
 import { FULL_SPEC, inputExample } from '../../operator/src/desired/testing/input-example.ts';
 import { execute, readAllTypes, writeAllTypes } from '../testing/keys-of-all-types.ts';
 import { paxosctl, paxosctlAt, succeeded, succeeds } from '../testing/paxosctl.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { type Release, releaseNamed, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { MixedCluster, programsOf, temporaryFolder } from './testing/mixed-cluster.ts';
 
 const RELEASE = releaseNamed('0.3.0');
 const skip = sourcesMissing(RELEASE);
 
-test('0.3.0 takes over again with all data after every replica ran this release', { skip }, async (t) => {
-  const older = programsOf(t, RELEASE);
+for (const release of releasesSupporting(4)) {
+  test(
+    `${release.name} takes over again with all data after every replica ran this release`,
+    { skip: sourcesMissing(release) },
+    (t) => rollBack(t, release),
+  );
+}
+
+async function rollBack(t: TestContext, release: Release): Promise<void> {
+  const older = programsOf(t, release);
   const mixed = await MixedCluster.start(t, 3, older.replica, {
-    environment: { PAXOSKV_MAX_CLUSTER_VERSION: '4' },
+    environment: { PAXOSKV_MAX_CLUSTER_VERSION: String(release.version) },
   });
   const { cluster } = mixed;
   for (const index of cluster.indexes) await mixed.restart(index, REPLICA_PROGRAM);
@@ -27,7 +35,7 @@ test('0.3.0 takes over again with all data after every replica ran this release'
   const connection = await RespConnection.open(cluster.address(0).redisPort);
   assert.match(
     (await connection.ask('CONFIG', 'SET', 'dump-format', 'paxoskv')) ?? '',
-    /^-CLUSTERDOWN .*remove --max-cluster-version/,
+    release.version < 5 ? /^-CLUSTERDOWN .*remove --max-cluster-version/ : /^\+OK/,
   );
   connection.close();
   // One replica will load a snapshot of this release, and the others will replay its log.
@@ -41,7 +49,7 @@ test('0.3.0 takes over again with all data after every replica ran this release'
   const backup = path.join(folder, 'backup');
   await succeeds(() => paxosctlAt(cluster, [0], ['backup', backup]));
   const written = await readAllTypes(cluster);
-  await mixed.agreesOn(4);
+  await mixed.agreesOn(release.version);
 
   for (const index of cluster.indexes) {
     await mixed.restart(index, older.replica);
@@ -51,7 +59,7 @@ test('0.3.0 takes over again with all data after every replica ran this release'
   assert.deepEqual(await readAllTypes(cluster), written);
   assert.deepEqual(await execute(cluster, ['INCR afterwards']), [1]);
   succeeded(await paxosctl(['restore', backup, `--dir=${folder}/restored`], { program: older.paxosctl }));
-});
+}
 
 test('one follower holds the version of a new cluster, and a late hold lowers nothing', async (t) => {
   const environment = { PAXOSKV_MAX_CLUSTER_VERSION: '4' };
