@@ -22,6 +22,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/load/real-load.test.ts',
   'test/paxosctl/offline.test.ts',
   'test/released/data.test.ts',
+  'test/released/answers.test.ts',
   'test/paxosctl/migration.test.ts',
   'test/durability/copied-directory.test.ts',
   'test/upgrade/newer-data.test.ts',

@@ -7,6 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { readRecords } from '../../node/ctl/offline/log-records.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import { THOROUGH } from '../../node/src/testing/thorough.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { addressesFor, paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
@@ -45,6 +46,10 @@ const VERSION_4_ENTRIES = {
 /** 0.1.0 had only strings. */
 const hasTypes = ({ name }: Release): boolean => name !== '0.1.0';
 
+/** A trimmed log is large, so only the release check replays those of the older releases. */
+const directoriesOf = (release: Release): string[] =>
+  DIRECTORIES.filter((kept) => kept !== 'trimmed' || THOROUGH || release === RELEASES.at(-1));
+
 const dataOf = ({ name }: Release, kept: string): string =>
   path.join(import.meta.dirname, name, 'data', kept);
 
@@ -55,7 +60,7 @@ function temporaryDirectory(t: TestContext): string {
 }
 
 for (const release of RELEASES) {
-  for (const kept of DIRECTORIES) {
+  for (const kept of directoriesOf(release)) {
     test(`data that ${release.name} stored opens whole: ${kept}`, async (t) => {
       const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-released-'));
       unpackDirectory(dataOf(release, kept), path.join(directory, 'replica-0'));
@@ -101,7 +106,7 @@ for (const release of RELEASES.filter(hasTypes)) {
 }
 
 for (const release of releasesSupporting(4)) {
-  for (const kept of DIRECTORIES) {
+  for (const kept of directoriesOf(release)) {
     test(`the data of ${release.name} has the features of version 4: ${kept}`, async (t) => {
       const directory = temporaryDirectory(t);
       unpackDirectory(dataOf(release, kept), directory);

@@ -5,10 +5,10 @@
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { modulePath } from '../../testing/module-path.ts';
 import { load } from 'js-yaml';
 
 const METRICS_PAGE = 'docs/reference/metrics.md';
+const SERVERS = ['node/src/main.ts', 'node/gateway/main.ts', 'node/local/main.ts', 'operator/src/main.ts'];
 
 export type Names = Readonly<Record<string, readonly string[]>>;
 
@@ -52,18 +52,15 @@ function pluginOptionsOf(root: string): string[] {
   return printedBy(root, source) as string[];
 }
 
-/** By program: its commands, each as words. */
-function programsOf(root: string): Record<string, string[][]> {
-  const commandList = modulePath(root, 'node/ctl/cli/command-list.ts', 'node/ctl/command-list.ts');
-  const list = `const { COMMANDS } = await import(${JSON.stringify(commandList)});
-    console.log(JSON.stringify(COMMANDS.map(({ name }) => name.split(' '))))`;
-  return {
-    'node/src/main.ts': [[]],
-    'node/gateway/main.ts': [[]],
-    'node/local/main.ts': [[]],
-    'operator/src/main.ts': [[]],
-    'node/ctl/main.ts': printedBy(root, list) as string[][],
-  };
+/** One process prints the help of all commands, because a process for each would take a minute. */
+function paxosctlOptionsOf(root: string): string[] {
+  const source = `const { PAXOSCTL } = await import('./node/ctl/cli/paxosctl.ts');
+    const { parseArguments } = await import('./node/lib/cli/program-arguments.ts');
+    console.log(JSON.stringify(PAXOSCTL.commands.map(({ name }) =>
+      [name, parseArguments(PAXOSCTL, [...name.split(' '), '--help'])])))`;
+  return (printedBy(root, source) as [string, string][]).flatMap(([command, help]) =>
+    optionsIn(help).map((option) => `${command} ${option}`),
+  );
 }
 
 /** `root` is the checkout, with its packages installed. */
@@ -90,12 +87,8 @@ export function namesOf(root: string): Names {
         ),
       ),
     ],
-    ...Object.fromEntries(
-      Object.entries(programsOf(root)).map(([program, commands]) => [
-        program,
-        commands.flatMap((command) => optionsOf(root, program, command)),
-      ]),
-    ),
+    ...Object.fromEntries(SERVERS.map((program) => [program, optionsOf(root, program)])),
+    'node/ctl/main.ts': paxosctlOptionsOf(root),
   };
 }
 
@@ -121,10 +114,13 @@ function reasonsOf(root: string): string[] {
   return [...new Set(found)].toSorted();
 }
 
-function optionsOf(root: string, program: string, command: readonly string[]): string[] {
+function optionsOf(root: string, program: string): string[] {
   const node = path.join(root, 'node_modules/.bin/node');
-  const help = execFileSync(node, [path.join(root, program), ...command, '--help'], { encoding: 'utf8' });
+  return optionsIn(execFileSync(node, [path.join(root, program), '--help'], { encoding: 'utf8' }));
+}
+
+function optionsIn(help: string): string[] {
   return [...help.matchAll(/^ {2}(?:-\w, )?(--[a-z-]+)( [A-Z][^ ]*)?/gm)].map(([, option, value]) =>
-    [...command, option, value === undefined ? 'alone' : 'with a value'].join(' '),
+    [option, value === undefined ? 'alone' : 'with a value'].join(' '),
   );
 }

@@ -19,7 +19,6 @@ import {
   RELEASED_VERSIONS,
   RELEASES,
   releasesAt,
-  releasesSupporting,
   sourcesMissing,
   writePrograms,
 } from '../../testing/releases.ts';
@@ -51,6 +50,9 @@ const LOG_COMMANDS = 600;
 const BATCH_COMMANDS = 5;
 /** The logs of these directories have both sides of a switchover and of a split. */
 const HANDOVERS = ['standby/primary', 'standby/standby', 'shards/shard-0', 'shards/shard-1'];
+
+/** The newest release supports every released version, and has itself passed this test. */
+const COMPARED = THOROUGH ? RELEASES : RELEASES.slice(-1);
 
 const released: Sources[] = [];
 let present: Sources;
@@ -192,11 +194,11 @@ function casesAt(version: number): RuleCase[] {
 
 /** Declares the tests of some released versions. Several files share the versions, to run in parallel. */
 export function describeSameRules(isSelected: (version: number) => boolean): void {
-  describe('a log is applied as by the releases', { skip: sourcesMissing(...RELEASES) }, () => {
+  describe('a log is applied as by the releases', { skip: sourcesMissing(...COMPARED) }, () => {
     let folder = '';
     before(async () => {
       folder = mkdtempSync(path.join(tmpdir(), 'paxoskv-rules-'));
-      for (const release of RELEASES) {
+      for (const release of COMPARED) {
         const root = mkdtempSync(path.join(folder, release.name));
         writePrograms(release, root);
         released.push(await loadSources(root, release));
@@ -209,7 +211,7 @@ export function describeSameRules(isSelected: (version: number) => boolean): voi
     after(() => rmSync(folder, { recursive: true, force: true }));
 
     for (const version of RELEASED_VERSIONS.filter(isSelected)) {
-      const names = releasesSupporting(version).map(({ name }) => name);
+      const names = COMPARED.filter((release) => release.version >= version).map(({ name }) => name);
       describe(`${names.join(', ')} at version ${version}`, () => {
         for (const { name, run } of casesAt(version)) test(name, () => runAt(version, run));
         for (const { name } of version >= 5 ? releasesAt(version) : [])
