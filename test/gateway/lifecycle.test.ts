@@ -17,6 +17,7 @@ import { RealCluster } from '../testing/real-cluster.ts';
 import { GATEWAY_PROGRAM, RealGateway } from '../testing/real-gateway.ts';
 import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
+import { LossyLinks } from './testing/lossy-links.ts';
 
 const OLD_RELEASE = releaseNamed('0.3.0');
 
@@ -190,7 +191,8 @@ test('during the drain time, the gateway is not ready but accepts connections', 
 test('a replica with two addresses is counted once', async (t) => {
   const cluster = await RealCluster.start(t, 1);
   const { redisPort } = cluster.address(0);
-  const gateway = await RealGateway.start([redisPort, `localhost:${redisPort}`], { t });
+  const relays = await LossyLinks.start(t, [redisPort, redisPort]);
+  const gateway = await RealGateway.start(relays.ports, { t });
   await gateway.reaches(0, 'replicas', 'unreachable');
   await gateway.reaches(0, 'replicas', 'unavailable');
   assert.equal(await gateway.metric('replicas', 'serving'), 1);
