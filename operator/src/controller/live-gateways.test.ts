@@ -147,9 +147,9 @@ suite('gateways', { concurrency: true }, () => {
     cluster.server.setStatus(DAEMON_SET, GATEWAY, { numberMisscheduled: 1 });
     await reports(cluster, /^False GatewaysMisscheduled: .* on 1 node .*spec.gateway.tolerations/);
     // Without EndpointSlices, the pods tell whether the node is down.
-    await cluster.whileOperatorIsDown(() => void setReady('tainted', 'False'));
+    await cluster.whileOperatorIsDown(() => setReady('tainted', 'False'));
     await reports(cluster, /^True Serving/);
-    await cluster.whileOperatorIsDown(() => void setReady('tainted', 'True'));
+    await cluster.whileOperatorIsDown(() => setReady('tainted', 'True'));
     await reports(cluster, /^False GatewaysMisscheduled/);
     const { labels } = cluster.server.get(SERVICE, GATEWAY).metadata;
     cluster.server.create(ENDPOINT_SLICE, {

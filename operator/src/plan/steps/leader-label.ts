@@ -5,12 +5,15 @@ import type { ClusterView } from '../cluster-view.ts';
 
 export function labelLeader(observed: Observed, view: ClusterView): Action[] {
   const leads = (name: string): boolean => name === view.leaderPod;
-  // A deleted pod stays indefinitely if its node dies, so it loses the label once it has stopped serving.
-  const mayChange = (pod: ObservedPod): boolean => !pod.deleting || (pod.labelledLeader && !pod.ready);
   return observed.pods
     .filter((pod) => mayChange(pod) && pod.labelledLeader !== leads(pod.name))
     .toSorted((left, right) => Number(leads(right.name)) - Number(leads(left.name)))
     .map((pod) => ({ kind: 'labelLeader', pod: { name: pod.name, uid: pod.uid }, leads: leads(pod.name) }));
+}
+
+/** A deleted pod stays indefinitely if its node dies, so it loses the label once it has stopped serving. */
+function mayChange(pod: ObservedPod): boolean {
+  return !pod.deleting || (pod.labelledLeader && !pod.ready);
 }
 
 /**
