@@ -95,7 +95,8 @@ async function perform(action: Exclude<Action, ShardAction>, context: ActionCont
       if (action.pod !== undefined) await unlessGone(api.delete(POD, { ...action.pod, namespace }));
       return;
     case 'labelLeader':
-      return await labelPod(action.pod, { [ROLE_LABEL]: action.leads ? LEADER_ROLE : null }, context);
+      if (action.leads) return await labelPod(action.pod, { [ROLE_LABEL]: LEADER_ROLE }, context);
+      return await unlessGone(labelPod(action.pod, { [ROLE_LABEL]: null }, context));
     case 'labelServing':
       return await labelPod(action.pod, { [SERVING_LABEL]: String(action.serves) }, context);
     case 'annotateVolume': {
@@ -129,7 +130,7 @@ async function labelPod(
   labels: Readonly<Record<string, string | null>>,
   { api, cluster }: ActionContext,
 ): Promise<void> {
-  await unlessGone(api.patch(POD, { name, namespace: cluster.namespace }, { metadata: { uid, labels } }));
+  await api.patch(POD, { name, namespace: cluster.namespace }, { metadata: { uid, labels } });
 }
 
 async function deletePod(

@@ -13,7 +13,6 @@ import { GATEWAY_SERVICE, MANAGED_BY } from '../desired/labels.ts';
 import { ENDPOINT_SLICE, NODE } from '../kube/builtin-kinds.ts';
 import { Informer } from '../kube/informer.ts';
 import type { KubeApi, Selection } from '../kube/kube-api.ts';
-import { Forbidden } from '../kube/errors.ts';
 import { keyOf, type KubeObject, type Live, nameOfKey, type ObjectName } from '../kube/kube-object.ts';
 import { type Reconciled, ReconcileLoop } from '../kube/reconcile-loop.ts';
 import type { RuntimeObserver } from '../kube/runtime-event.ts';
@@ -59,7 +58,8 @@ export class RefusingSliceController {
           addressesOf(change.previous).join() === addressesOf(change.object).join();
         if (!isSame) for (const slice of this.#select({})) this.#enqueue(slice);
       },
-      observer: reportingRefusalOnce(observer),
+      observer,
+      isOptional: true,
     });
     this.#slices = (namespaces.length === 0 ? [undefined] : namespaces).map(
       (namespace) =>
@@ -72,7 +72,8 @@ export class RefusingSliceController {
             if (type === 'deleted') this.#applier.forget(ENDPOINT_SLICE, object.metadata);
             this.#enqueue(object);
           },
-          observer: reportingRefusalOnce(observer),
+          observer,
+          isOptional: true,
         }),
     );
   }
@@ -126,16 +127,6 @@ export class RefusingSliceController {
     for (const { metadata } of surplus.values()) await this.#api.delete(ENDPOINT_SLICE, metadata);
     return {};
   }
-}
-
-/** The permissions are optional, and the condition `GatewaysReady` keeps reporting that they are missing. */
-function reportingRefusalOnce(observer: RuntimeObserver): RuntimeObserver {
-  let wasRefused = false;
-  return (event) => {
-    const isRefused = event.kind === 'informerFailed' && event.error instanceof Forbidden;
-    if (!(isRefused && wasRefused)) observer(event);
-    wasRefused ||= isRefused;
-  };
 }
 
 /** Node objects are large, and a Kubernetes cluster can have thousands. */

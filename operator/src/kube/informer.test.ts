@@ -32,6 +32,7 @@ class Watched {
     server: FakeApiServer,
     transport: Transport = server.transport(),
     timing: InformerTiming = QUICK,
+    isOptional = false,
   ) {
     this.server = server;
     this.informer = new Informer<ConfigMap>({
@@ -40,6 +41,7 @@ class Watched {
       onChange: (change) => this.changes.push(textOf(change)),
       observer: (event) => this.events.push(event),
       timing,
+      isOptional,
     });
     t.after(async () => {
       await this.informer.stop();
@@ -137,6 +139,19 @@ suite('Informer', () => {
       assert.deepEqual(watched.lists(), ['first', 'recovery']);
     });
   }
+
+  test('reports an optional permission once if it is missing, but each time after it was revoked', async (t) => {
+    const server = new FakeApiServer();
+    const watched = new Watched(t, server, server.transport(), QUICK, true);
+    const forbidden = new Refused(403, 'Forbidden', 'configmaps is forbidden');
+    server.fail(5, forbidden, listOf(CONFIG_MAP));
+    server.fail(2, forbidden, watchOf(CONFIG_MAP));
+    await watched.start();
+    assert.deepEqual(
+      watched.events.map(({ kind }) => kind).filter((kind) => kind === 'informerFailed' || kind === 'listed'),
+      ['informerFailed', 'listed', 'informerFailed', 'informerFailed'],
+    );
+  });
 
   test('retries lists and watches with growing delays', async (t) => {
     const watched = new Watched(t, new FakeApiServer());

@@ -59,6 +59,8 @@ export interface InformerOptions<T extends KubeObject> {
   /** Called after each change of the cache. Must not throw. */
   readonly onChange: (change: Change<T>) => void;
   readonly observer: RuntimeObserver;
+  /** If set, a missing permission is reported only once. The caller follows it through `isForbidden`. */
+  readonly isOptional?: boolean;
   readonly timing?: InformerTiming;
 }
 
@@ -69,6 +71,7 @@ export class Informer<T extends KubeObject = KubeObject> {
   readonly #trim: (object: Live<T>) => Live<T>;
   readonly #onChange: (change: Change<T>) => void;
   readonly #observer: RuntimeObserver;
+  readonly #isOptional: boolean;
   readonly #timing: InformerTiming;
 
   readonly #cache = new ObjectCache<T>();
@@ -90,6 +93,7 @@ export class Informer<T extends KubeObject = KubeObject> {
     this.#trim = options.trim ?? ((object) => object);
     this.#onChange = options.onChange;
     this.#observer = options.observer;
+    this.#isOptional = options.isOptional ?? false;
     this.#timing = options.timing ?? INFORMER_TIMING;
   }
 
@@ -164,8 +168,9 @@ export class Informer<T extends KubeObject = KubeObject> {
     const asked = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;
     const retryInMs = Math.max(backoffMs(this.#failures, this.#timing.backoff), asked);
     this.#failures += 1;
+    const isKnown = this.#isOptional && this.isForbidden && error instanceof Forbidden;
     this.#wasForbidden ||= error instanceof Forbidden;
-    this.#observer({ kind: 'informerFailed', resource: this.resource, error, retryInMs });
+    if (!isKnown) this.#observer({ kind: 'informerFailed', resource: this.resource, error, retryInMs });
     await pause(retryInMs, this.#stop.signal);
   }
 
