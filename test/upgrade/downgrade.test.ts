@@ -26,10 +26,12 @@ for (const release of RELEASES) {
       mixed.launch(0, older);
       if (isTooOld) {
         assert.equal(await cluster.ended(0), 'exit code 6');
+        // The log passes through every version, and a release names the first unknown one that it reads.
+        const unknown = `[${release.version + 1}-${VERSION}]`;
         const message =
           release.name === '0.1.0'
-            ? `version ${VERSION}\\b.* ${release.version}\\b`
-            : `the cluster uses version ${VERSION}, but this program supports versions up to ${release.version}`;
+            ? `version ${unknown}\\b.* ${release.version}\\b`
+            : `the cluster uses version ${unknown}, but this program supports versions up to ${release.version}`;
         assert.match(cluster.story(), new RegExp(message));
         mixed.launch(0, REPLICA_PROGRAM);
       }
