@@ -28,6 +28,9 @@ export async function installOperator(
   context.after(() => mustKubectl(['delete', 'clusterrole,clusterrolebinding', role, '--ignore-not-found']));
   await operator.install(PRESENT, {
     ...ON_CONTROL_PLANE,
+    // Four nodes share the processors of one machine, so this amounts to the chart's 50m. With much less, the
+    // operator cannot renew its Lease while replicas restart under load.
+    resources: { requests: { cpu: '200m' } },
     rbac: { aggregateClusterRoles: false, replaceMembers, ...rbac },
   });
 }
