@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { valueOf } from '../testing/resp-connection.ts';
 import { story } from './testing/story.ts';
-import { conditionOf } from './testing/cluster.ts';
+import { conditionOf, inPod, type ReplicaRow } from './testing/cluster.ts';
 
 story(
   'a cluster of three replicas starts and serves Redis clients, and its status is correct',
@@ -10,7 +10,7 @@ story(
     const cluster = await world.createCluster(3, { sentinel: { secretName: 'demo-auth' } });
     const { status } = await cluster.read();
 
-    const replicas = await cluster.replicas();
+    const replicas = JSON.parse(await inPod(cluster, 'paxosctl status --output=json')) as ReplicaRow[];
     const leader = replicas.find(({ role }) => role === 'leader');
     assert.equal(replicas.length, 3);
     assert.deepEqual(new Set(replicas.map((each) => each.cluster)), new Set([status?.clusterId]));

@@ -320,6 +320,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/sharding/',
     'node/lib/errors.ts',
     'node:dns',
+    'node:fs',
     'node:http',
     'node:https',
     'node:net',

@@ -3,7 +3,7 @@
  * the request is then sent there.
  */
 import type { HttpRequest } from '../../lib/admin-api/http-client.ts';
-import { type Connections, isConnectionRefused } from './connections.ts';
+import { type Connections, wasNeverSent } from './connections.ts';
 import type { Endpoint } from './endpoint.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
@@ -52,7 +52,7 @@ async function sendOnce(connections: Connections, endpoint: Endpoint, request: H
     return await connections.send('admin', endpoint, request);
   } catch (error) {
     const isWrite = (request.method ?? 'GET') !== 'GET';
-    if (!(error instanceof CommandFailure) || !isWrite || isConnectionRefused(error)) throw error;
+    if (!(error instanceof CommandFailure) || !isWrite || wasNeverSent(error)) throw error;
     throw new CommandFailure(
       EXIT.unknown,
       `${error.message}; the operation may or may not have taken effect`,

@@ -146,6 +146,12 @@ export class Connections {
     return this.#secrets[server];
   }
 
+  /** Says where a member is. The admin ports of its cluster know a new address sooner than DNS does. */
+  locate(host: string): Pick<HttpTarget, 'host' | 'serverName'> {
+    const ip = this.#http.reportedIpOf({ host, secret: this.#secrets.admin });
+    return ip === undefined ? { host } : { host: ip, serverName: host };
+  }
+
   /** Returns the whole response, whatever its status. Throws `CommandFailure` if there is none. */
   async send(server: ServerKind, endpoint: Endpoint, request: ReplicaRequest): Promise<HttpResponse> {
     let response: HttpResponse;
@@ -175,8 +181,9 @@ export class Connections {
   #prepare(server: ServerKind, endpoint: Endpoint, request: ReplicaRequest): [HttpTarget, HttpRequest] {
     const { protocol, hostname, port, path } = urlToHttpOptions(new URL(`${endpoint}${request.path}`));
     const isSecure = protocol === 'https:';
+    const host = hostname as string;
     const target = {
-      host: hostname as string,
+      ...(server === 'client' ? this.locate(host) : { host }),
       // A URL omits the default port of its scheme.
       port: Number(port ?? (isSecure ? 443 : 80)),
       ...(this.#serverName === undefined ? {} : { serverName: this.#serverName }),
@@ -189,9 +196,9 @@ export class Connections {
   }
 }
 
-/** If the connection was refused, the request was certainly not executed. */
-export function isConnectionRefused(failure: CommandFailure): boolean {
-  return failure.message.includes('ECONNREFUSED');
+/** If the host name is unknown or the connection was refused, the request was certainly not executed. */
+export function wasNeverSent(failure: CommandFailure): boolean {
+  return /ECONNREFUSED|ENOTFOUND|EAI_AGAIN/.test(failure.message);
 }
 
 /** Throws `InvalidInput`. */

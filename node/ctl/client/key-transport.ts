@@ -1,8 +1,9 @@
 /** Carries requests of the client library over the connections of paxosctl, with its TLS and password. */
 import { withFailover } from '../../client/failover.ts';
 import type { ApiRequest, ApiResponse, Transport } from '../../client/transport.ts';
+import type { HttpRequest, HttpResponse } from '../../lib/admin-api/http-client.ts';
 import { clientEndpoints, type ClientEndpoint } from './client-endpoint.ts';
-import { type Connections, isConnectionRefused } from './connections.ts';
+import { type Connections, wasNeverSent } from './connections.ts';
 import type { Endpoint } from './endpoint.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
@@ -21,14 +22,31 @@ export async function sendToReplica(
   request: ApiRequest,
   signal: AbortSignal,
 ): Promise<ApiResponse> {
-  let current = endpoint;
+  let candidates: readonly Endpoint[] = [endpoint];
   for (let redirections = 0; ; redirections += 1) {
-    const { status, headers, body } = await connections.send('client', current, { ...request, signal });
+    const { sender, status, headers, body } = await sendToAny(connections, candidates, {
+      ...request,
+      signal,
+    });
     if (status < 300) return { status, body, header: (name) => headers[name]?.toString() };
-    const refusal = new Refusal(current, problemOf(status, body));
-    const [next] = refusal.movedTo;
-    if (next === undefined || redirections === REDIRECTIONS_MAX) throw refusal;
-    current = next;
+    const refusal = new Refusal(sender, problemOf(status, body));
+    candidates = refusal.movedTo;
+    if (candidates.length === 0 || redirections === REDIRECTIONS_MAX) throw refusal;
+  }
+}
+
+/** Goes on to the next replica only if the request cannot have been executed. */
+async function sendToAny(
+  connections: Connections,
+  [first, ...others]: readonly Endpoint[],
+  request: HttpRequest,
+): Promise<HttpResponse & { readonly sender: Endpoint }> {
+  const sender = first as Endpoint;
+  try {
+    return { ...(await connections.send('client', sender, request)), sender };
+  } catch (error) {
+    if (others.length === 0 || !(error instanceof CommandFailure) || !wasNeverSent(error)) throw error;
+    return await sendToAny(connections, others, request);
   }
 }
 
@@ -61,8 +79,7 @@ export class FailFastTransport implements Transport {
     try {
       return await this.#send(endpoint as ClientEndpoint, request);
     } catch (error) {
-      if (!(error instanceof CommandFailure) || error instanceof Refusal || isConnectionRefused(error))
-        throw error;
+      if (!(error instanceof CommandFailure) || error instanceof Refusal || wasNeverSent(error)) throw error;
       throw new CommandFailure(
         EXIT.unknown,
         `${error.message}; the change may have been made`,

@@ -76,21 +76,26 @@ async function collect(
   const failures = new Map<Endpoint, CommandFailure>();
   const answers = new Map<Endpoint, ReplicaStatus>();
   const asked: Endpoint[] = [];
+  const ask = async (endpoint: Endpoint): Promise<void> => {
+    try {
+      const status = await statusOf(connections, endpoint, signal);
+      answers.set(endpoint, status);
+      failures.delete(endpoint);
+      if (!reached.has(status.id)) reached.set(status.id, { endpoint, status });
+    } catch (error) {
+      if (!(error instanceof CommandFailure)) throw error;
+      failures.set(endpoint, error);
+    }
+  };
+  const needsDns = (endpoint: Endpoint): boolean =>
+    connections.locate(new URL(endpoint).hostname).serverName === undefined;
   let next: readonly Endpoint[] = connections.endpoints;
   while (next.length > 0) {
     asked.push(...next);
-    await Promise.all(
-      next.map(async (endpoint) => {
-        try {
-          const status = await statusOf(connections, endpoint, signal);
-          answers.set(endpoint, status);
-          if (!reached.has(status.id)) reached.set(status.id, { endpoint, status });
-        } catch (error) {
-          if (!(error instanceof CommandFailure)) throw error;
-          failures.set(endpoint, error);
-        }
-      }),
-    );
+    const lookedUp = next.filter(needsDns);
+    await Promise.all(next.map(ask));
+    // DNS may be outdated for a member whose address the others have just reported.
+    await Promise.all(lookedUp.filter((endpoint) => failures.has(endpoint) && !needsDns(endpoint)).map(ask));
     next = unaskedMembers([...reached.values()].filter(namesOthers), asked);
   }
   if (reached.size === 0) throw noReplicaAnswers(failures);

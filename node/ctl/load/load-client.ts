@@ -4,7 +4,7 @@ import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
 import { keySlot } from '../../src/redis/key-slot.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
-import { type Connections, isConnectionRefused } from '../client/connections.ts';
+import { type Connections, wasNeverSent } from '../client/connections.ts';
 import { REDIRECTIONS_MAX } from '../client/key-transport.ts';
 import { problemOf, Refusal } from '../client/problem.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
@@ -100,7 +100,7 @@ class HttpSender implements Sender {
       return { kind: answer.status === 504 ? 'unknown' : 'notDone', reason: `status ${answer.status}` };
     } catch (error) {
       if (!(error instanceof CommandFailure)) throw error;
-      const isRefused = isConnectionRefused(error);
+      const isRefused = wasNeverSent(error);
       return {
         kind: isRefused ? 'notDone' : 'unknown',
         reason: isRefused ? 'no connection' : 'connection lost',

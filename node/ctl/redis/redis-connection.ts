@@ -5,6 +5,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { transferMs } from '../../client/transfer-time.ts';
+import { lookupWithOwnPod } from '../../lib/admin-api/own-pod-lookup.ts';
 import { isPlaintextServer } from '../../lib/admin-api/plaintext-server.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import { ErrorReply, type Reply, Status } from '../../src/redis/reply.ts';
@@ -99,11 +100,12 @@ export class RedisConnection {
   }
 
   async #connect(isSecure: boolean): Promise<Socket | undefined> {
-    const { host } = this.#endpoint.addresses;
+    const { host, serverName } = this.#connections.locate(this.#endpoint.addresses.host);
     const { tls, timeoutMs, allowsPlaintext } = this.#connections;
+    const address = { host, port: this.#port, lookup: lookupWithOwnPod };
     const socket = isSecure
-      ? connectSecurely({ host, port: this.#port, ...tls })
-      : connect({ host, port: this.#port });
+      ? connectSecurely({ ...address, servername: serverName, ...tls })
+      : connect(address);
     socket.setNoDelay(true);
     socket.setTimeout(timeoutMs, () => socket.destroy());
     let failure: Error | undefined;

@@ -2,12 +2,12 @@
  * The HTTP client with which every program of PaxosKV reaches a replica. It handles TLS, the bearer secret,
  * timeouts and size limits. Retries and the wording of errors are left to its callers.
  */
-import { lookup } from 'node:dns';
 import http, { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
 import { MEMBER_IPS_HEADER, MemberIps } from './member-ips.ts';
+import { lookupWithOwnPod } from './own-pod-lookup.ts';
 import { pacedLookup } from './paced-lookup.ts';
 import { isPlaintextServer } from './plaintext-server.ts';
 import { readBody } from './response-body.ts';
@@ -84,7 +84,7 @@ export class HttpClient {
   readonly #agents: Readonly<Record<Transport, http.Agent>> | undefined;
   readonly #bodyBytesMax: number | undefined;
   readonly #memberIps = new MemberIps();
-  readonly #lookup = pacedLookup(lookup, () => performance.now());
+  readonly #lookup = pacedLookup(lookupWithOwnPod, () => performance.now());
 
   constructor({ keepAlive, idleSocketsMax, bodyBytesMax }: HttpClientOptions) {
     const pooling = { keepAlive, maxFreeSockets: idleSocketsMax };
@@ -116,13 +116,18 @@ export class HttpClient {
     for (const agent of Object.values(this.#agents ?? {})) agent.destroy();
   }
 
+  /** Returns the IP address that the cluster has recently reported for this member, if any. */
+  reportedIpOf(member: Pick<HttpTarget, 'host' | 'secret'>): string | undefined {
+    return this.#memberIps.find(member, performance.now());
+  }
+
   /** Prefers the address that the cluster has reported for the host, until a request to it fails. */
   async #exchange<Result>(
     target: HttpTarget,
     request: HttpRequest,
     receive: (response: IncomingMessage) => Result | Promise<Result>,
   ): Promise<Result> {
-    const ip = this.#memberIps.find(target, performance.now());
+    const ip = this.reportedIpOf(target);
     const located = ip === undefined ? target : { serverName: target.host, ...target, host: ip };
     try {
       return await this.#negotiate(located, request, (response) => {

@@ -53,6 +53,7 @@ export interface ReplicaRow {
   readonly endpoint: string;
   readonly cluster: string | null;
   readonly voter: boolean | null;
+  readonly version: number | null;
 }
 
 /** The endpoint of the replica in its own pod. */

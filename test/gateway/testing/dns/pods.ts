@@ -1,18 +1,23 @@
 /** Replicas that keep their names and directories, but get a new address at each start. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
+import { promisify } from 'node:util';
 import { HttpClient, type HttpTarget } from '../../../../node/lib/admin-api/http-client.ts';
 import { REPLICA_PROGRAM } from '../../../../node/local/supervisor.ts';
 import { hasFailed } from '../../../testing/has-failed.ts';
+import { PROGRAM } from '../../../testing/paxosctl.ts';
 import { poll } from '../../../testing/poll.ts';
 import type { Status } from '../../../testing/real-cluster.ts';
 import { scratchDirectory } from '../../../testing/scratch-directory.ts';
 import type { NameServer } from './name-server.ts';
 
 const PORTS = { redis: 6379, peer: 7379, admin: 9379 };
+/** This search domain tells the queries of `Pod.paxosctl` from those of the replicas. */
+export const PAXOSCTL_DOMAIN = 'paxosctl.test';
 const HTTP = new HttpClient({ keepAlive: false });
 let addresses = 0;
 
@@ -98,6 +103,16 @@ export class Pod {
       },
     );
     return JSON.parse(last) as Body;
+  }
+
+  /** Runs paxosctl with the hosts file and the endpoint that it would have in this pod. */
+  async paxosctl(...args: readonly string[]): Promise<string> {
+    const hostsFile = path.join(scratchDirectory(), 'hosts');
+    writeFileSync(hostsFile, `${this.ip}\t${this.host}.cluster.local\t${this.host.split('.')[0]}\n`);
+    const inPod = ['--mount', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', hostsFile];
+    const command = [process.execPath, PROGRAM, ...args, `--endpoints=${this.adminEndpoint}`];
+    const env = { ...process.env, LOCALDOMAIN: PAXOSCTL_DOMAIN };
+    return (await promisify(execFile)('unshare', [...inPod, ...command], { env })).stdout;
   }
 
   async ready(): Promise<Status> {

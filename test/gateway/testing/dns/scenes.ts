@@ -10,13 +10,13 @@ import type { ShardsOverview } from '../../../../node/lib/admin-api/shards.ts';
 import { eventually } from '../../../../node/src/testing/eventually.ts';
 import { Authority } from '../../../../node/src/tls/testing/certificates.ts';
 import { RunningArchiver } from '../../../paxosctl/archive/testing/running-archiver.ts';
-import { paxosctl, PROGRAM, succeeds } from '../../../testing/paxosctl.ts';
+import { paxosctl, PROGRAM, succeeded, succeeds } from '../../../testing/paxosctl.ts';
 import { RealGateway } from '../../../testing/real-gateway.ts';
 import { releasesAt, sourcesMissing, writePrograms } from '../../../testing/releases.ts';
 import { RespConnection } from '../../../testing/resp-connection.ts';
 import { scratchDirectory } from '../../../testing/scratch-directory.ts';
 import { NameServer } from './name-server.ts';
-import { Pod, roll, runDuring, startPods } from './pods.ts';
+import { PAXOSCTL_DOMAIN, Pod, roll, runDuring, startPods } from './pods.ts';
 
 const SERVICE = 'kv-peers.shop.svc';
 const SECRET = 'a-secret-that-is-long-enough-for-a-cluster';
@@ -39,8 +39,7 @@ async function queriesPerSecond(names: NameServer): Promise<number> {
   return Math.round((1_000 * (names.queries.length - before)) / (performance.now() - startMs));
 }
 
-test('busy and idle gateways follow a rolling update, with TLS and a password', async (t) => {
-  const names = await NameServer.start(t);
+async function startSecurePods(t: TestContext, names: NameServer) {
   const authority = new Authority(t);
   const { certificate, key } = authority.issue(`DNS:${SERVICE},DNS:*.${SERVICE}`);
   const [secretFile, passwordFile] = [
@@ -49,16 +48,39 @@ test('busy and idle gateways follow a rolling update, with TLS and a password', 
   ];
   writeFileSync(secretFile, SECRET);
   writeFileSync(passwordFile, `not-${SECRET}`);
+  const access = [
+    `--tls-ca-file=${authority.file}`,
+    `--cluster-secret-file=${secretFile}`,
+    `--password-file=${passwordFile}`,
+  ];
   const pods = await startPods(t, names, {
-    args: [
-      `--tls-cert-file=${certificate}`,
-      `--tls-key-file=${key}`,
-      `--tls-ca-file=${authority.file}`,
-      `--cluster-secret-file=${secretFile}`,
-      `--password-file=${passwordFile}`,
-    ],
+    args: [`--tls-cert-file=${certificate}`, `--tls-key-file=${key}`, ...access],
     credentials: { tls: { ca: authority.pem }, secret: SECRET },
   });
+  return { pods, authority, access };
+}
+
+test('paxosctl works in a pod while DNS denies the names of all replicas', async (t) => {
+  const names = await NameServer.start(t);
+  const { pods, access } = await startSecurePods(t, names);
+  const [follower, , leader] = pods;
+  names.pods.clear();
+  names.expireCache();
+  assert.match(await follower.paxosctl('status', ...access), /leader/);
+  await follower.paxosctl('put', 'greeting', 'hello', ...access);
+  assert.match(await leader.paxosctl('get', 'greeting', ...access), /hello/);
+  await follower.paxosctl('export', path.join(scratchDirectory(), 'dump.rdb'), '--format=rdb', ...access);
+  await follower.paxosctl('transfer', (await follower.ready()).id, ...access);
+  await follower.until('leads', '/v1/status', ({ role }) => role === 'leader');
+  assert.deepEqual(
+    names.queries.filter((name) => name.endsWith(PAXOSCTL_DOMAIN)),
+    [],
+  );
+});
+
+test('busy and idle gateways follow a rolling update, with TLS and a password', async (t) => {
+  const names = await NameServer.start(t);
+  const { pods, authority } = await startSecurePods(t, names);
   const choices = { t, args: [`--cluster-ca-file=${authority.file}`] };
   const [busy, idle] = [
     await RealGateway.start([SERVICE], choices),
@@ -142,6 +164,17 @@ test('a shard follows the rolling update of another, and sends few queries when 
   const client = await connect(t, gateway);
   // The key "a" belongs to shard 1, and "b" to shard 0.
   assert.equal(await client.ask('SET', 'a', 'value'), OK);
+
+  // DNS denies the name of the replica to which shard 0 redirects first.
+  const statuses = await Promise.all(others.map((other) => other.ready()));
+  const hidden = others[statuses.findIndex(({ role }) => role === 'leader')] ?? assert.fail();
+  names.pods.delete(hidden.host);
+  names.expireCache();
+  succeeded(await paxosctl(['put', 'a', 'other', endpoints]));
+  const { out } = succeeded(await paxosctl(['status', `--endpoints=${endpointsOf(others)}`]));
+  assert.match(out, new RegExp(`leader .*${hidden.host}`));
+  names.pods.set(hidden.host, hidden.ip);
+  names.expireCache();
 
   await roll(pods);
   assert.equal(await client.ask('SET', 'b', 'value'), OK);
