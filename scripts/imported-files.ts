@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const ROOT = path.join(import.meta.dirname, '..');
-const RELATIVE_IMPORT = /(?:^(?:import|export) (?!type )[^';]*|\bimport\()'(\.[^']+)'/gm;
+const RELATIVE_IMPORT = /(?:^(?:import|export) (?!type )[^';]*|\bimport\()'(\.\.?\/[^']+)'/gm;
 
 /** Returns `entry` and all files that it imports, directly or not. Paths are relative to the repository. */
 export function importedFiles(entry: string): Set<string> {
