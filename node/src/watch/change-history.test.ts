@@ -4,6 +4,8 @@ import * as fc from '../testing/fast-check.ts';
 import { ChangeEvent } from './change-event.ts';
 import { ChangeHistory } from './change-history.ts';
 
+const MIB = 2 ** 20;
+
 function add(history: ChangeHistory, revision: number, value = ''): void {
   history.add('put', 'k', value, undefined, revision, revision, 1, 0);
 }
@@ -121,4 +123,16 @@ test('it holds the end of a list, in whole revisions and within its limits, and 
     }),
     { numRuns: 100 },
   );
+});
+
+test('the memory of the history follows the size of its events, not its limit in bytes', () => {
+  const before = process.memoryUsage().arrayBuffers;
+  const history = new ChangeHistory(131_072, 64 * MIB, 64 * MIB);
+  // A job queue changes collections, whose events have only a key.
+  for (let revision = 1; revision <= 300_000; revision += 1)
+    history.add('put', `bull:mail:${revision}`, '', undefined, revision, revision, 1, 0, 'hash');
+  const usedBytes = process.memoryUsage().arrayBuffers - before;
+  assert.ok(usedBytes < 20 * MIB, `${usedBytes} bytes hold ${history.bytes} bytes of events`);
+  for (let position = history.first; position < history.end; position += 1)
+    assert.equal(history.keyAt(position), `bull:mail:${position + 1}`);
 });

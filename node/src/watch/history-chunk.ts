@@ -33,6 +33,9 @@ const TAGS_PER_DATABASE = VALUE_TYPES.length * KINDS.length;
 /** The size of an event without its key and values. */
 export const EVENT_BYTES = NUMBERS * Float64Array.BYTES_PER_ELEMENT;
 
+/** The first buffer for keys and values holds a few hundred keys, so that it rarely has to grow. */
+const TEXT_BYTES_MIN = 16 * 1024;
+
 /** The memory of the objects that attach long values to an event. */
 const LONG_CHANGE_BYTES = 96;
 
@@ -41,13 +44,19 @@ export function longBytes({ value, previous }: LongChange): number {
 }
 
 export class HistoryChunk {
+  /** The size at which the chunk is full. */
+  readonly bytesMax: number;
   /** Position of its first event. */
   first = 0;
   count = 0;
   /** The size of the chunk's events, including their keys and values. */
   bytes = 0;
   readonly #numbers: Float64Array;
-  readonly #texts: Buffer;
+  /**
+   * Grows with its content. The events of collections have no values, so a buffer of `bytesMax` would stay
+   * almost empty, and yet be resident if the allocator makes it from memory that has been used before.
+   */
+  #texts = Buffer.alloc(0);
   #textsEnd = 0;
   /** The last event, if its strings did not fit. This way the largest values are never copied. */
   #overflow: ChangeEvent | undefined;
@@ -56,15 +65,11 @@ export class HistoryChunk {
 
   constructor(eventsMax: number, bytesMax: number) {
     this.#numbers = new Float64Array(eventsMax * NUMBERS);
-    this.#texts = Buffer.allocUnsafeSlow(bytesMax);
-  }
-
-  get bytesMax(): number {
-    return this.#texts.length;
+    this.bytesMax = bytesMax;
   }
 
   get isFull(): boolean {
-    return this.count * NUMBERS === this.#numbers.length || this.bytes >= this.#texts.length;
+    return this.count * NUMBERS === this.#numbers.length || this.bytes >= this.bytesMax;
   }
 
   /** Empties the chunk for reuse at `position`. */
@@ -100,7 +105,8 @@ export class HistoryChunk {
     const typeIndex = type === VALUE_TYPES[0] ? 0 : VALUE_TYPES.indexOf(type);
     const kindIndex = kind === KINDS[0] ? 0 : KINDS.indexOf(kind);
     numbers[at + TAG] = database * TAGS_PER_DATABASE + typeIndex * KINDS.length + kindIndex;
-    if (this.#textsEnd + textBytes > this.#texts.length) {
+    const textsEnd = this.#textsEnd + textBytes;
+    if (textsEnd > this.bytesMax) {
       this.#overflow = new ChangeEvent(
         kind,
         key,
@@ -114,6 +120,7 @@ export class HistoryChunk {
       );
       return;
     }
+    if (textsEnd > this.#texts.length) this.#growTexts(textsEnd);
     numbers[at + CREATE_REVISION] = createRevision;
     numbers[at + VERSION] = version;
     numbers[at + EXPIRES_AT] = expiresAtMs;
@@ -163,6 +170,13 @@ export class HistoryChunk {
     const overflow = this.#overflowAt(position);
     if (overflow !== undefined) return overflow.key;
     return this.#kindAt(position) === 'clear' ? undefined : this.#text(position, KEY_START);
+  }
+
+  #growTexts(neededBytes: number): void {
+    const bytes = Math.max(neededBytes, 2 * this.#texts.length, TEXT_BYTES_MIN);
+    const texts = Buffer.allocUnsafeSlow(Math.min(bytes, this.bytesMax));
+    this.#texts.copy(texts, 0, 0, this.#textsEnd);
+    this.#texts = texts;
   }
 
   /** Returns where the text ends. */
