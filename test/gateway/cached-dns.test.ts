@@ -6,11 +6,11 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';
-import { RESOLV_CONF } from './testing/dns/name-server.ts';
+import { RESOLV_CONF, SILENT_IP } from './testing/dns/name-server.ts';
 
 const resolvConf = path.join(scratchDirectory(), 'resolv.conf');
 writeFileSync(resolvConf, RESOLV_CONF);
-const SETUP = 'ip link set lo up && mount --bind "$0" /etc/resolv.conf && exec "$@"';
+const SETUP = `ip link set lo up && ip route add ${SILENT_IP} dev lo && mount --bind "$0" /etc/resolv.conf && exec "$@"`;
 const ISOLATED = ['--map-root-user', '--net', '--mount', 'sh', '-c', SETUP, resolvConf];
 const canIsolate = spawnSync('unshare', [...ISOLATED, 'true']).status === 0;
 const skip = canIsolate ? withoutOpenssl : 'this test needs ip and user namespaces';

@@ -181,9 +181,9 @@ export class Connections {
   #prepare(server: ServerKind, endpoint: Endpoint, request: ReplicaRequest): [HttpTarget, HttpRequest] {
     const { protocol, hostname, port, path } = urlToHttpOptions(new URL(`${endpoint}${request.path}`));
     const isSecure = protocol === 'https:';
-    const host = hostname as string;
     const target = {
-      ...(server === 'client' ? this.locate(host) : { host }),
+      host: hostname as string,
+      ...(server === 'client' && { admin: { secret: this.#secrets.admin } }),
       // A URL omits the default port of its scheme.
       port: Number(port ?? (isSecure ? 443 : 80)),
       ...(this.#serverName === undefined ? {} : { serverName: this.#serverName }),
@@ -196,9 +196,9 @@ export class Connections {
   }
 }
 
-/** If the host name is unknown or the connection was refused, the request was certainly not executed. */
+/** If there never was a connection, the request was certainly not executed. */
 export function wasNeverSent(failure: CommandFailure): boolean {
-  return /ECONNREFUSED|ENOTFOUND|EAI_AGAIN/.test(failure.message);
+  return /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|CONNECT_TIMEOUT/.test(failure.message);
 }
 
 /** Throws `InvalidInput`. */

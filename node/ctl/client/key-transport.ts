@@ -11,6 +11,8 @@ import { problemOf, Refusal } from './problem.ts';
 
 /** An outdated shard may name the former owner of a key, which then names the present one. */
 export const REDIRECTIONS_MAX = 5;
+/** DNS may still return the previous address of a restarted replica. This allows for one lost SYN packet. */
+const CONNECT_TIMEOUT_MS = 2_000;
 
 /**
  * Sends a request to one HTTP port, and follows its redirection to another shard. Throws `Refusal`, or
@@ -38,16 +40,32 @@ export async function sendToReplica(
 /** Goes on to the next replica only if the request cannot have been executed. */
 async function sendToAny(
   connections: Connections,
-  [first, ...others]: readonly Endpoint[],
+  endpoints: readonly Endpoint[],
   request: HttpRequest,
 ): Promise<HttpResponse & { readonly sender: Endpoint }> {
-  const sender = first as Endpoint;
-  try {
-    return { ...(await connections.send('client', sender, request)), sender };
-  } catch (error) {
-    if (others.length === 0 || !(error instanceof CommandFailure) || !wasNeverSent(error)) throw error;
-    return await sendToAny(connections, others, request);
-  }
+  return await tryEach(
+    endpoints,
+    async (sender) => {
+      const patience = sender === endpoints.at(-1) ? {} : { connectTimeoutMs: CONNECT_TIMEOUT_MS };
+      return { ...(await connections.send('client', sender, { ...request, ...patience })), sender };
+    },
+    (error) => error instanceof CommandFailure && wasNeverSent(error),
+  );
+}
+
+/** Makes at most one attempt for each target. */
+async function tryEach<Target, Result>(
+  targets: readonly Target[],
+  attempt: (target: Target) => Promise<Result>,
+  mayGoOn: (error: unknown) => boolean,
+): Promise<Result> {
+  let index = 0;
+  const onFailure = (error: unknown): number => {
+    index += 1;
+    if (index === targets.length || !mayGoOn(error)) throw error;
+    return 0;
+  };
+  return await withFailover({ select: () => targets[index] as Target, onFailure }, attempt);
 }
 
 /** The transport of commands that make a single request. It reports an outage at once instead of waiting. */
@@ -62,15 +80,11 @@ export class FailFastTransport implements Transport {
 
   /** Tries each replica once, until one of them responds. Throws `CommandFailure`. */
   async read(request: ApiRequest): Promise<ApiResponse> {
-    const endpoints = await clientEndpoints(this.#connections);
-    let index = 0;
-    const onFailure = (error: unknown): number => {
-      index += 1;
-      if (error instanceof Refusal || index === endpoints.length) throw error;
-      return 0;
-    };
-    const select = (): ClientEndpoint => endpoints[index] as ClientEndpoint;
-    return await withFailover({ select, onFailure }, (endpoint) => this.#send(endpoint, request));
+    return await tryEach(
+      await clientEndpoints(this.#connections),
+      (endpoint) => this.#send(endpoint, request),
+      (error) => !(error instanceof Refusal),
+    );
   }
 
   /** Makes one attempt, because a write without a session could be applied twice. Throws `CommandFailure`. */

@@ -37,6 +37,8 @@ export interface HttpTarget {
   readonly plaintextFallback?: boolean | undefined;
   /** Sent as a bearer token. */
   readonly secret?: string | undefined;
+  /** For a client port: the secret of the admin ports, whose reports say where the host is. */
+  readonly admin?: Pick<HttpTarget, 'secret'>;
   /**
    * An established connection to use instead of a new one, such as a forwarded port. The caller is
    * responsible for its TLS. It carries one request, and is closed with the response.
@@ -77,6 +79,16 @@ export class RequestTimeout extends Error {
   }
 }
 
+/** Unlike a `RequestTimeout`, this proves that nothing was sent. */
+export class ConnectTimeout extends Error {
+  override readonly name = 'ConnectTimeout';
+  readonly code = 'CONNECT_TIMEOUT';
+
+  constructor(timeoutMs: number) {
+    super(`no connection within ${timeoutMs} ms`);
+  }
+}
+
 /** `fallback` is plaintext to a server that was found not to speak TLS. */
 type Transport = 'plain' | 'tls' | 'fallback';
 
@@ -94,7 +106,7 @@ export class HttpClient {
     this.#bodyBytesMax = bodyBytesMax;
   }
 
-  /** Returns the whole response, whatever its status. Throws `RequestTimeout` or the connection's error. */
+  /** Returns the whole response, whatever its status. Throws a timeout or the connection's error. */
   async send(target: HttpTarget, request: HttpRequest): Promise<HttpResponse> {
     return await this.#exchange(target, request, async (response) => ({
       status: response.statusCode ?? 0,
@@ -127,16 +139,18 @@ export class HttpClient {
     request: HttpRequest,
     receive: (response: IncomingMessage) => Result | Promise<Result>,
   ): Promise<Result> {
-    const ip = this.reportedIpOf(target);
+    const member = target.admin === undefined ? target : { host: target.host, secret: target.admin.secret };
+    const ip = this.reportedIpOf(member);
     const located = ip === undefined ? target : { serverName: target.host, ...target, host: ip };
     try {
       return await this.#negotiate(located, request, (response) => {
         const header = String(response.headers[MEMBER_IPS_HEADER] ?? '');
-        this.#memberIps.learn(target, response.socket.remoteAddress ?? '', header, performance.now());
+        if (target.admin === undefined)
+          this.#memberIps.learn(target, response.socket.remoteAddress ?? '', header, performance.now());
         return receive(response);
       });
     } catch (error) {
-      if (ip !== undefined && request.signal?.aborted !== true) this.#memberIps.forget(target, ip);
+      if (ip !== undefined && request.signal?.aborted !== true) this.#memberIps.forget(member, ip);
       throw error;
     }
   }
@@ -235,13 +249,16 @@ function startTimeouts(outgoing: ClientRequest, request: HttpRequest): () => voi
   const { connectTimeoutMs, transferMs = () => 0, body = '' } = request;
   const timeoutMs = request.timeoutMs === undefined ? undefined : request.timeoutMs + transferMs(body.length);
   let timer: NodeJS.Timeout | undefined;
-  const restart = (limitMs: number | undefined): void => {
+  const restart = (
+    limitMs: number | undefined,
+    Timeout: new (ms: number) => Error = RequestTimeout,
+  ): void => {
     clearTimeout(timer);
-    if (limitMs !== undefined)
-      timer = setTimeout(() => outgoing.destroy(new RequestTimeout(limitMs)), limitMs);
+    if (limitMs !== undefined) timer = setTimeout(() => outgoing.destroy(new Timeout(limitMs)), limitMs);
   };
-  restart(connectTimeoutMs ?? timeoutMs);
-  if (connectTimeoutMs !== undefined) {
+  if (connectTimeoutMs === undefined) restart(timeoutMs);
+  else {
+    restart(connectTimeoutMs, ConnectTimeout);
     outgoing.once('socket', (socket) => {
       if (socket.connecting) socket.once('connect', () => restart(timeoutMs));
       else restart(timeoutMs);

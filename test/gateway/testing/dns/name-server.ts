@@ -8,6 +8,9 @@ search shop.svc.cluster.local svc.cluster.local cluster.local
 options ndots:5
 `;
 
+/** In the network of the scenes, packets to this address are dropped. */
+export const SILENT_IP = '192.0.2.1';
+
 const HEADER_BYTES = 12;
 const TYPE_A = 1;
 const FLAGS = { found: 0x81_80, noSuchName: 0x81_83 };
