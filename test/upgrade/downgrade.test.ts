@@ -26,8 +26,8 @@ for (const release of RELEASES) {
       mixed.launch(0, older);
       if (isTooOld) {
         assert.equal(await cluster.ended(0), 'exit code 6');
-        // The log passes through every version, and a release names the first unknown one that it reads.
-        const unknown = `[${release.version + 1}-${VERSION}]`;
+        // The log passes through every version, and 0.3.0 names the first unknown one that it reads.
+        const unknown = release.name === '0.3.0' ? release.version + 1 : VERSION;
         const message =
           release.name === '0.1.0'
             ? `version ${unknown}\\b.* ${release.version}\\b`
