@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 42261ab13aef51877cf7d3928e5e4a2d3bee2d56e387b3bd837aa70073e5eeee
+# sha256 of the chart's files: 8c27c4f3070291dc5b405d8610f33dcaf56f81e7dfc8e10f0051b1f968c8df8a
 ---
 apiVersion: v1
 kind: Namespace
@@ -2487,11 +2487,10 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             kind:
-                              description: The kind of the issuer.
+                              description: 'The kind of the issuer: Issuer, ClusterIssuer, or that of an external issuer.'
                               type: string
-                              enum:
-                                - Issuer
-                                - ClusterIssuer
+                              minLength: 1
+                              maxLength: 63
                               default: Issuer
                             group:
                               description: The API group of the issuer.
@@ -2501,6 +2500,10 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                   message: must be an API group such as cert-manager.io
                               default: cert-manager.io
+                          x-kubernetes-validations:
+                            - rule: self.group != 'cert-manager.io' || self.kind in ['Issuer', 'ClusterIssuer']
+                              message: 'must be Issuer or ClusterIssuer: for an external issuer, also set its group'
+                              fieldPath: .kind
                         setCommonName:
                           description: Whether to request the Service's DNS name as the common name, which some issuers require.
                           type: boolean

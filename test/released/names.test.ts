@@ -7,11 +7,16 @@ import { recorded } from './testing/recorded.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');
 
+/** A field with a list of choices may become a string, which still takes each of them. */
+function covers(present: string, released: string): boolean {
+  return present === released || present.replace(/ string(,null)?$/, '') === released.replace(/ = .*/, '');
+}
+
 test('the names that programs, charts and alerts of a release use still exist', () => {
   const is = namesOf(ROOT);
   for (const { name: release } of RELEASES) {
     for (const [kind, names] of Object.entries(recorded(release, 'names.json') as Names)) {
-      const missing = names.filter((name) => is[kind]?.includes(name) !== true);
+      const missing = names.filter((name) => !is[kind]?.some((present) => covers(present, name)));
       assert.deepEqual(missing, [], `${release}: ${kind}`);
     }
   }

@@ -2420,11 +2420,10 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             kind:
-                              description: The kind of the issuer.
+                              description: 'The kind of the issuer: Issuer, ClusterIssuer, or that of an external issuer.'
                               type: string
-                              enum:
-                                - Issuer
-                                - ClusterIssuer
+                              minLength: 1
+                              maxLength: 63
                               default: Issuer
                             group:
                               description: The API group of the issuer.
@@ -2434,6 +2433,10 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                   message: must be an API group such as cert-manager.io
                               default: cert-manager.io
+                          x-kubernetes-validations:
+                            - rule: self.group != 'cert-manager.io' || self.kind in ['Issuer', 'ClusterIssuer']
+                              message: 'must be Issuer or ClusterIssuer: for an external issuer, also set its group'
+                              fieldPath: .kind
                         setCommonName:
                           description: Whether to request the Service's DNS name as the common name, which some issuers require.
                           type: boolean

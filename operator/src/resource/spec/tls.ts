@@ -14,6 +14,40 @@ import {
 } from '../schema/description.ts';
 import { objectName } from '../schema/names.ts';
 
+const CERT_MANAGER_GROUP = 'cert-manager.io';
+
+const ISSUER = record(
+  'The issuer of the certificate. It must provide ca.crt.',
+  {
+    name: required(objectName('The name of the issuer.')),
+    kind: defaulted(
+      text('The kind of the issuer: Issuer, ClusterIssuer, or that of an external issuer.', {
+        charactersMin: 1,
+        charactersMax: 63,
+      }),
+      'Issuer',
+    ),
+    group: defaulted(
+      text('The API group of the issuer.', {
+        charactersMax: 253,
+        rules: [matching(/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/, 'must be an API group such as cert-manager.io')],
+      }),
+      CERT_MANAGER_GROUP,
+    ),
+  },
+  {
+    rules: [
+      {
+        cel: `self.group != '${CERT_MANAGER_GROUP}' || self.kind in ['Issuer', 'ClusterIssuer']`,
+        holds: ({ group, kind }) =>
+          group !== CERT_MANAGER_GROUP || ['Issuer', 'ClusterIssuer'].includes(kind),
+        must: 'must be Issuer or ClusterIssuer: for an external issuer, also set its group',
+        field: 'kind',
+      },
+    ],
+  },
+);
+
 export const TLS = record(
   'Enables TLS on all ports. To enable or disable TLS on an existing cluster, set allowPlaintext first.',
   {
@@ -30,24 +64,7 @@ export const TLS = record(
     ),
     certManager: optional(
       record('Uses cert-manager to issue the certificate into the Secret <name>-tls.', {
-        issuerRef: required(
-          record('The issuer of the certificate. It must provide ca.crt.', {
-            name: required(objectName('The name of the issuer.')),
-            kind: defaulted(choice('The kind of the issuer.', ['Issuer', 'ClusterIssuer']), 'Issuer'),
-            group: defaulted(
-              text('The API group of the issuer.', {
-                charactersMax: 253,
-                rules: [
-                  matching(
-                    /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/,
-                    'must be an API group such as cert-manager.io',
-                  ),
-                ],
-              }),
-              'cert-manager.io',
-            ),
-          }),
-        ),
+        issuerRef: required(ISSUER),
         setCommonName: optional(
           boolean(
             "Whether to request the Service's DNS name as the common name, which some issuers require.",

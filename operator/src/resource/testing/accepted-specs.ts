@@ -222,6 +222,16 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
     spec: { tls: { certManager: { issuerRef: { name: 'ca', kind: 'ClusterIssuer' } } } },
   },
   {
+    what: 'a certificate from an external issuer',
+    spec: {
+      tls: {
+        certManager: {
+          issuerRef: { name: 'ca', kind: 'AWSPCAClusterIssuer', group: 'awspca.cert-manager.io' },
+        },
+      },
+    },
+  },
+  {
     what: 'labels and variables',
     spec: {
       pod: {

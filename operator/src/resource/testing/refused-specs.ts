@@ -474,10 +474,10 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     server: 'Required value',
   },
   {
-    what: 'an issuer of its own kind',
+    what: 'an external issuer without its group',
     spec: { tls: { certManager: { issuerRef: { name: 'ca', kind: 'Vault' } } } },
     path: 'spec.tls.certManager.issuerRef.kind',
-    server: 'supported values: "Issuer", "ClusterIssuer"',
+    must: 'must be Issuer or ClusterIssuer',
   },
   {
     what: 'an issuer of no group',
