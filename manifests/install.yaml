@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 8c27c4f3070291dc5b405d8610f33dcaf56f81e7dfc8e10f0051b1f968c8df8a
+# sha256 of the chart's files: 7c3851216e5018922c3caa0e36621d18f16aeb4ad1c53ee4379c8db1a524e045
 ---
 apiVersion: v1
 kind: Namespace
@@ -2487,7 +2487,7 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             kind:
-                              description: 'The kind of the issuer: Issuer, ClusterIssuer, or that of an external issuer.'
+                              description: The kind of the issuer.
                               type: string
                               minLength: 1
                               maxLength: 63
@@ -2502,7 +2502,7 @@ spec:
                               default: cert-manager.io
                           x-kubernetes-validations:
                             - rule: self.group != 'cert-manager.io' || self.kind in ['Issuer', 'ClusterIssuer']
-                              message: 'must be Issuer or ClusterIssuer: for an external issuer, also set its group'
+                              message: must be Issuer or ClusterIssuer, unless group names an external issuer
                               fieldPath: .kind
                         setCommonName:
                           description: Whether to request the Service's DNS name as the common name, which some issuers require.

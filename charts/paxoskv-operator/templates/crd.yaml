@@ -2420,7 +2420,7 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             kind:
-                              description: 'The kind of the issuer: Issuer, ClusterIssuer, or that of an external issuer.'
+                              description: The kind of the issuer.
                               type: string
                               minLength: 1
                               maxLength: 63
@@ -2435,7 +2435,7 @@ spec:
                               default: cert-manager.io
                           x-kubernetes-validations:
                             - rule: self.group != 'cert-manager.io' || self.kind in ['Issuer', 'ClusterIssuer']
-                              message: 'must be Issuer or ClusterIssuer: for an external issuer, also set its group'
+                              message: must be Issuer or ClusterIssuer, unless group names an external issuer
                               fieldPath: .kind
                         setCommonName:
                           description: Whether to request the Service's DNS name as the common name, which some issuers require.

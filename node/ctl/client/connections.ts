@@ -8,6 +8,7 @@ import {
   type HttpRequest,
   type HttpResponse,
   type HttpTarget,
+  isConnectFailure,
   RequestTimeout,
 } from '../../lib/admin-api/http-client.ts';
 import { isPlaintextServer } from '../../lib/admin-api/plaintext-server.ts';
@@ -198,7 +199,7 @@ export class Connections {
 
 /** If there never was a connection, the request was certainly not executed. */
 export function wasNeverSent(failure: CommandFailure): boolean {
-  return /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|CONNECT_TIMEOUT/.test(failure.message);
+  return isConnectFailure(failure.cause);
 }
 
 /** Throws `InvalidInput`. */
@@ -218,5 +219,5 @@ function connectionFailure(endpoint: Endpoint, error: unknown): CommandFailure {
     );
   const { code, message } = error as NodeJS.ErrnoException;
   if (isPlaintextServer(error)) return schemeMismatch(endpoint);
-  return unreachable(endpoint, code ?? message, connectionHint(endpoint, code ?? '', message));
+  return unreachable(endpoint, code ?? message, connectionHint(endpoint, code ?? '', message), error);
 }

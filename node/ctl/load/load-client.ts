@@ -76,6 +76,8 @@ export class LoadClient {
 class HttpSender implements Sender {
   readonly home: string;
   readonly #connections: Connections;
+  /** After each failed connection, redirections lead to another replica of their shard. */
+  #failures = 0;
 
   constructor(connections: Connections, { http }: ClientEndpoint) {
     this.home = http;
@@ -95,11 +97,13 @@ class HttpSender implements Sender {
       });
       if (answer.status === 200) return { kind: 'ok', value: answer.body.latin1Slice() };
       if (answer.status < 300 || answer.status === 404) return { kind: 'ok', value: undefined };
-      const [next] = new Refusal(address, problemOf(answer.status, answer.body)).movedTo;
+      const { movedTo } = new Refusal(address, problemOf(answer.status, answer.body));
+      const next = movedTo[this.#failures % movedTo.length];
       if (next !== undefined) return { kind: 'moved', address: next };
       return { kind: answer.status === 504 ? 'unknown' : 'notDone', reason: `status ${answer.status}` };
     } catch (error) {
       if (!(error instanceof CommandFailure)) throw error;
+      this.#failures += 1;
       const isRefused = wasNeverSent(error);
       return {
         kind: isRefused ? 'notDone' : 'unknown',

@@ -79,14 +79,21 @@ export class RequestTimeout extends Error {
   }
 }
 
-/** Unlike a `RequestTimeout`, this proves that nothing was sent. */
-export class ConnectTimeout extends Error {
+class ConnectTimeout extends Error {
   override readonly name = 'ConnectTimeout';
-  readonly code = 'CONNECT_TIMEOUT';
 
   constructor(timeoutMs: number) {
     super(`no connection within ${timeoutMs} ms`);
   }
+}
+
+/** Returns whether the error of a request arose before there was a connection, so that nothing was sent. */
+export function isConnectFailure(error: unknown): boolean {
+  if (error instanceof AggregateError) return error.errors.every(isConnectFailure);
+  if (error instanceof ConnectTimeout) return true;
+  return (
+    error instanceof Error && 'syscall' in error && ['connect', 'getaddrinfo'].includes(String(error.syscall))
+  );
 }
 
 /** `fallback` is plaintext to a server that was found not to speak TLS. */

@@ -32,8 +32,8 @@ export function isExpected(error: unknown): error is Error {
 }
 
 /** Returns the failure for an endpoint that did not respond in time. */
-export function unreachable(endpoint: string, reason: string, hint: string): CommandFailure {
-  return new CommandFailure(EXIT.unreachable, `${endpoint} does not respond: ${reason}`, hint);
+export function unreachable(endpoint: string, reason: string, hint: string, cause?: unknown): CommandFailure {
+  return new CommandFailure(EXIT.unreachable, `${endpoint} does not respond: ${reason}`, hint, { cause });
 }
 
 /** Returns the failure for a request that was refused and changed nothing. */

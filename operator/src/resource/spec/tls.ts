@@ -21,7 +21,7 @@ const ISSUER = record(
   {
     name: required(objectName('The name of the issuer.')),
     kind: defaulted(
-      text('The kind of the issuer: Issuer, ClusterIssuer, or that of an external issuer.', {
+      text('The kind of the issuer.', {
         charactersMin: 1,
         charactersMax: 63,
       }),
@@ -41,7 +41,7 @@ const ISSUER = record(
         cel: `self.group != '${CERT_MANAGER_GROUP}' || self.kind in ['Issuer', 'ClusterIssuer']`,
         holds: ({ group, kind }) =>
           group !== CERT_MANAGER_GROUP || ['Issuer', 'ClusterIssuer'].includes(kind),
-        must: 'must be Issuer or ClusterIssuer: for an external issuer, also set its group',
+        must: 'must be Issuer or ClusterIssuer, unless group names an external issuer',
         field: 'kind',
       },
     ],

@@ -10,6 +10,8 @@ options ndots:5
 
 /** In the network of the scenes, packets to this address are dropped. */
 export const SILENT_IP = '192.0.2.1';
+/** That network has no route to this address. */
+export const UNREACHABLE_IP = '192.0.2.2';
 
 const HEADER_BYTES = 12;
 const TYPE_A = 1;

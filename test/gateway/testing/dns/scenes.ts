@@ -15,7 +15,7 @@ import { RealGateway } from '../../../testing/real-gateway.ts';
 import { releasesAt, sourcesMissing, writePrograms } from '../../../testing/releases.ts';
 import { RespConnection } from '../../../testing/resp-connection.ts';
 import { scratchDirectory } from '../../../testing/scratch-directory.ts';
-import { NameServer, SILENT_IP } from './name-server.ts';
+import { NameServer, SILENT_IP, UNREACHABLE_IP } from './name-server.ts';
 import { PAXOSCTL_DOMAIN, Pod, roll, runDuring, startPods } from './pods.ts';
 
 const SERVICE = 'kv-peers.shop.svc';
@@ -174,9 +174,11 @@ test('a shard follows the rolling update of another, and sends few queries when 
   const { out } = succeeded(await paxosctl(['status', `--endpoints=${endpointsOf(others)}`]));
   assert.match(out, new RegExp(`leader .*${hidden.host}`));
   // Then it returns an outdated address.
-  names.pods.set(hidden.host, SILENT_IP);
-  names.expireCache();
-  succeeded(await paxosctl(['put', 'a', 'third', endpoints]));
+  for (const ip of [SILENT_IP, UNREACHABLE_IP]) {
+    names.pods.set(hidden.host, ip);
+    names.expireCache();
+    succeeded(await paxosctl(['put', 'a', ip, endpoints]));
+  }
   names.pods.set(hidden.host, hidden.ip);
   names.expireCache();
 
