@@ -196,6 +196,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/admin-api/request-fields.ts',
     'type node/src/paxos/',
     'node/src/paxos/cluster-version.ts',
+    'node/src/codec/entry-records.ts',
     'node/src/codec/wal-record.ts',
     'node/lib/errors.ts',
   ],
@@ -446,6 +447,9 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/sharding': [
     'node:timers/promises',
+    'node/src/codec/entry-records.ts',
+    'node/src/replication/excerpts.ts',
+    'node/src/replication-plan/',
     'node/lib/addresses.ts',
     'node/lib/errors.ts',
     'node/lib/logging/',

@@ -2,7 +2,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ResponseFields, MalformedResponse } from '../../lib/admin-api/response-fields.ts';
 import { type ArchivedBackup, parseArchivedBackup } from '../../lib/admin-api/archive-status.ts';
-import { bodyLength, decodeRecord, isIntact, recordBytes } from '../../src/codec/wal-record.ts';
+import { decodeEntries } from '../../src/codec/entry-records.ts';
 import { Corruption } from '../../lib/errors.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
@@ -93,19 +93,6 @@ export function decodeLog(cluster: string, span: LogSpan, file: Buffer): LogFile
   const entries = decodeEntries(bytes.subarray(headerBytes), span.first);
   if (span.first + entries.length !== span.last + 1) throw new Corruption(`it has ${entries.length} entries`);
   return { entries, digest: typeof digest === 'string' ? digest : undefined };
-}
-
-/** Decodes log records, one for each slot starting at `first`. Throws `Corruption`. */
-export function decodeEntries(records: Uint8Array, first: Slot): Entry[] {
-  const entries: Entry[] = [];
-  for (let offset = 0; offset < records.length; offset += recordBytes(bodyLength(records, offset))) {
-    const slot = first + entries.length;
-    const record = isIntact(records, offset) ? decodeRecord(records, offset) : undefined;
-    if (record?.kind !== 'entry' || record.entry.slot !== slot)
-      throw new Corruption(`the record of slot ${slot} is damaged`);
-    entries.push(record.entry);
-  }
-  return entries;
 }
 
 function checkedHeader(cluster: string, name: string, bytes: Buffer): Record<string, unknown> {

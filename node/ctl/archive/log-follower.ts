@@ -2,7 +2,7 @@
  * Copies the chosen log entries of one cluster to its archive. It has no persistent state: after a restart,
  * it resumes where the archive ends.
  */
-import { BatchReader } from '../../src/codec/command-batch.ts';
+import { stampOf } from '../../src/codec/entry-records.ts';
 import { valueSummary } from '../../src/codec/value-checksum.ts';
 import { NodeError } from '../../lib/errors.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
@@ -40,11 +40,6 @@ export class Diverged extends NodeError {
       `the cluster's log differs from its archive at slot ${slot}, which happens if all disks were restored to an earlier state: archive it to a different destination`,
     );
   }
-}
-
-/** The log time at which an entry was proposed, or 0 if it has no timestamp. */
-export function stampOf({ value }: Entry): number {
-  return value.kind === 'commands' ? new BatchReader(value.bytes).header.stampMs : 0;
 }
 
 export class LogFollower {

@@ -15,7 +15,7 @@ import type { Warn } from './cluster-archive.ts';
 import type { Destination } from './destination.ts';
 import { inOrder } from './in-order.ts';
 import { hasBackup, listArchives, type ListedArchive, windowsText } from './listed-archives.ts';
-import { stampOf } from './log-follower.ts';
+import { stampOf } from '../../src/codec/entry-records.ts';
 import type { RestoreTarget } from './restore-target.ts';
 
 export interface PastState {

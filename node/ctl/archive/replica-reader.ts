@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { HttpResponse } from '../../lib/admin-api/http-client.ts';
 import { DIGEST_HEADER } from '../../lib/admin-api/log-headers.ts';
 import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
+import { decodeEntries } from '../../src/codec/entry-records.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { statusOf, survey, followersFirst } from '../cluster/cluster-status.ts';
@@ -13,7 +14,6 @@ import { type CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { problemOf, Refusal } from '../client/problem.ts';
 import { readBody } from '../../lib/admin-api/response-body.ts';
 import type { LogPosition } from './catalog.ts';
-import { decodeEntries } from './format.ts';
 
 /** A replica streams a backup continuously, and its own timeout for a stalled reader is shorter than this. */
 const SILENCE_MS = 60_000;

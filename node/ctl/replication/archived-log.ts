@@ -7,7 +7,7 @@ import { ClusterArchive, type Warn } from '../archive/cluster-archive.ts';
 import type { Destination } from '../archive/destination.ts';
 import { inOrder } from '../archive/in-order.ts';
 import { CannotFollow, otherHistory, RESEED } from './cannot-follow.ts';
-import type { Excerpt } from './runs.ts';
+import type { Excerpt } from '../../src/replication/excerpts.ts';
 
 /** A listing begins this many files before the standby's position, because two archivers' files overlap. */
 const FILES_BEHIND = 4;

@@ -14,7 +14,7 @@ import type { FaultLog } from './fault-log.ts';
 import { PrimaryLog } from './primary-log.ts';
 import { NotReplayed, type Replay, replay } from './replay.ts';
 import type { ReplicationClient } from './replication-client.ts';
-import type { Excerpt, LogSource } from './runs.ts';
+import type { Excerpt, LogSource } from '../../src/replication/excerpts.ts';
 
 /** A shorter failure, such as an election, is not reported as a problem. */
 const GRACE_MS = 3_000;

@@ -8,7 +8,7 @@ import type { Slot } from '../../src/paxos/ballot.ts';
 import { type LogPiece, logPieceOf } from '../archive/replica-reader.ts';
 import { CannotFollow, otherHistory, RESEED } from './cannot-follow.ts';
 import { type Answer, type ClusterLink, jsonOf } from './cluster-link.ts';
-import type { Excerpt } from './runs.ts';
+import type { Excerpt } from '../../src/replication/excerpts.ts';
 
 /** How often the standby of an idle primary learns that it is still current. */
 const HEARTBEAT_MS = 250;

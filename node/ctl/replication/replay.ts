@@ -4,7 +4,7 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected } from '../../lib/cli/failure.ts';
 import { failureText } from './cannot-follow.ts';
 import type { ReplicationClient } from './replication-client.ts';
-import { type LogSource, runsOf } from './runs.ts';
+import { type LogSource, runsOf } from '../../src/replication/excerpts.ts';
 
 /** The standby did not replay a run, so another source would not help. */
 export class NotReplayed extends CommandFailure {}

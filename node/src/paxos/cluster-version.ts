@@ -87,6 +87,8 @@ export const SINCE = {
 
   /** `dump-format` can name older releases of Redis and Valkey. */
   olderDumpTargets: 6,
+  /** A shard logs `fence` if another one serves its hash slots, and `join` records the origin of a copy. */
+  shardFences: 6,
 } as const;
 
 /**

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeBatch } from '../../src/codec/command-batch.ts';
-import type { Entry } from '../../src/paxos/entry.ts';
-import { runsOf } from './runs.ts';
+import { encodeBatch } from '../codec/command-batch.ts';
+import type { Entry } from '../paxos/entry.ts';
+import { runsOf } from './excerpts.ts';
 
 const BALLOT = { round: 1, replica: 1 };
 

@@ -1,9 +1,9 @@
 /** Divides what was read from a primary's log into runs that fit into the standby's log. */
 import type { FollowedRun, FollowingStatus } from '../../lib/admin-api/replication.ts';
-import { entryRecord } from '../../src/codec/wal-record.ts';
-import type { Slot } from '../../src/paxos/ballot.ts';
-import type { Entry } from '../../src/paxos/entry.ts';
-import { stampOf } from '../archive/log-follower.ts';
+import { stampOf } from '../codec/entry-records.ts';
+import { entryRecord } from '../codec/wal-record.ts';
+import type { Slot } from '../paxos/ballot.ts';
+import type { Entry } from '../paxos/entry.ts';
 
 /** A run is a single request in the standby's log. Only a run with one entry may be larger. */
 const RUN_BYTES_MAX = 1024 * 1024;
