@@ -556,13 +556,13 @@ groups:
   - name: paxoskv-shards
     rules:
       - alert: PaxosKVSplitStuck
-        expr: max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_split_given_hash_slots * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0
+        expr: (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_split_given_hash_slots * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0) * on (namespace, job, paxoskv_dev_cluster) group_left (slots) max by (namespace, job, paxoskv_dev_cluster, slots) (paxoskv_split_given_info and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) or on (namespace, job, paxoskv_dev_cluster) (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_split_given_hash_slots * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0)
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: Shard {{ $labels.shard }} ({{ $labels.namespace }}/{{ $labels.job }}) cannot finish its split
-          description: It has stopped serving {{ $value }} hash slots, and does not know whether the new shard has taken them over.
+          description: It has stopped serving {{ $value }} hash slots{{ with $labels.slots }} ({{ . }}){{ end }}, and does not know whether the new shard has taken them over.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVSplitStuck.md
       - alert: PaxosKVSplitSlow
         expr: max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (max_over_time(paxoskv_split_in_progress_seconds[15m]) * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0

@@ -19,11 +19,18 @@ const rising = (metric: string, is: number): CaseSeries[] => [
 testAlerts('shards', [
   {
     name: 'PaxosKVSplitStuck',
-    series: rising('paxoskv_split_given_hash_slots', 4096),
-    labels,
+    series: [
+      ...rising('paxoskv_split_given_hash_slots', 4096),
+      {
+        series: ofReplica(0, 'paxoskv_split_given_info', 'slots="12288-16383"'),
+        well: undefined,
+        fault: { is: 1 },
+      },
+    ],
+    labels: { ...labels, slots: '12288-16383' },
     summary: 'Shard 0 (shop/demo-peers) cannot finish its split',
     description:
-      'It has stopped serving 4096 hash slots, and does not know whether the new shard has taken them over.',
+      'It has stopped serving 4096 hash slots (12288-16383), and does not know whether the new shard has taken them over.',
   },
   {
     name: 'PaxosKVSplitSlow',

@@ -18,15 +18,19 @@ const CHANGES = perShard('deriv(paxoskv_revision[5m])');
 const HOT_RATE = `${HOT_FACTOR} * sum by (lineage) (${CHANGES}) / (count by (lineage) (${CHANGES}) + ${HOT_FACTOR - 1})`;
 const HOT = `${CHANGES} >= ${HOT_CHANGES_PER_SECOND} > on (lineage) group_left () (${HOT_RATE})`;
 
+const GIVEN = `(${perShard('paxoskv_split_given_hash_slots')} > 0)`;
+const GIVEN_RANGE = `max by (${PER_CLUSTER}, slots) (paxoskv_split_given_info ${AT_LEADER})`;
+
 export const SHARD_ALERTS: readonly Alert[] = [
   {
     name: 'PaxosKVSplitStuck',
     severity: 'critical',
     for: '1m',
-    expr: `${perShard('paxoskv_split_given_hash_slots')} > 0`,
+    // Replicas of release 0.4.0 do not report the range.
+    expr: `${GIVEN} * on (${PER_CLUSTER}) group_left (slots) ${GIVEN_RANGE} or on (${PER_CLUSTER}) ${GIVEN}`,
     summary: `${SHARD} cannot finish its split`,
     description:
-      'It has stopped serving {{ $value }} hash slots, and does not know whether the new shard has taken them over.',
+      'It has stopped serving {{ $value }} hash slots{{ with $labels.slots }} ({{ . }}){{ end }}, and does not know whether the new shard has taken them over.',
   },
   {
     name: 'PaxosKVSplitSlow',

@@ -67,6 +67,7 @@ import { MasterAgreement } from './sentinel/master-agreement.ts';
 import { SentinelServer } from './sentinel/server.ts';
 import { PollingDirectory } from './sharding/polling-directory.ts';
 import { relayMessages } from './sharding/shard-relay.ts';
+import { finishSplits } from './sharding/split-finisher.ts';
 import { PAXOSKV_VERSION } from '../lib/release.ts';
 import { memoryLowNotices, memoryResizedText } from './process/memory-notices.ts';
 import { RefusalLog } from './process/refusal-log.ts';
@@ -486,6 +487,7 @@ function makeDirectory({ clients, replication }: AssembledReplica): PollingDirec
     observe,
   });
   relayMessages(clients, directory, observe);
+  finishSplits({ directory, replication, delayMs: options.handoverDelayMs, observe });
   return directory;
 }
 

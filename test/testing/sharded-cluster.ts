@@ -7,7 +7,7 @@ import { SINCE } from '../../node/src/paxos/cluster-version.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { RealCluster } from './real-cluster.ts';
 import { Site } from './standby.ts';
-import { adminUrls, keyWithin, type SplitChoices, SteppedSplit } from './stepped-split.ts';
+import { adminUrls, keyWithin, type SplitChoices, SteppedSplit, withHandoverDelay } from './stepped-split.ts';
 
 export interface ShardChoices extends SplitChoices {
   /** The default is 2. With 0, sharding is not enabled. */
@@ -25,7 +25,8 @@ export class ShardedCluster {
 
   static async start(t: TestContext, choices: ShardChoices = {}): Promise<ShardedCluster> {
     const { shards = 2, replicas = 1 } = choices;
-    const cluster = new ShardedCluster(t, await RealCluster.start(t, replicas, choices), choices);
+    const first = await RealCluster.start(t, replicas, withHandoverDelay(choices));
+    const cluster = new ShardedCluster(t, first, choices);
     if (shards > 0) await cluster.growTo(shards);
     return cluster;
   }

@@ -42,6 +42,13 @@ const SPLIT_MS_MAX = 2 * STALL_MS_MAX;
 export interface SplitChoices extends ClusterChoices {
   /** Runs `paxosctl seed` as a process, for a test whose load keeps its own process busy. */
   readonly spawnsSeed?: boolean;
+  /** By default, the replicas leave a handover to the test for an hour. */
+  readonly handoverDelayMs?: number;
+}
+
+export function withHandoverDelay(choices: SplitChoices): ClusterChoices {
+  const { handoverDelayMs = 3_600_000, environment } = choices;
+  return { ...choices, environment: { PAXOSKV_HANDOVER_DELAY: `${handoverDelayMs}ms`, ...environment } };
 }
 
 export class SteppedSplit {
@@ -87,7 +94,11 @@ export class SteppedSplit {
       rmSync(directory, { recursive: true, force: true });
       throw error;
     }
-    const cluster = await RealCluster.start(t, indexes.length, { ...choices, directory, portBase });
+    const cluster = await RealCluster.start(t, indexes.length, {
+      ...withHandoverDelay(choices),
+      directory,
+      portBase,
+    });
     const target = new Site(t, cluster, choices.access);
     target.peerArguments = source.argumentsAs('primary');
     const split = new SteppedSplit(source, target, await target.replication(), onTaken);

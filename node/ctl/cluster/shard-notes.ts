@@ -2,7 +2,7 @@
 import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { Output } from '../../lib/cli/output.ts';
-import { rangeText } from '../../lib/sharding/ownership.ts';
+import { rangeText, type Split } from '../../lib/sharding/ownership.ts';
 import { replicationOf } from './cluster-shards.ts';
 import type { Survey } from './cluster-status.ts';
 
@@ -20,10 +20,16 @@ export function shardNotes({ ownership, target, handover }: ReplicationStatus): 
   const notes = [`Shard ${shard} serves the hash slots ${rangeText(slots)}.`];
   if (isInProgress(handover) && handover.split !== null)
     notes.push(
-      `The hash slots ${rangeText(handover.split.slots)} are moving to shard ${handover.split.shard}.`,
+      handover.phase === 'given'
+        ? givenText(shard, handover.split)
+        : `The hash slots ${rangeText(handover.split.slots)} are moving to shard ${handover.split.shard}.`,
     );
   if (ownership.isSweeping) notes.push('It is deleting the keys of other shards.');
   return notes;
+}
+
+export function givenText(source: number, { shard, slots }: Split): string {
+  return `Shard ${source} no longer serves the hash slots ${rangeText(slots)}, and shard ${shard} has not confirmed that it does. The replicas end the split once both shards have a quorum and reach each other.`;
 }
 
 /** For the commands that work on the replicas of one group. */

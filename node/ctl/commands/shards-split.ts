@@ -24,7 +24,7 @@ export const SHARDS_SPLIT: Command = {
   operands: [],
   summary: 'Add one shard, which takes hash slots from the widest one',
   notes:
-    'Opens the split, and prints the paxosctl seed command that creates the new replicas. Once you have started them, it copies the remaining writes and hands the hash slots over. The new shard needs as many replicas and as much memory as its source, and the same secrets and CA. Pass the same --count for each new shard. Repeat the command to continue an interrupted split. Exits with 4 if the split was refused or given up.',
+    'Opens the split, and prints the paxosctl seed command that creates the new replicas. Once you have started them, it copies the remaining writes and hands the hash slots over. The new shard needs as many replicas and as much memory as its source, and the same secrets and CA. Pass the same --count for each new shard. Repeat the command to continue a split that was interrupted before the handover. The replicas finish a handover by themselves. Exits with 4 if the split was refused or given up.',
   options: [
     { name: 'to', value: 'URL,...', help: 'admin endpoints that the new replicas will have (required)' },
     { name: 'count', value: 'N', help: 'final number of shards (default: the next possible one)' },
@@ -71,7 +71,8 @@ export const SHARDS_SPLIT: Command = {
       return EXIT.ok;
     } catch (cause) {
       if (!signal.aborted) throw cause;
-      const hint = 'requests may wait for it, so repeat the command, or run paxosctl shards abort';
+      const hint =
+        'the replicas finish it if the step give was logged, which paxosctl shards status shows; otherwise, repeat the command, or run paxosctl shards abort';
       throw new CommandFailure(EXIT.unknown, 'the split was interrupted', hint, { cause });
     } finally {
       archiver?.close();

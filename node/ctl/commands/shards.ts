@@ -9,6 +9,7 @@ import { rangeText } from '../../lib/sharding/ownership.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { replicationOf } from '../cluster/cluster-shards.ts';
 import { survey } from '../cluster/cluster-status.ts';
+import { givenText } from '../cluster/shard-notes.ts';
 import { attempt } from '../replication/attempt.ts';
 import { ClusterLink, jsonOf } from '../replication/cluster-link.ts';
 import { clientOf, enableSharding, readGroup, requireStep } from '../sharding/shard-groups.ts';
@@ -122,9 +123,9 @@ async function splitText({ shard, report }: ShardView, { connections, signal }: 
   const what = `The split of the hash slots ${rangeText(split.slots)} from shard ${shard} to shard ${split.shard}`;
   if (phase !== 'open' && phase !== 'given') return `${what} was given up, because ${reason}.\n`;
   const target = await attempt(clientOf(connections.withEndpoints(split.endpoints), signal).status());
-  if (target instanceof Error) return `${what} waits for the new shard: ${target.message}\n`;
-  if (phase === 'given')
-    return `${what} is being handed over. If that lasts, repeat paxosctl shards split.\n`;
+  const stranded = phase === 'given' ? `${givenText(shard, split)}\n` : '';
+  if (target instanceof Error) return `${what} waits for the new shard: ${target.message}\n${stranded}`;
+  if (phase === 'given') return `${what} is being handed over.\n${stranded}`;
   if (target.following === null || target.target?.number !== number)
     return `${what} waits, because the cluster at ${split.endpoints.join(',')} was not seeded for it.\n`;
   const progress = target.problem?.detail ?? `the new shard lags by ${Math.round(target.following.lagMs)} ms`;

@@ -4,6 +4,7 @@ import type { Mutant } from './mutant.ts';
 const STEPS = 'src/replication/sharding/shard-steps.ts';
 const COMMON_PLAN = 'src/replication-plan/handover-steps.ts';
 const PLAN = 'src/replication-plan/next-split-step.ts';
+const FINISHING = 'src/replication-plan/finishing.ts';
 const JOIN_PLAN = 'lib/sharding/join-plan.ts';
 const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
 const STORE = 'src/replica/sharding/shard-store.ts';
@@ -87,6 +88,20 @@ const SPLITS: readonly Mutant[] = [
     replace: 'declined >= number',
     by: 'false',
     why: 'no group serves the range after a decline',
+  },
+  {
+    name: 'source waits for a mover',
+    file: FINISHING,
+    replace: 'move?.cluster === own.cluster',
+    by: "move?.cluster === own.cluster && move.at === 'target'",
+    why: 'a split whose mover has died is never closed',
+  },
+  {
+    name: 'target waits for a mover',
+    file: FINISHING,
+    replace: 'move?.cluster === own.cluster',
+    by: "move?.cluster === own.cluster && move.at === 'source'",
+    why: 'no group serves the range after the mover has died',
   },
   {
     name: 'drop before take',

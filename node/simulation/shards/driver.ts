@@ -9,6 +9,7 @@ import { seedGroup } from '../groups/seeding.ts';
 import { SlowBackups } from '../groups/slow-backups.ts';
 import type { Random } from '../random.ts';
 import { endpointsOf, type Shards } from './shards.ts';
+import { SplitFinisher } from './split-finisher.ts';
 import { SplitMover } from './split-mover.ts';
 import type { ShardWorld } from './world.ts';
 
@@ -16,6 +17,8 @@ const REVIEW_MEAN_MS = 8;
 const BACKUP_MEAN_MS = 5;
 /** A mover or a useless target may stay long enough to disturb the next split. */
 const LINGER_MEAN_MS = 40;
+/** After `give`, the replicas join in for this share of the splits. In half of those, the movers die. */
+const FINISHED_SHARE = 0.4;
 
 export class Driver {
   /** Why the last plan for joining was blocked, if it was. */
@@ -25,6 +28,8 @@ export class Driver {
   readonly #shards: Shards;
   readonly #link: AdminLink;
   readonly #movers = new Map<Group, SplitMover[]>();
+  /** By the cluster ID of the target. */
+  readonly #finishers = new Map<string, SplitFinisher[]>();
   /** The number of targets that each split still gets. */
   readonly #seedsLeft = new Map<string, number>();
   readonly #condemned = new Set<Group>();
@@ -56,6 +61,7 @@ export class Driver {
     for (const target of targets) if (this.#isUseless(target)) this.#discard(target);
     if (running.some((group) => this.#needsJoin(group))) return this.#join(running);
     if (source?.status?.handover?.phase === 'open') this.#seed(source, source.status.handover);
+    if (source?.status?.handover?.phase === 'given') this.#finish(source, source.status.handover);
     if (!isSettled) return;
     this.#stopMovers();
     this.#open();
@@ -99,7 +105,22 @@ export class Driver {
     this.#movers.set(target, movers);
   }
 
+  #finish(source: Group, { to }: Handover): void {
+    const target = this.#shards.running.find(({ id }) => id === to);
+    if (target === undefined || this.#finishers.has(to)) return;
+    const random = this.#random.fork(`finishers of ${target.name}`);
+    const finishers = (random.chance(FINISHED_SHARE) ? [source, target] : []).map(
+      (group) => new SplitFinisher(group, random.fork(group.name), this.#world, this.#shards, this.#link),
+    );
+    this.#finishers.set(to, finishers);
+    for (const finisher of finishers) finisher.start();
+    if (finishers.length === 0 || random.chance(0.5)) return;
+    this.#world.count('movers killed after give');
+    for (const mover of this.#movers.get(target) ?? []) mover.stop();
+  }
+
   #stopMovers(): void {
+    for (const finishers of this.#finishers.values()) for (const each of finishers.splice(0)) each.stop();
     for (const group of this.#shards.owners) {
       for (const mover of this.#movers.get(group) ?? []) this.#afterLingering(() => mover.stop());
       this.#movers.delete(group);

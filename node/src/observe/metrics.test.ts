@@ -108,6 +108,7 @@ test('a split is reported by its source, and does not count as a switchover', as
     'paxoskv_shard_hash_slots 12288',
     'paxoskv_split_in_progress_seconds 2',
     'paxoskv_split_given_hash_slots 4096',
+    'paxoskv_split_given_info{slots="12288-16383"} 1',
     'paxoskv_replication_info{role="primary",cluster_id="west",lineage="east",shard="0"} 1',
   ]);
   replication = { ...replication, role: 'standby', cluster: 'new', target: { ...split, number: 1 } };

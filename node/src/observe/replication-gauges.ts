@@ -6,7 +6,7 @@ import {
   PROBLEM_CAUSES,
   type ReplicationStatus,
 } from '../../lib/admin-api/replication.ts';
-import { slotCount } from '../../lib/sharding/ownership.ts';
+import { rangeText, slotCount, type SlotRange } from '../../lib/sharding/ownership.ts';
 
 type NumberOf = (status: ReplicationStatus) => number | undefined;
 
@@ -76,10 +76,16 @@ const PLAIN: readonly (readonly [name: string, help: string, NumberOf])[] = [
   [
     'paxoskv_split_given_hash_slots',
     'Hash slots that this shard has stopped serving, and that the new shard is not known to serve yet',
-    ({ handover, target }) =>
-      target === null && handover?.phase === 'given' && handover.split ? slotCount(handover.split.slots) : 0,
+    (status) => {
+      const slots = givenSlots(status);
+      return slots && slotCount(slots);
+    },
   ],
 ];
+
+function givenSlots({ handover, target }: ReplicationStatus): SlotRange | undefined {
+  return target === null && handover?.phase === 'given' ? handover.split?.slots : undefined;
+}
 
 function handoverSeconds({ handover, timeMs }: ReplicationStatus): number {
   return isInProgress(handover) ? Math.max(0, timeMs - handover.openedAtMs) / 1_000 : 0;
@@ -89,10 +95,17 @@ export class ReplicationGauges {
   readonly #plain: readonly (readonly [Gauge, NumberOf])[];
   readonly #info: Gauge;
   readonly #problem: Gauge;
+  readonly #given: Gauge;
 
   constructor(registry: Registry) {
     const registers = [registry];
     this.#plain = PLAIN.map(([name, help, numberOf]) => [new Gauge({ name, help, registers }), numberOf]);
+    this.#given = new Gauge({
+      name: 'paxoskv_split_given_info',
+      help: 'Always 1, but present only while this shard has given hash slots to a new shard; the label contains their range',
+      labelNames: ['slots'],
+      registers,
+    });
     this.#info = new Gauge({
       name: 'paxoskv_replication_info',
       help: `Always 1; the labels contain the role of the cluster (${CLUSTER_ROLES.join(', ')}), its ID, the lineage that it shares with its standbys or the other shards, and its number if it is a shard`,
@@ -113,7 +126,10 @@ export class ReplicationGauges {
     for (const cause of PROBLEM_CAUSES)
       this.#problem.set({ cause }, Number(status?.problem?.cause === cause));
     this.#info.reset();
+    this.#given.reset();
     if (status === undefined) return;
+    const given = givenSlots(status);
+    if (given !== undefined) this.#given.set({ slots: rangeText(given) }, 1);
     const { role, cluster, lineage, ownership, target } = status;
     const shard = (target ?? ownership)?.shard;
     this.#info.set({ role, cluster_id: cluster, lineage, ...(shard === undefined ? {} : { shard }) }, 1);

@@ -32,11 +32,14 @@ export class PollingDirectory implements ShardDirectory {
   shards: readonly ShardView[] = [];
   /** This replica's report as of the last review. */
   own: ShardReport | undefined;
+  /** Whether this replica led a quorum at the last review. */
+  isLeading = false;
   #isClosed = false;
   readonly #options: PollingDirectoryOptions;
   readonly #client: ShardClient;
   readonly #pollers = new Map<number, ShardPoller>();
   readonly #listeners: (() => void)[] = [];
+  readonly #reviewListeners: (() => void)[] = [];
   readonly #searches = new Map<string, Promise<string | undefined>>();
   #announced = '';
   #proposed: { readonly news: string; readonly atMs: number } | undefined;
@@ -58,7 +61,12 @@ export class PollingDirectory implements ShardDirectory {
     this.#listeners.push(listener);
   }
 
-  linkTo(shard: number): Pick<ShardPoller, 'send'> | undefined {
+  /** Calls `listener` after each review, and so at least twice per second in a sharded cluster. */
+  onReview(listener: () => void): void {
+    this.#reviewListeners.push(listener);
+  }
+
+  linkTo(shard: number): Pick<ShardPoller, 'send' | 'sendUnchecked'> | undefined {
     return this.#pollers.get(shard);
   }
 
@@ -76,14 +84,21 @@ export class PollingDirectory implements ShardDirectory {
   review(): void {
     if (this.#isClosed) return;
     const { replica, routing, loadBalancer = null } = this.#options;
-    const own = shardReport(replica.status(), { hasQuorum: routing.hasQuorum, loadBalancer });
+    const status = replica.status();
+    const own = shardReport(status, { hasQuorum: routing.hasQuorum, loadBalancer });
     if (own === undefined) return;
     if (own.replication.lineage !== this.own?.replication.lineage) this.#stopPolling();
     this.own = own;
+    this.isLeading = own.hasQuorum && status.role === 'leader';
     this.#reviewPollers(own);
     this.shards = shardViews(own, this.#pollers);
     if (this.shards.length === 0) this.#stopPolling();
     else this.#timer ??= setInterval(() => this.#tick(), REVIEW_MS).unref();
+    this.#announce(own);
+    for (const listener of this.#reviewListeners) listener();
+  }
+
+  #announce(own: ShardReport): void {
     const views = this.shards.map((view) => ({ ...view, report: view.report && routingTag(view.report) }));
     const state = JSON.stringify(views.length === 0 ? [] : [routingTag(own), views]);
     if (state === this.#announced) return;
@@ -93,6 +108,7 @@ export class PollingDirectory implements ShardDirectory {
 
   close(): void {
     this.#isClosed = true;
+    this.isLeading = false;
     this.#stopPolling();
     this.#client.close();
   }
@@ -138,9 +154,9 @@ export class PollingDirectory implements ShardDirectory {
 
   /** The leader logs what it has heard, so that its shard finds the others after a restart. */
   #learn(own: ShardReport): void {
-    const { replica, replication } = this.#options;
+    const { replication } = this.#options;
     const shards = shardsToLearn(own, this.#pollers);
-    if (shards.length === 0 || !own.hasQuorum || replica.status().role !== 'leader') return;
+    if (shards.length === 0 || !this.isLeading) return;
     const news = JSON.stringify(shards);
     const atMs = performance.now();
     if (news === this.#proposed?.news && atMs - this.#proposed.atMs < LEARN_RETRY_MS) return;

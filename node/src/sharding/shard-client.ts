@@ -7,7 +7,7 @@ import type { Tls } from '../tls/tls.ts';
 
 /** The largest response is a pub/sub message with its cursors. */
 const BODY_BYTES_MAX = RELAYED_MESSAGE_BYTES_MAX + 1024;
-/** One connection polls, and one relays messages. */
+/** One connection polls, and one relays messages or reads the log of a split's source. */
 const IDLE_SOCKETS_MAX = 2;
 /** How much of an error response is quoted. */
 const QUOTED_BYTES_MAX = 300;
@@ -15,6 +15,15 @@ const QUOTED_BYTES_MAX = 300;
 export interface ShardCredentials {
   readonly secrets: SecretFile | undefined;
   readonly tls: Tls | undefined;
+}
+
+export class RefusedByShard extends Error {
+  readonly status: number;
+
+  constructor({ status, body }: HttpResponse) {
+    super(`HTTP status ${status}: ${body.toString('utf8', 0, QUOTED_BYTES_MAX).trim()}`);
+    this.status = status;
+  }
 }
 
 export class ShardClient {
@@ -38,9 +47,8 @@ export class ShardClient {
     const accepted = await sendToPeer(this.#http, target, request);
     if (accepted === undefined)
       throw new Error('the cluster secret was rejected; all shards must have the same one');
-    const { status, body } = accepted.response;
-    if (status < 300) return accepted.response;
-    throw new Error(`HTTP status ${status}: ${body.toString('utf8', 0, QUOTED_BYTES_MAX).trim()}`);
+    if (accepted.response.status >= 300) throw new RefusedByShard(accepted.response);
+    return accepted.response;
   }
 
   close(): void {

@@ -62,13 +62,18 @@ export class ShardPoller implements Observation {
 
   /** Sends a request to the replica that responded last, which is normally the leader. */
   async send(request: HttpRequest): Promise<HttpResponse> {
-    const { client, lineage, shard } = this.#options;
-    if (this.#last === undefined) throw new Error('none of its replicas responds');
+    const { lineage, shard } = this.#options;
     const path = `${request.path}${request.path.includes('?') ? '&' : '?'}lineage=${lineage}&shard=${shard}`;
+    return await this.sendUnchecked({ ...request, path });
+  }
+
+  /** Like `send`, for a route that does not check which shard is meant. The caller checks the response. */
+  async sendUnchecked(request: HttpRequest): Promise<HttpResponse> {
+    if (this.#last === undefined) throw new Error('none of its replicas responds');
     const failed = new AbortController();
     this.#requests.set(failed, this.#last.address);
-    return await client
-      .send(this.#last.address, { ...request, path, signal: failed.signal })
+    return await this.#options.client
+      .send(this.#last.address, { ...request, signal: failed.signal })
       .finally(() => this.#requests.delete(failed));
   }
 

@@ -48,8 +48,9 @@ export function routingTag(report: ShardReport): string {
 }
 
 function computeTag({ replication, leader, hasQuorum, members, loadBalancer }: ShardReport): string {
-  const { cluster, lineage, ownership, handover, target } = replication;
-  const parts = [cluster, lineage, ownership, handover, target, leader, hasQuorum, members, loadBalancer];
+  const { cluster, lineage, ownership, handover, target, declined } = replication;
+  const state = [cluster, lineage, ownership, handover, target, declined];
+  const parts = [...state, leader, hasQuorum, members, loadBalancer];
   return hash('sha1', JSON.stringify(parts));
 }
 

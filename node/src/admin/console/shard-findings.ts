@@ -105,7 +105,7 @@ function splitOf({ shard, split }: ShownShard): Finding[] {
         subject,
         sentence: `Shard ${shard} has stopped serving the hash slots ${slots}, and does not know whether shard ${target} has taken them over.`,
         advice:
-          'Check that both shards have a quorum, and that paxosctl follow is running. Do not delete the new shard.',
+          'Check that both shards have a quorum, and reach the admin ports of each other. Do not delete the new shard.',
         document: 'runbooks/PaxosKVSplitStuck.md',
       },
     ];

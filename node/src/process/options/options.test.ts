@@ -55,6 +55,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     checksMarks: true,
     crashRoute: false,
     quorumLossTimeoutMs: 30_000,
+    handoverDelayMs: 1_000,
     versionMax: undefined,
     verifyIntervalMs: 3_600_000,
     falsifiesDigests: false,

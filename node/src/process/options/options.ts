@@ -19,6 +19,7 @@ import { parseSentinelChoice, SENTINEL_SPECS, type SentinelChoice } from './sent
 import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options.ts';
 import { QUORUM_LOSS_TIMEOUT_MS } from '../../replica/limits.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
+import { HANDOVER_DELAY_MS } from '../../sharding/split-finisher.ts';
 
 type Ports = Omit<Addresses, 'host'>;
 
@@ -56,6 +57,7 @@ export interface Options extends TracesSettings {
   readonly drainMs: number;
   /** How long clients stay connected while the replica has no quorum, or 0 for no limit. */
   readonly quorumLossTimeoutMs: number;
+  readonly handoverDelayMs: number;
   /** The cluster version does not rise above this while this replica is a member. */
   readonly versionMax: number | undefined;
   /** Whether the leader answers reads under a lease. */
@@ -90,12 +92,15 @@ const DATA_QUOTA_BYTES_MAX = 2 ** 50;
 const MEMORY_LIMIT_BYTES_MIN = 128 * 1024 * 1024;
 /** This is longer than any load balancer needs to notice that a replica is unready. */
 const DRAIN_MS_MAX = 600_000;
+/** No shard serves the range in the meantime, so a long delay is useful only in drills and tests. */
+const HANDOVER_DELAY_MS_MAX = 3_600_000;
 
 /**
  * A version that this release does not know is accepted, so that the option can be set ahead of an upgrade.
  */
 const HELD_VERSION_MAX = 255;
 const OPTION_VARIABLES = {
+  '--handover-delay': 'PAXOSKV_HANDOVER_DELAY',
   '--max-cluster-version': 'PAXOSKV_MAX_CLUSTER_VERSION',
   '--quorum-loss-timeout': 'PAXOSKV_QUORUM_LOSS_TIMEOUT',
   '--standby-secret-file': 'PAXOSKV_STANDBY_SECRET_FILE',
@@ -191,6 +196,12 @@ const SPECS: readonly OptionSpec[] = [
     fallback: `${QUORUM_LOSS_TIMEOUT_MS / 1_000}s`,
   },
   {
+    name: 'handover-delay',
+    value: 'TIME',
+    help: 'how long to leave the handover of a split to paxosctl before finishing it, at most 60m',
+    fallback: `${HANDOVER_DELAY_MS / 1_000}s`,
+  },
+  {
     name: 'max-cluster-version',
     value: 'NUMBER',
     help: 'do not raise the cluster version above this, so that an upgrade can be rolled back',
@@ -255,6 +266,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
 
     drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
     quorumLossTimeoutMs: line.durationMs('quorum-loss-timeout', 0) ?? 0,
+    handoverDelayMs: line.durationMs('handover-delay', 0, HANDOVER_DELAY_MS_MAX) ?? 0,
     // Removing a member raises the version to `SINCE.changes`, so no lower version can be held.
     versionMax: line.has('max-cluster-version')
       ? line.integer('max-cluster-version', SINCE.changes, HELD_VERSION_MAX)
