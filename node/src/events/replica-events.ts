@@ -45,6 +45,8 @@ export type NoticeName =
   | 'contents-checked'
   | 'replication-resumed'
   | 'replication-stopped'
+  | 'standby-awaited'
+  | 'standby-silent'
   | 'switchover'
   | 'shard-slots'
   | 'shard-split'

@@ -29,6 +29,8 @@ export const LINE_LEVELS = {
   'contents-checked': 'info',
   'replication-resumed': 'info',
   'replication-stopped': 'warn',
+  'standby-awaited': 'info',
+  'standby-silent': 'warn',
   switchover: 'info',
   'shard-slots': 'info',
   'shard-split': 'info',
