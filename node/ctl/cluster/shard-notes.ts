@@ -2,6 +2,7 @@
 import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { Output } from '../../lib/cli/output.ts';
+import { FENCED_REMEDY, fencedText } from '../../lib/sharding/displacement.ts';
 import { rangeText, type Split } from '../../lib/sharding/ownership.ts';
 import { replicationOf } from './cluster-shards.ts';
 import type { Survey } from './cluster-status.ts';
@@ -9,6 +10,7 @@ import type { Survey } from './cluster-status.ts';
 export function shardNotes({ ownership, target, handover }: ReplicationStatus): string[] {
   if (ownership === null) return [];
   const { shard, slots } = target ?? ownership;
+  if (ownership.isFenced === true) return [fencedNote(ownership.shard)];
   if (ownership.needsJoin)
     return [
       `Shard ${shard} was restored or recovered. It serves database 0 only after paxosctl shards join.`,
@@ -26,6 +28,10 @@ export function shardNotes({ ownership, target, handover }: ReplicationStatus): 
     );
   if (ownership.isSweeping) notes.push('It is deleting the keys of other shards.');
   return notes;
+}
+
+export function fencedNote(shard: number): string {
+  return `The data of two shards has diverged: ${fencedText(shard)}. To resolve this, ${FENCED_REMEDY}.`;
 }
 
 export function givenText(source: number, { shard, slots }: Split): string {

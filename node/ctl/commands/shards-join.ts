@@ -31,13 +31,17 @@ export const SHARDS_JOIN: Command = {
       name: 'without-target',
       help: 'confirm that the new shard of an unfinished split will never run again',
     },
+    {
+      name: 'reinstate',
+      help: 'return hash slots to a fenced shard, and delete their keys in the shard that serves them now',
+    },
     { name: 'wait', value: 'TIME', help: 'how long to wait for the shards', fallback: '30s' },
   ],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { line, output, signal } = invocation;
     const clients = clientsOf(invocation);
     const count = line.has('shards') ? line.integer('shards', 1, SHARDS_MAX) : undefined;
-    const confirmed = { count, isTargetLost: line.has('without-target') };
+    const confirmed = { count, isTargetLost: line.has('without-target'), reinstates: line.has('reinstate') };
     const deadlineMs = performance.now() + (line.durationMs('wait') ?? 0);
     for (;;) {
       const outcome = await advanceJoin(clients, confirmed, signal).catch((error: unknown) => {

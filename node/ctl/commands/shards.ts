@@ -1,5 +1,6 @@
 /** `paxosctl shards status`, `enable` and `disable`. */
 import { hostAndPort } from '../../lib/addresses.ts';
+import { CALLERS_ROUTE, parseShardCallers, type ShardCaller } from '../../lib/admin-api/shard-callers.ts';
 import { parseShardsOverview } from '../../lib/admin-api/shards-responses.ts';
 import type { ShardView } from '../../lib/admin-api/shards.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
@@ -8,8 +9,8 @@ import { bytesText, type Column, type Row } from '../../lib/cli/output.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { replicationOf } from '../cluster/cluster-shards.ts';
-import { survey } from '../cluster/cluster-status.ts';
-import { givenText } from '../cluster/shard-notes.ts';
+import { type Survey, survey } from '../cluster/cluster-status.ts';
+import { fencedNote, givenText } from '../cluster/shard-notes.ts';
 import { attempt } from '../replication/attempt.ts';
 import { ClusterLink, jsonOf } from '../replication/cluster-link.ts';
 import { clientOf, enableSharding, readGroup, requireStep } from '../sharding/shard-groups.ts';
@@ -28,11 +29,12 @@ export const SHARDS_STATUS: Command = {
   name: 'shards status',
   operands: [],
   summary: 'Show the shards, their hash slots and the progress of a split',
-  notes: '--endpoints may name any shard. Exits with 1 if a shard does not serve.',
+  notes: '--endpoints may name any shard. Exits with 1 if a shard does not serve, or is fenced.',
   options: [],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { connections, output, signal } = invocation;
-    if ((replicationOf(await survey(connections, signal))?.ownership ?? null) === null) {
+    const found = await survey(connections, signal);
+    if ((replicationOf(found)?.ownership ?? null) === null) {
       output.result({ shards: [] }, 'The cluster is not sharded.');
       return EXIT.ok;
     }
@@ -41,12 +43,17 @@ export const SHARDS_STATUS: Command = {
       signal,
       parse: (answer) => jsonOf(answer, parseShardsOverview),
     });
-    if (output.json) output.value({ shards });
+    const fenced = await fencedCallers(found, shards, invocation);
+    if (output.json) output.value(fenced.length > 0 ? { shards, fenced } : { shards });
     else {
       output.rows(shards.map(rowOf), COLUMNS);
       for (const shard of shards) output.print(await splitText(shard, invocation));
+      for (const { shard } of shards.filter(isFenced)) output.print(`${fencedNote(shard)}\n`);
+      for (const { shard, cluster, host } of fenced)
+        output.print(`${fencedNote(shard)} It is cluster ${cluster}, and runs at ${host}.\n`);
     }
-    return shards.every((shard) => problemOf(shard) === undefined) ? EXIT.ok : EXIT.no;
+    const isWell = fenced.length === 0 && shards.every((shard) => problemOf(shard) === undefined);
+    return isWell ? EXIT.ok : EXIT.no;
   },
 };
 
@@ -91,9 +98,32 @@ export const SHARDS_DISABLE: Command = {
   },
 };
 
-function problemOf({ report, isReachable }: ShardView): string | undefined {
+/** Returns the fenced shards that are missing from the map, but still poll these replicas. */
+async function fencedCallers(
+  { reached }: Survey,
+  shards: readonly ShardView[],
+  { connections, signal }: Invocation,
+): Promise<ShardCaller[]> {
+  const { results } = await new ClusterLink(connections).askAll(
+    { path: CALLERS_ROUTE, signal, parse: (answer) => jsonOf(answer, parseShardCallers) },
+    reached.map(({ endpoint }) => endpoint),
+  );
+  const mapped = new Set(shards.map(({ report }) => report?.replication.cluster));
+  const fenced = results
+    .flatMap(({ callers }) => callers)
+    .filter((caller) => caller.isFenced && !mapped.has(caller.cluster));
+  return [...new Map(fenced.map((caller) => [caller.cluster, caller])).values()];
+}
+
+function isFenced({ report }: ShardView): boolean {
+  return report?.replication.ownership?.isFenced === true;
+}
+
+function problemOf(view: ShardView): string | undefined {
+  const { report, isReachable } = view;
   if (report === null || !isReachable) return 'unreachable';
   if (!report.hasQuorum) return 'no quorum';
+  if (isFenced(view)) return 'fenced';
   if (report.replication.ownership?.needsJoin === true) return 'needs shards join';
   return report.replication.target === null ? undefined : 'taking over';
 }

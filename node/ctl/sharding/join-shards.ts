@@ -4,6 +4,7 @@ import { CALLERS_ROUTE, parseShardCallers } from '../../lib/admin-api/shard-call
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import { type CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { type AbsentTarget, absentTarget } from '../../lib/sharding/absent-target.ts';
+import { FENCED_REMEDY } from '../../lib/sharding/displacement.ts';
 import { isRestored, type JoinStep, planJoin } from '../../lib/sharding/join-plan.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
 import { jsonOf } from '../replication/cluster-link.ts';
@@ -22,6 +23,8 @@ export interface Confirmed {
   readonly count: number | undefined;
   /** Whether the target of an unfinished split will never run again. */
   readonly isTargetLost: boolean;
+  /** Whether fenced shards get their hash slots back from the shards that serve them now. */
+  readonly reinstates?: boolean;
 }
 
 export interface Joined {
@@ -36,7 +39,7 @@ export interface Joined {
  */
 export async function advanceJoin(
   clients: readonly ReplicationClient[],
-  { count, isTargetLost }: Confirmed,
+  { count, isTargetLost, reinstates = false }: Confirmed,
   signal: AbortSignal,
 ): Promise<Joined | CommandFailure | undefined> {
   const groups = await Promise.all(
@@ -46,8 +49,11 @@ export async function advanceJoin(
       status: await client.status(),
     })),
   );
-  const plan = planJoin(groups);
-  if (plan.kind === 'blocked') throw refused(`the shards cannot join: ${plan.reason}`, NAME_ALL);
+  const plan = planJoin(groups, reinstates);
+  if (plan.kind === 'blocked') {
+    const needsDecision = planJoin(groups, true).kind !== 'blocked';
+    throw refused(`the shards cannot join: ${plan.reason}`, needsDecision ? FENCED_REMEDY : NAME_ALL);
+  }
   const statuses = groups.map(({ status }) => status);
   const absent = absentTarget(statuses);
   if (absent === undefined && plan.kind === 'done') return { groups, discard: plan.discard };

@@ -9,6 +9,8 @@ export function readOwnership(fields: ResponseFields): Ownership {
     shards: fields.objects('shards').map(readKnownShard),
     isSweeping: fields.boolean('isSweeping'),
     needsJoin: fields.boolean('needsJoin'),
+    ...(fields.has('isFenced') && fields.boolean('isFenced') ? { isFenced: true } : {}),
+    ...(fields.has('origin') ? { origin: fields.text('origin') } : {}),
   };
 }
 

@@ -8,6 +8,8 @@ import { shardOf } from './shards.ts';
 
 export const CALLERS_ROUTE = '/v1/shard/callers';
 export const CALLER_HEADER = 'paxoskv-caller';
+/** A fenced shard adds this header, so that the status of the shard that has displaced it can say so. */
+export const FENCED_HEADER = 'paxoskv-fenced';
 /** A running group polls again within this time, even if it first tries two replicas that do not respond. */
 export const CALL_INTERVAL_MS_MAX = 6_000;
 
@@ -17,6 +19,7 @@ export interface ShardCaller {
   readonly shard: number;
   /** The address from which it has called. */
   readonly host: string;
+  readonly isFenced: boolean;
 }
 
 export interface ShardCallers {
@@ -27,13 +30,14 @@ export interface ShardCallers {
 }
 
 export function callerHeaders(status: ReplicationStatus): Record<string, string> {
-  return { [CALLER_HEADER]: `${status.lineage} ${status.cluster} ${shardOf(status) ?? 0}` };
+  const caller = { [CALLER_HEADER]: `${status.lineage} ${status.cluster} ${shardOf(status) ?? 0}` };
+  return status.ownership?.isFenced === true ? { ...caller, [FENCED_HEADER]: 'true' } : caller;
 }
 
 /** Returns undefined if the header is malformed. */
-export function parseCaller(header: string, host: string): ShardCaller | undefined {
+export function parseCaller(header: string, host: string, isFenced: boolean): ShardCaller | undefined {
   const [, lineage = '', cluster, shard] = /^([0-9a-f]{32}) ([0-9a-f]{32}) (\d\d?)$/.exec(header) ?? [];
-  return cluster === undefined ? undefined : { lineage, cluster, shard: Number(shard), host };
+  return cluster === undefined ? undefined : { lineage, cluster, shard: Number(shard), host, isFenced };
 }
 
 /** Throws `MalformedResponse`. */
@@ -44,6 +48,7 @@ export function parseShardCallers(json: unknown): ShardCallers {
     cluster: each.text('cluster'),
     shard: each.number('shard'),
     host: each.text('host'),
+    isFenced: each.has('isFenced') && each.boolean('isFenced'),
   }));
   return { callers, isComplete: fields.boolean('isComplete') };
 }

@@ -3,6 +3,7 @@
  * have forgotten splits, so it gets only the hash slots that no other group owns or can still take.
  */
 import { isInProgress, type ReplicationStatus, type ReplicationStep } from '../admin-api/replication.ts';
+import { fencedText, originOf } from './displacement.ts';
 import { withRanges } from './layout.ts';
 import { type KnownShard, type Ownership, rangeText, type ShardStart, type SlotRange } from './ownership.ts';
 
@@ -36,8 +37,11 @@ interface Group extends ReplicationStatus, KnownShard {
 
 const RECLAIM_REASON = 'a restore or a forced recovery interrupted the split';
 
-/** `all` must include every group that has ever run and was not discarded or replaced. */
-export function planJoin(all: readonly JoinGroup[]): JoinPlan {
+/**
+ * `all` must include every group that has ever run and was not discarded or replaced. `reinstates` is a
+ * person's decision to take hash slots away from a shard that serves them, in favour of a fenced one.
+ */
+export function planJoin(all: readonly JoinGroup[], reinstates = false): JoinPlan {
   const groups: Group[] = [];
   for (const [index, { endpoints, status }] of all.entries()) {
     const name = `the group at ${endpoints.join(',')}`;
@@ -49,12 +53,13 @@ export function planJoin(all: readonly JoinGroup[]): JoinPlan {
   }
   const owners = ownersAmong(groups);
   const targets = groups.filter((group) => !owners.includes(group));
-  const problem = missingShard(owners) ?? foreignGroup(owners, groups) ?? rangeProblem(owners);
+  const problem = missingShard(owners) ?? foreignGroup(owners, groups) ?? rangeProblem(owners, reinstates);
   if (problem !== undefined) return blocked(problem);
   // Each kind of step relies on having seen the effects of the kinds before it.
   const steps = [
     targets.flatMap((target) => declineSteps(target, owners)),
     owners.flatMap((source) => closingSteps(source, groups)),
+    shrinkingSteps(owners),
     [...owners.flatMap((owner) => learnSteps(owner, owners)), ...joinSteps(owners)],
   ].find(({ length }) => length > 0);
   if (steps !== undefined) return { kind: 'steps', steps };
@@ -88,6 +93,7 @@ function foreignGroup(owners: readonly Group[], groups: readonly Group[]): strin
   const first = firstOf(owners);
   const isRelated = ({ lineage, ownership, target }: Group): boolean =>
     lineage === first.lineage ||
+    (ownership.isFenced === true && originOf({ lineage, ownership, target }) === originOf(first)) ||
     (lineage === first.cluster && !ownership.needsJoin) ||
     // A restored target that is not needed keeps the lineage of the original.
     (target !== null && ownership.needsJoin && !owners.some((owner) => owner.target === target));
@@ -98,7 +104,7 @@ function foreignGroup(owners: readonly Group[], groups: readonly Group[]): strin
 }
 
 /** Each owner must hold the keys of its whole range, and one that serves must not claim more. */
-function rangeProblem(owners: readonly Group[]): string | undefined {
+function rangeProblem(owners: readonly Group[], reinstates: boolean): string | undefined {
   const ranges = withRanges(owners.map((owner) => ({ ...owner, owner })));
   for (const { owner, slots } of ranges) {
     const { shard, firstSlot, handover, ownership } = owner;
@@ -110,8 +116,11 @@ function rangeProblem(owners: readonly Group[]): string | undefined {
     const held = handover?.phase === 'given' ? (handover.split?.slots ?? owner.slots) : owner.slots;
     if (slots.last > held.last)
       return `no group has the hash slots ${rangeText({ first: held.last + 1, last: slots.last })}`;
-    if (slots.last < owner.slots.last && !ownership.needsJoin)
+    if (slots.last >= owner.slots.last || ownership.needsJoin) continue;
+    const rival = owners.find((other) => other.firstSlot === slots.last + 1);
+    if (rival?.ownership.isFenced !== true)
       return `shard ${shard} serves hash slot ${slots.last + 1}, which another group claims too`;
+    if (!reinstates) return fencedText(rival.shard);
   }
   return undefined;
 }
@@ -121,7 +130,10 @@ function rangeProblem(owners: readonly Group[]): string | undefined {
  * a second target that was recovered. Its `take` may be in flight, or may have happened since it was read.
  */
 function declineSteps(group: Group, owners: readonly Group[]): JoinStep[] {
-  const hasSource = owners.some(({ cluster }) => cluster === group.following?.primary);
+  // A fenced source keeps its ID, but its split is closed like that of a recovered one.
+  const hasSource = owners.some(
+    ({ cluster, ownership }) => cluster === group.following?.primary && !ownership.needsJoin,
+  );
   const hasRival = owners.some(({ shard, target }) => target !== null && shard === group.shard);
   if (group.target === null || (hasSource && !hasRival) || hasDeclined(group)) return [];
   return [stepAt(group, { step: 'decline', number: group.target.number })];
@@ -147,6 +159,15 @@ function closingSteps(source: Group, groups: readonly Group[]): JoinStep[] {
         : { step: 'reclaim', number, to, reason: RECLAIM_REASON },
     ),
   ];
+}
+
+/** A shard stops serving the range of a fenced one before that one joins. */
+function shrinkingSteps(owners: readonly Group[]): JoinStep[] {
+  const ranges = withRanges(owners.map((owner) => ({ ...owner, served: owner.slots })));
+  const shards = ranges.map(knownShard);
+  return ranges
+    .filter(({ ownership, slots, served }) => !ownership.needsJoin && slots.last < served.last)
+    .map((owner) => stepAt(owner, { step: 'join', lineage: owner.lineage, slots: owner.slots, shards }));
 }
 
 /** A shard that kept running cannot find a sibling that has come back at other addresses. */

@@ -30,6 +30,10 @@ export interface Ownership {
   readonly isSweeping: boolean;
   /** True after a restore or a forced recovery. The shard serves no hash slot until it has logged `join`. */
   readonly needsJoin: boolean;
+  /** Present if the shard needs to join because it has found that another one serves its hash slots. */
+  readonly isFenced?: true;
+  /** The first lineage of the data. It is present once `join` has replaced that lineage. */
+  readonly origin?: string;
 }
 
 /** The shard that a handover creates. */

@@ -4,6 +4,7 @@ import {
   CALL_INTERVAL_MS_MAX,
   CALLER_HEADER,
   CALLERS_ROUTE,
+  FENCED_HEADER,
   parseCaller,
   type ShardCaller,
 } from '../../lib/admin-api/shard-callers.ts';
@@ -22,7 +23,8 @@ export function addShardCallersRoute(routes: Express): void {
   routes.get('/v1/shard', (request, response, next) => {
     const header = request.get(CALLER_HEADER);
     if (header === undefined) return next();
-    const caller = parseCaller(header, request.socket.remoteAddress ?? '');
+    const isFenced = request.get(FENCED_HEADER) === 'true';
+    const caller = parseCaller(header, request.socket.remoteAddress ?? '', isFenced);
     if (caller === undefined)
       throw new InvalidInput(CALLER_HEADER, header, 'must be a lineage, a cluster ID and a shard number');
     const call = { caller, endMs: Infinity };

@@ -70,6 +70,7 @@ export type NoticeName =
   | 'peer-port-failed'
   | 'peer-reached'
   | 'peer-unreachable'
+  | 'shard-displaced'
   | 'shard-reached'
   | 'shard-unreachable'
   | 'shard-messages-lost'

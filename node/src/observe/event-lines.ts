@@ -54,6 +54,7 @@ export const LINE_LEVELS = {
   'peer-port-failed': 'warn',
   'peer-reached': 'info',
   'peer-unreachable': 'warn',
+  'shard-displaced': 'error',
   'shard-reached': 'info',
   'shard-unreachable': 'warn',
   'shard-messages-lost': 'warn',

@@ -5,6 +5,7 @@ import type { ShardReport, ShardView } from '../../lib/admin-api/shards.ts';
 import { containsSlot } from '../../lib/sharding/ownership.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { Failure, type ReplicaApi, type ReplicationApi, type RoutingApi } from '../replica/replica-api.ts';
+import { DisplacementGuard } from './displacement-guard.ts';
 import { ShardClient, type ShardCredentials } from './shard-client.ts';
 import type { ShardDirectory } from './shard-directory.ts';
 import { shardsToLearn, shardsToPoll, shardViews } from './shard-map.ts';
@@ -37,6 +38,7 @@ export class PollingDirectory implements ShardDirectory {
   #isClosed = false;
   readonly #options: PollingDirectoryOptions;
   readonly #client: ShardClient;
+  readonly #guard: DisplacementGuard;
   readonly #pollers = new Map<number, ShardPoller>();
   readonly #listeners: (() => void)[] = [];
   readonly #reviewListeners: (() => void)[] = [];
@@ -48,6 +50,7 @@ export class PollingDirectory implements ShardDirectory {
   constructor(options: PollingDirectoryOptions) {
     this.#options = options;
     this.#client = new ShardClient(options);
+    this.#guard = new DisplacementGuard({ ...options, client: this.#client });
     options.replication.onOwnershipChange(() => this.review());
     options.routing.onChange(() => this.review());
     this.review();
@@ -91,6 +94,8 @@ export class PollingDirectory implements ShardDirectory {
     this.own = own;
     this.isLeading = own.hasQuorum && status.role === 'leader';
     this.#reviewPollers(own);
+    const sightings = [...this.#pollers.values()].flatMap(({ sighting }) => sighting ?? []);
+    this.#guard.review(own.replication, sightings);
     this.shards = shardViews(own, this.#pollers);
     if (this.shards.length === 0) this.#stopPolling();
     else this.#timer ??= setInterval(() => this.#tick(), REVIEW_MS).unref();

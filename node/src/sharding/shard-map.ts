@@ -19,8 +19,8 @@ export function shardViews(own: ShardReport, others: Observations): ShardView[] 
 
 /** It includes the targets of open splits, so that their addresses are known before the first redirection. */
 export function shardsToPoll(own: ReplicationStatus, others: Observations): KnownShard[] {
-  // A restored copy must never contact the shards of the original.
-  if (own.ownership?.needsJoin !== false) return [];
+  // A restored copy must never contact the shards of the original. A fenced shard makes itself known.
+  if (own.ownership?.needsJoin !== false && own.ownership?.isFenced !== true) return [];
   return knownShards(own, others, ['given', 'open']).filter(({ shard }) => shard !== shardOf(own));
 }
 

@@ -22,6 +22,12 @@ const PAUSE_MS = 20;
 /** The pause after all addresses have failed. A new shard must be found before it takes its range. */
 const RETRY_MS = 250;
 
+/** The last response from any of the shard's addresses, even if another group has sent it. */
+export interface Sighting {
+  readonly address: string;
+  readonly replication: ShardReport['replication'];
+}
+
 export interface ShardPollerOptions extends ShardIdentity {
   readonly client: ShardClient;
   /** Returns the headers with which this replica identifies its group. */
@@ -36,6 +42,7 @@ export interface ShardPollerOptions extends ShardIdentity {
 export class ShardPoller implements Observation {
   report: ShardReport | null = null;
   isReachable = false;
+  sighting: Sighting | undefined;
   /** The addresses from the map. The members of the last report are tried as well. */
   endpoints: readonly string[] = [];
   readonly #options: ShardPollerOptions;
@@ -88,7 +95,7 @@ export class ShardPoller implements Observation {
   }
 
   async #poll(address: string): Promise<void> {
-    const { isReachable } = this;
+    const { isReachable, sighting } = this;
     const last = this.#last;
     const result = await this.#fetch(address).catch((error: unknown) => error as Error);
     if (this.#stop.signal.aborted) return;
@@ -98,7 +105,9 @@ export class ShardPoller implements Observation {
       this.#noteReport(address, result.report);
     }
     for (const [request, target] of this.#requests) if (target !== this.#last?.address) request.abort();
-    if (isReachable !== this.isReachable || last?.tag !== this.#last?.tag) this.#options.changed();
+    const isNewGroup = sighting?.replication.cluster !== this.sighting?.replication.cluster;
+    if (isNewGroup || isReachable !== this.isReachable || last?.tag !== this.#last?.tag)
+      this.#options.changed();
   }
 
   async #fetch(address: string): Promise<{ readonly report: ShardReport; readonly tag: string }> {
@@ -113,6 +122,7 @@ export class ShardPoller implements Observation {
       signal: this.#stop.signal,
     });
     const report = parseShardReport(JSON.parse(body.toString('utf8')));
+    this.sighting = { address, replication: report.replication };
     const mismatch = identityMismatch(report, this.#options);
     if (mismatch !== undefined) throw new Error(mismatch);
     return { report, tag: encodeURIComponent(String(headers['paxoskv-routing-tag'])) };

@@ -31,6 +31,7 @@ export function shardFindings(view: ClusterView): Finding[] {
   const { replication } = leader?.status ?? here;
   const own = ownShard(view);
   if (replication === undefined || own === undefined) return [];
+  if (replication.ownership?.isFenced === true) return [fenced(own)];
   if (replication.ownership?.needsJoin === true) return [notJoined(own)];
   return [
     // The other rules examine this replica's own shard in more detail.
@@ -66,6 +67,14 @@ function notJoined(shard: number): Finding {
     sentence: `Shard ${shard} was restored or recovered, and serves no hash slot until it has joined the others.`,
     advice: 'Start all shards, and run paxosctl shards join. On Kubernetes, the operator joins them.',
     document: 'runbooks/PaxosKVShardNotJoined.md',
+  };
+}
+
+function fenced(shard: number): Finding {
+  return {
+    ...notJoined(shard),
+    sentence: `Shard ${shard} is fenced, because it was left out of a join, and another shard serves its hash slots.`,
+    advice: 'paxosctl shards status explains how to choose the data to keep.',
   };
 }
 

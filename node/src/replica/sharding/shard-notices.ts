@@ -1,4 +1,5 @@
 /** The log messages about splits and about the hash slots of a shard. */
+import { fencedText } from '../../../lib/sharding/displacement.ts';
 import { type Ownership, rangeText } from '../../../lib/sharding/ownership.ts';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
 import { type ReplicationState, servedOwnership } from '../../replication/state.ts';
@@ -23,6 +24,7 @@ function splitText({ handover }: ReplicationState): string | undefined {
 function slotsText(ownership: Ownership | null): string {
   if (ownership === null) return 'this cluster is no longer sharded';
   const { shard, slots, isSweeping, needsJoin } = ownership;
+  if (ownership.isFenced === true) return fencedText(shard);
   if (needsJoin)
     return `shard ${shard} serves no hash slot until it has joined the other shards: run paxosctl shards join`;
   return `shard ${shard} serves the hash slots ${rangeText(slots)}${isSweeping ? ', and is deleting the keys of other shards' : ''}`;

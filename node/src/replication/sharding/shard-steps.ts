@@ -8,6 +8,7 @@
 import { isInProgress, type ShardStep } from '../../../lib/admin-api/replication.ts';
 import { withRanges } from '../../../lib/sharding/layout.ts';
 import { containsSlot, type Ownership, rangeText, type ShardStart } from '../../../lib/sharding/ownership.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { decodeReceipt } from '../receipt.ts';
 import type { ReplicationState } from '../state.ts';
 import type { LoggedStep } from '../step-command.ts';
@@ -27,6 +28,7 @@ export interface ShardStepInputs extends StepInputs {
 }
 
 const NOT_SHARDED = 'this cluster is not sharded';
+const NO_STANDBY = 'a sharded cluster has no standby, so it takes no part in a switchover or a promotion';
 const NOT_JOINED =
   'this shard was restored or recovered, and has not joined the other shards: run paxosctl shards join';
 
@@ -52,8 +54,9 @@ export function refuseShardStep(
   switch (step.step) {
     case 'open':
     case 'promote':
+      return NO_STANDBY;
     case 'fence':
-      return 'a sharded cluster has no standby, so it takes no part in a switchover or a promotion';
+      return refuseFence(state, step, inputs);
     case 'abort':
     case 'decline':
       return refuseStep(state, step, inputs);
@@ -95,6 +98,14 @@ function refuseUnlessServing(
   const { ownership } = state;
   if (ownership === null) return NOT_SHARDED;
   return refuseRole(state, 'primary') ?? (ownership.needsJoin ? NOT_JOINED : refuse(ownership));
+}
+
+/** Shard 0 is never displaced, and a `fence` that reaches it comes from the standby that it once had. */
+function refuseFence(state: ReplicationState, step: StepOf<'fence'>, inputs: StepInputs): string | undefined {
+  if (inputs.version < SINCE.shardFences || state.ownership?.shard === 0) return NO_STANDBY;
+  return refuseUnlessServing(state, () =>
+    step.lineage === state.lineage ? undefined : `this shard has joined the lineage ${state.lineage}`,
+  );
 }
 
 function refuseEnable({ ownership, handover }: ReplicationState): string | undefined {

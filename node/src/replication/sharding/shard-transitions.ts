@@ -1,6 +1,7 @@
 /** The effects of the steps whose conditions (`shard-steps.ts`) hold. */
 import assert from 'node:assert/strict';
 import type { Handover } from '../../../lib/admin-api/replication.ts';
+import { originOf } from '../../../lib/sharding/displacement.ts';
 import {
   ALL_SLOTS,
   containsSlot,
@@ -9,6 +10,7 @@ import {
   type Split,
   type SplitTarget,
 } from '../../../lib/sharding/ownership.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { encodeReceipt, type Receipt } from '../receipt.ts';
 import type { LogPosition, ReplicationState } from '../state.ts';
 import type { LoggedStep } from '../step-command.ts';
@@ -19,7 +21,7 @@ import { afterStep, inPhase, serving } from '../transitions.ts';
 export function afterShardStep(
   state: ReplicationState,
   step: LoggedStep,
-  { applied: slot, stampMs }: LogPosition,
+  { applied: slot, stampMs, version }: LogPosition & { readonly version: number },
 ): ReplicationState {
   switch (step.step) {
     case 'abort':
@@ -47,10 +49,11 @@ export function afterShardStep(
     case 'learn':
       return learned(state, step.shards);
     case 'join':
-      return joined(state, step);
+      return joined(state, step, version);
+    case 'fence':
+      return withOwnership(state, { needsJoin: true, isFenced: true });
     case 'open':
     case 'promote':
-    case 'fence':
     case 'take':
     case 'sweep':
       return assert.fail(`OneOwner: the step ${step.step} is refused, or applied together with the store`);
@@ -68,7 +71,7 @@ export function afterBecomingShard(
     { ...serving(completed(state)), target: null, peerEndpoints: [] },
     { shard, slots },
   );
-  if (step.step === 'join') return joined(owner, step);
+  if (step.step === 'join') return joined(owner, step, end.version);
   return { ...owner, taken: { number, receipt: encodeReceipt({ ...end, cluster: step.cluster, number }) } };
 }
 
@@ -103,14 +106,19 @@ function learned(state: ReplicationState, shards: readonly KnownShard[]): Replic
   return withOwnership(state, { shards: merged(ownershipOf(state).shards, certain) });
 }
 
-function joined(state: ReplicationState, { lineage, slots, shards }: StepOf<'join'>): ReplicationState {
-  const before = ownershipOf(state);
+function joined(
+  state: ReplicationState,
+  { lineage, slots, shards }: StepOf<'join'>,
+  version: number,
+): ReplicationState {
+  const { isFenced: _isFenced, ...before } = ownershipOf(state);
+  const hasOrigin = lineage !== state.lineage && version >= SINCE.shardFences;
   const shrinks = slots.last < before.slots.last;
   // A repeated `join` must not disturb a later split.
   const endsSplit = state.handover?.phase === 'open' && (before.needsJoin || shrinks);
   const closed = endsSplit ? inPhase(state, 'aborted', 'a shard was restored or recovered') : state;
   const after = withOwnership(
-    { ...closed, lineage },
+    { ...closed, lineage, ownership: hasOrigin ? { ...before, origin: originOf(state) } : before },
     { slots, shards: merged([], shards), needsJoin: false },
   );
   return shrinks ? sweeping(after) : after;

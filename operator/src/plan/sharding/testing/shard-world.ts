@@ -88,7 +88,11 @@ export class ShardWorld {
 
   log(shard: number, step: ReplicationStep): void {
     const group = this.group(shard);
-    group.state = afterShardStep(group.state, { ...step, cluster: group.cluster }, this.#position());
+    group.state = afterShardStep(
+      group.state,
+      { ...step, cluster: group.cluster },
+      { ...this.#position(), version: 5 },
+    );
   }
 
   /** Returns a copy of a shard with a new cluster ID. */
