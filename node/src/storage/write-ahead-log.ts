@@ -76,8 +76,7 @@ const START_RECORDS_SHARE = 1 / 256;
  */
 const RECORD_MEMORY_BYTES = 600;
 
-/** What a probe writes in place of records. It counts as one write for `Durability`. */
-const PROBE: BufferedWrites = { writes: [], records: [] };
+const NO_RECORDS: BufferedWrites = { writes: [], records: [] };
 
 interface Writing {
   readonly batch: DiskWrite;
@@ -85,6 +84,8 @@ interface Writing {
   readonly buffered: BufferedWrites;
   /** Where the first of the buffered records is. */
   readonly firstOffset: number;
+  /** True if the write was due without records. It then counts as one more write for `Durability`. */
+  readonly wasDue: boolean;
 }
 
 export class WriteAheadLog {
@@ -109,7 +110,8 @@ export class WriteAheadLog {
   #writing: Writing | undefined;
   #writtenBytes = 0;
   /**
-   * True if a write is due even though no record is waiting, as for the first header or the last chosen mark.
+   * True if a write is due even though no record was waiting, as for the first header, a probe or the last
+   * chosen mark. It is pending like a record, also while it waits for a segment.
    */
   #due = false;
   #startDue = true;
@@ -255,21 +257,23 @@ export class WriteAheadLog {
     if (this.#phase !== 'open' || segment === undefined || this.full) return;
     if (this.#writing !== undefined || !this.#buffer.isEmpty) return;
     const end = this.#end;
-    if (end >= segment.bytes || this.#pool.hasReplacementFor(segment)) return this.#probeNextSegment();
+    // If nothing more goes into this segment, the preamble of the next one is written instead.
+    if (end >= segment.bytes || this.#due || this.#pool.hasReplacementFor(segment))
+      return this.#demandWrite();
     const write = { writeStart: end, end, chunks: [new Uint8Array(1)] };
-    this.#writing = { batch: write, segment, buffered: PROBE, firstOffset: end };
+    this.#writing = { batch: write, segment, buffered: NO_RECORDS, firstOffset: end, wasDue: true };
     this.#durability.appended();
     this.#options.onWrite?.();
     this.#writer.write(segment.file, write);
   }
 
-  /** Nothing more is written to the current segment, so the preamble of the next one serves as the probe. */
-  #probeNextSegment(): void {
-    this.#due = true;
+  /** Buffered records cause a write anyway, so a due write always precedes them, as `Durability` requires. */
+  #demandWrite(): void {
+    if (!this.#due && this.#buffer.isEmpty) {
+      this.#due = true;
+      this.#durability.appended();
+    }
     this.#write();
-    if (this.#writing === undefined) return;
-    this.#writing = { ...this.#writing, buffered: PROBE };
-    this.#durability.appended();
   }
 
   /** Ends a turn of the driver. The buffered records are written now, or after the write in flight. */
@@ -356,8 +360,8 @@ export class WriteAheadLog {
     assert.ok(this.#phase === 'open' || this.#phase === 'failed', 'a log is closed once');
     this.#closed = done;
     if (this.#phase === 'open') this.#phase = 'closing';
-    if (this.#buffer.hint > this.#preamble.chosen) this.#due = true;
-    this.#write();
+    if (this.#buffer.hint > this.#preamble.chosen) this.#demandWrite();
+    else this.#write();
     this.#closeIfIdle();
   }
 
@@ -365,8 +369,7 @@ export class WriteAheadLog {
   #firstWrite(done: Done): void {
     if (this.#preamble.startRecord() === undefined && this.#buffer.isEmpty) return done(undefined);
     this.#onFirstWrite = done;
-    this.#due = true;
-    this.#write();
+    this.#demandWrite();
   }
 
   #write(): void {
@@ -394,6 +397,9 @@ export class WriteAheadLog {
 
   /** The next segment is not ready, so the buffered records that fit are written without the rest. */
   #writeWhatFits(current: Segment): void {
+    // A disk that reports a lack of space is not hung, and nothing may wait for a write without records.
+    if (this.#due) this.#durability.written(1);
+    this.#due = false;
     const room = this.#usableBytes(current) - batchStart(this.#end) - BATCH_RECORD_BYTES;
     const { firstBytes } = this.#buffer;
     if (firstBytes > 0 && firstBytes <= room) {
@@ -439,8 +445,8 @@ export class WriteAheadLog {
     }
     batch.seal(this.#sequence);
     this.#sequence += 1;
+    this.#writing = { batch, segment, buffered, firstOffset, wasDue: this.#due };
     this.#due = false;
-    this.#writing = { batch, segment, buffered, firstOffset };
     this.#options.onWrite?.();
     this.#writer.write(segment.file, batch);
   }
@@ -450,7 +456,7 @@ export class WriteAheadLog {
     if (writing === undefined || this.#phase === 'failed') return;
     const { batch, segment, buffered } = writing;
     this.#index.addAll(buffered, segment.number, writing.firstOffset);
-    this.#durability.written(buffered === PROBE ? 1 : buffered.writes.length);
+    this.#durability.written(buffered.writes.length + Number(writing.wasDue));
     this.#writtenBytes += batch.end - batch.writeStart;
     this.#pool.noteWrite(batch.end - batch.writeStart);
     this.#end = batch.end;
