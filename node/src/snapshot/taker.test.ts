@@ -166,6 +166,17 @@ test('the pieces of an upload make a snapshot due only when the upload has finis
   for (const taken of cluster.taken.values()) assert.ok(taken.length > 0);
 });
 
+test('an unfinished upload does not postpone a snapshot that slow entries have made due', async () => {
+  const cluster = await Cluster.start();
+  const bytes = 2 * EVERY_BYTES;
+  for (const { emptyStore } of cluster.members) {
+    emptyStore.state.uploads.begin('1-1-1', 2 * bytes, bytes, bytes, 0);
+    emptyStore.state.uploads.append('1-1-1', 0, 'v'.repeat(bytes));
+  }
+  await cluster.grow(EVERY_BYTES, false, 150_000);
+  for (const taken of cluster.taken.values()) assert.ok(taken.length >= 3 && taken.length <= 4);
+});
+
 test('replicas part again when snapshots were asked for everywhere at once', async () => {
   const cluster = await Cluster.start();
   await cluster.grow(2.5 * EVERY_BYTES);

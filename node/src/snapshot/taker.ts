@@ -3,7 +3,7 @@
  * size of the newest one. Writing snapshots then costs about as much as writing the log, or twice as much
  * while the data grows, and a start replays no more than it loads. A small store that is overwritten quickly
  * is one exception: see `#postponedBytes`. Entries that are short but slow are another: see
- * `#workLimitBytes`.
+ * `#progress`.
  *
  * The log grows equally on all replicas, so they could all take snapshots, and slow down, at the same time.
  * Several events synchronize them: the first snapshot, a requested one, one fetched from a peer, and a large
@@ -229,16 +229,14 @@ export class SnapshotTaker {
     if (this.#requests.length > 0) this.#answerRequests();
     // A replica of an older release could not catch up from a truncated log.
     const isSupported = this.#parts.core.configurations.version >= SINCE.snapshots;
-    const dueBytes = this.#dueBytes(nowMs);
-    // Pieces count once their upload has finished. A snapshot would only copy them, and keep them in memory.
-    const uploadedBytes = this.#parts.applier.store.state.uploads.receivedBytes();
-    const isDue = isSupported && this.#grownBytes - uploadedBytes > dueBytes;
+    const progress = this.#progress(nowMs);
+    const isDue = isSupported && progress > 1;
     this.#reserveSpace();
     const needsSpace = isSupported && this.#parts.log.full && this.#grownBytes > 0;
     if (!isDue && !needsSpace && this.#requests.length === 0) return;
     if (this.#current !== undefined || nowMs < this.#notBeforeMs || this.#parts.applier.isWithinSlot) return;
     if (needsSpace) this.#notBeforeMs = nowMs + SNAPSHOT_SPACE_RETRY_MS;
-    this.#take(nowMs, isDue && this.#grownBytes < dueBytes * (1 + LATE_SHARE));
+    this.#take(nowMs, isDue && progress < 1 + LATE_SHARE);
   }
 
   /**
@@ -256,33 +254,33 @@ export class SnapshotTaker {
     log.holdBack(nextBytes + Math.max(0, missingBytes - freedBytes), isIdle);
   }
 
-  /** Returns how much the log must grow before a snapshot is due. */
-  #dueBytes(nowMs: number): number {
-    const { applier, core, self, snapshots } = this.#parts;
+  /** Returns how much of the interval has passed, in bytes or in work. A snapshot is due above 1. */
+  #progress(nowMs: number): number {
+    const { applier, snapshots } = this.#parts;
     // Cap the interval at the newest snapshot's size. Otherwise, if every write added data, the log would
     // never outgrow the data and no snapshot would become due.
     const snapshotBytes = Math.min(applier.store.quota.usedBytes, snapshots.newest?.bytes ?? 0);
-    const bytes = Math.min(
-      Math.max(this.#everyBytes, snapshotBytes, this.#postponedBytes(snapshotBytes, nowMs)),
-      this.#workLimitBytes(snapshotBytes),
-    );
-    if (!this.#isSynchronized) return bytes;
+    const dueBytes = Math.max(this.#everyBytes, snapshotBytes, this.#postponedBytes(snapshotBytes, nowMs));
+    const dueWork = Math.max(SNAPSHOT_EVERY_WORK_MIN, snapshotBytes / SNAPSHOT_BYTES_PER_WORK);
+    // Pieces count once their upload has finished. A snapshot would only copy them, and keep them in memory.
+    const bytes = this.#grownBytes - applier.store.state.uploads.receivedBytes();
+    return Math.max(bytes / dueBytes, this.#grownWork / dueWork) / this.#intervalShare();
+  }
+
+  /** Returns the share of a whole interval after which this replica takes its next snapshot. */
+  #intervalShare(): number {
+    if (!this.#isSynchronized) return 1;
+    const { core, self } = this.#parts;
     const members = core.configurations.latest?.members ?? [];
     let rank = 0;
     for (const { id } of members) if (id < self) rank += 1;
     // The rank of a removed replica can equal the number of members. It is then treated as the last member.
-    return bytes * (1 - Math.min(rank, members.length - 1) / members.length);
-  }
-
-  /** Converts the limit on work to bytes at the rate so far, so that the replicas stay staggered. */
-  #workLimitBytes(snapshotBytes: number): number {
-    const work = Math.max(SNAPSHOT_EVERY_WORK_MIN, snapshotBytes / SNAPSHOT_BYTES_PER_WORK);
-    return (this.#grownBytes * work) / Math.max(1, this.#grownWork);
+    return 1 - Math.min(rank, members.length - 1) / members.length;
   }
 
   /**
    * Returns the longer interval for a store whose keys are mostly overwritten, or 0. The limit on time is
-   * converted to bytes like that on work.
+   * converted to bytes at the rate so far, so that the replicas stay staggered.
    */
   #postponedBytes(snapshotBytes: number, nowMs: number): number {
     const { applier, log } = this.#parts;
