@@ -233,7 +233,7 @@ export function conditionOf(cluster: PaxosCluster, type: string): Condition | un
   return cluster.status?.conditions?.find((condition) => condition.type === type);
 }
 
-function whyNotHealthy(cluster: PaxosCluster): string | undefined {
+export function whyNotHealthy(cluster: PaxosCluster): string | undefined {
   const { status = {}, spec, metadata } = cluster;
   if (status.observedGeneration !== metadata.generation) {
     return `generation ${metadata.generation} is not observed yet`;

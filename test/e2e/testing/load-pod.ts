@@ -48,9 +48,10 @@ const acknowledged = new Map<string, string>();
 const perhaps = new Map<string, string>();
 const undocumented = new Set<string>();
 const counts = { done: 0, notDone: 0, unknown: 0, refusedConnections: 0 };
-/** For each client, the time of its last acknowledged write, and the longest time between two of them. */
+/** For each client, the time of its last acknowledged write. */
 const lastWriteAt: number[] = [];
-const longestGap: number[] = [];
+/** The longest time between two such writes of one client. */
+let longestGap = { ms: 0, endedAt: 0 };
 let registerCalls = 0;
 const state = { stopped: false };
 
@@ -109,7 +110,8 @@ function record(key: string, calledAt: number, operation: Operation, returnedAt:
 
 function written(client: number): void {
   const now = performance.now();
-  longestGap[client] = Math.max(longestGap[client] ?? 0, now - (lastWriteAt[client] ?? now));
+  const ms = now - (lastWriteAt[client] ?? now);
+  if (ms > longestGap.ms) longestGap = { ms, endedAt: now };
   lastWriteAt[client] = now;
 }
 
@@ -236,8 +238,9 @@ async function result(hosts: readonly string[]): Promise<LoadResult> {
 
 function progress(): LoadProgress {
   const now = performance.now();
-  const gaps = longestGap.map((gap, client) => Math.max(gap, now - (lastWriteAt[client] ?? now)));
-  return { ...counts, longestGapMs: Math.round(Math.max(0, ...gaps)) };
+  const openMs = lastWriteAt.reduce((longest, at) => Math.max(longest, now - at), 0);
+  const { ms, endedAt } = openMs > longestGap.ms ? { ms: openMs, endedAt: now } : longestGap;
+  return { ...counts, longestGapMs: Math.round(ms), sinceLongestGapMs: Math.round(now - endedAt) };
 }
 
 async function command(host: string, port: number, words: string[]): Promise<RawReply | null> {
@@ -256,7 +259,7 @@ const server = createServer((request, response) => {
       const port = Number(url.searchParams.get('port') ?? REDIS_PORT);
       return await command(url.searchParams.get('host') ?? service, port, url.searchParams.getAll('word'));
     }
-    if (url.pathname === '/mark') longestGap.fill(0);
+    if (url.pathname === '/mark') longestGap = { ms: 0, endedAt: 0 };
     return progress();
   };
   void answer().then((body) => response.end(JSON.stringify(body)));

@@ -18,6 +18,8 @@ export interface LoadCounts {
 export interface LoadProgress extends LoadCounts {
   /** The longest time without an acknowledged write since the last mark. */
   readonly longestGapMs: number;
+  /** The time since that gap ended. Unlike a point in time, it does not depend on the clock of the pod. */
+  readonly sinceLongestGapMs: number;
 }
 
 export interface LoadResult extends LoadCounts {
