@@ -73,3 +73,7 @@ export function isSameEndpoint(left: Endpoint, right: Endpoint): boolean {
 function withoutAlias(endpoint: Endpoint): string {
   return endpoint.replace('//localhost:', '//127.0.0.1:');
 }
+
+export function without(endpoints: readonly Endpoint[], excluded: readonly Endpoint[]): Endpoint[] {
+  return endpoints.filter((endpoint) => !excluded.some((other) => isSameEndpoint(other, endpoint)));
+}

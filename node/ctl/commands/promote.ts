@@ -23,7 +23,7 @@ export const PROMOTE: Command = {
   operands: [],
   summary: 'Force the standby at --endpoints to become the primary',
   notes:
-    'Loses the writes that have not reached the standby or the archive, and prints the time up to which the data is complete. It refuses while the old primary responds or its archive grows, but it cannot detect a primary that is only cut off. The old primary can return only as a newly seeded standby. The command is safe to repeat. If the primary still works, use switchover instead.',
+    'Loses the writes that have not reached the standby or the archive, and prints the time up to which the data is complete. It refuses while the old primary responds at --primary or at an address that the standby has recorded, or while its archive grows, but it cannot detect a primary that is only cut off. The old primary can return only as a newly seeded standby. The command is safe to repeat. If the primary still works, use switchover instead.',
   options: [
     {
       name: 'primary-is-stopped',
@@ -32,6 +32,10 @@ export const PROMOTE: Command = {
     { name: 'cluster-id', value: 'ID', help: 'refuse unless the standby has this cluster ID' },
     { name: 'term', value: 'P.H', help: 'refuse unless the standby has seen P promotions and handover H' },
     ...PEER_OPTIONS,
+    {
+      name: 'ignore-recorded',
+      help: 'look for the old primary only at --primary, not at the addresses that the standby has recorded',
+    },
     {
       name: 'archive-quiet',
       value: 'TIME',
@@ -70,8 +74,8 @@ export const PROMOTE: Command = {
           `--term is ${term}, but the standby has reached term ${current}`,
           'the roles have changed meanwhile; check paxosctl status',
         );
-      peer.defaultTo(status.peerEndpoints);
-      const isFenced = await requireNoPrimary(status, peer, signal);
+      const recorded = line.has('ignore-recorded') ? [] : status.peerEndpoints;
+      const isFenced = await requireNoPrimary(status, peer, recorded, signal);
       if (destination !== undefined && status.following !== null) {
         const log = new ArchivedLog(destination, status.following.primary, (message) => output.warn(message));
         await log.filesAround(status.following.slot).catch(unusableArchive);
@@ -79,7 +83,7 @@ export const PROMOTE: Command = {
         if (!isFenced) await requireQuietArchive(status, log, quietMs, signal);
         await throughElection(() => replayRest(standby, log, invocation), signal);
         // The primary may have returned meanwhile.
-        await requireNoPrimary(status, peer, signal);
+        await requireNoPrimary(status, peer, recorded, signal);
       }
       const { problem } = standby.latest ?? status;
       if (isPermanent(problem))

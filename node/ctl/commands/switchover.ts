@@ -38,7 +38,7 @@ export const SWITCHOVER: Command = {
     const source = new ReplicationClient(new ClusterLink(connections), signal);
     const target = new ReplicationClient(new ClusterLink(peerConnections(line, 'to'), 'to'), signal);
     try {
-      await Promise.all([source, target].map(({ link }) => link.discover('leader', signal)));
+      await findReplicas(source.link, target.link, signal);
       await (line.has('cancel') ? cancel : switchOver)({ source, target, waitMs, signal }, output);
       return EXIT.ok;
     } finally {
@@ -47,6 +47,21 @@ export const SWITCHOVER: Command = {
     }
   },
 };
+
+/** If no named replica of one cluster responds, the other cluster may know more of its addresses. */
+async function findReplicas(source: ClusterLink, target: ClusterLink, signal: AbortSignal): Promise<void> {
+  const [ofSource, ofTarget] = await Promise.all([
+    source.discover('leader', signal),
+    target.discover('leader', signal),
+  ]);
+  for (const [link, own, other] of [
+    [source, ofSource, ofTarget],
+    [target, ofTarget, ofSource],
+  ] as const) {
+    const recorded = other.results[0]?.status.replication?.peerEndpoints;
+    if (own.results.length === 0 && recorded !== undefined) link.useRecorded(recorded);
+  }
+}
 
 async function switchOver(options: SwitchoverOptions, output: Output): Promise<void> {
   // In this order, a standby that has just taken over is never seen with a primary that has not given yet.

@@ -6,7 +6,7 @@ import { readBody } from '../../lib/admin-api/response-body.ts';
 import { MalformedResponse } from '../../lib/admin-api/response-fields.ts';
 import { CommandFailure, isExpected, refused, unreachable } from '../../lib/cli/failure.ts';
 import type { Connections } from '../client/connections.ts';
-import { type Endpoint, endpointOf, isSameEndpoint } from '../client/endpoint.ts';
+import { type Endpoint, endpointOf, isSameEndpoint, without } from '../client/endpoint.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { renewed } from '../client/renewed-connections.ts';
 import { requiresTls, schemeMismatch } from '../client/scheme-mismatch.ts';
@@ -63,13 +63,18 @@ export class ClusterLink {
   }
 
   get endpoints(): readonly Endpoint[] {
-    const isNew = (member: Endpoint): boolean => !this.#given.some((given) => isSameEndpoint(given, member));
-    return [...this.#given, ...this.#members.filter(isNew)];
+    return [...this.#given, ...without(this.#members, this.#given)];
   }
 
-  /** Sets the endpoints, unless the command line names some. */
-  defaultTo(endpoints: readonly Endpoint[]): void {
-    if (this.#connections.endpoints.length > 0 || endpoints.join() === this.#given.join()) return;
+  /**
+   * Adds the addresses that the other cluster has recorded for this one. They are left out if the command
+   * line names none of them but others, because the cluster has then moved, or is reached by another route.
+   */
+  useRecorded(recorded: readonly Endpoint[]): void {
+    const named = this.#connections.endpoints;
+    const added = without(recorded, named);
+    const endpoints = named.length > 0 && added.length === recorded.length ? named : [...named, ...added];
+    if (endpoints.join() === this.#given.join()) return;
     this.#given = endpoints;
     this.#members = [];
   }
@@ -117,23 +122,23 @@ export class ClusterLink {
    * load balancer, those addresses belong to another network, and here they may name other servers.
    */
   async discover(role: ReplicaStatus['role'], signal: AbortSignal): Promise<Answers<Reached>> {
-    const call = { path: '/v1/status', signal, parse: reachedOf };
     const [given, asked] = [this.#given, this.endpoints];
-    const known = await this.askAll(call, asked);
+    const known = await this.statusesAt(asked, signal);
     const members = known.results.flatMap(({ endpoint, status }) => {
       const all = status.members.map(({ addresses }) => endpointOf(endpoint, addresses, addresses.adminPort));
       return all.some((member) => isSameEndpoint(member, endpoint)) ? all : [];
     });
     if (members.length > 0 && given === this.#given) this.#members = [...new Set(members)];
-    const learned = await this.askAll(
-      call,
-      this.endpoints.filter((endpoint) => !asked.includes(endpoint)),
-    );
+    const learned = await this.statusesAt(without(this.endpoints, asked), signal);
     const results = [...known.results, ...learned.results];
     const suitable = results.filter(({ status }) => status.ready && status.role === role);
     if (!suitable.some(({ endpoint }) => endpoint === this.#preferred))
       this.#preferred = suitable[0]?.endpoint ?? this.#preferred;
     return { results, failures: [...known.failures, ...learned.failures] };
+  }
+
+  async statusesAt(endpoints: readonly Endpoint[], signal: AbortSignal): Promise<Answers<Reached>> {
+    return await this.askAll({ path: '/v1/status', signal, parse: reachedOf }, endpoints);
   }
 
   async #askAny<Result>(

@@ -150,9 +150,10 @@ export class Replicator {
   }
 
   #learnPeer({ peerEndpoints }: ReplicationStatus): void {
+    const { destination, peer } = this.#options;
+    const usesOnlyArchive = destination !== undefined && peer.endpoints.length === 0;
     // A new shard may no longer name its source, which still has to log `drop`.
-    if (this.#options.destination === undefined && peerEndpoints.length > 0)
-      this.#options.peer.defaultTo(peerEndpoints);
+    if (!usesOnlyArchive && peerEndpoints.length > 0) peer.useRecorded(peerEndpoints);
   }
 
   async #maintain(): Promise<number> {

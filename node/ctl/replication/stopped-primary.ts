@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { joined, timeText } from '../archive/catalog.ts';
+import { type Endpoint, without } from '../client/endpoint.ts';
 import type { ArchivedLog } from './archived-log.ts';
 import { causeOf, failureText } from './cannot-follow.ts';
 import type { ClusterLink } from './cluster-link.ts';
@@ -19,21 +20,31 @@ const LATE_FILES_MAX = 2;
 
 /**
  * Returns true if the old primary responds, but is fenced. Throws `CommandFailure` if a cluster
- * with the same data may accept writes.
+ * with the same data may accept writes. It asks the addresses of `peer`, and all of `recorded`.
  */
 export async function requireNoPrimary(
   own: ReplicationStatus,
   peer: ClusterLink,
+  recorded: readonly Endpoint[],
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { results, failures } = await peer.discover('leader', signal);
+  peer.useRecorded(recorded);
+  // A secret that is meant for TLS must not be sent to an address from before TLS was enabled.
+  const needsTls = peer.endpoints.some(usesTls);
+  const others = without(recorded, peer.endpoints).filter((endpoint) => usesTls(endpoint) || !needsTls);
+  // The cluster may have left the other addresses, so a server that refuses the request there proves nothing.
+  const [{ results: named, failures }, { results: elsewhere }] = await Promise.all([
+    peer.discover('leader', signal),
+    peer.statusesAt(others, signal),
+  ]);
+  const results = [...named, ...elsewhere];
   const denied = failures.find(
     (failure) => causeOf(failure) === 'credentials' || /requires TLS|not use TLS/.test(failure.message),
   );
   if (denied !== undefined)
     throw refused(
       `the old primary may still be running: ${failureText(denied)}`,
-      `${STOP_IT}. If another server now has that address, name the other addresses with --primary`,
+      `${STOP_IT}. If another server now has that address, name the remaining addresses with --primary, and add --ignore-recorded`,
     );
   for (const { endpoint, status } of results) {
     const { cluster, replication } = status;
@@ -54,6 +65,10 @@ export async function requireNoPrimary(
   return results.some(
     ({ status }) => status.replication?.role === 'fenced' && status.cluster === own.following?.primary,
   );
+}
+
+function usesTls(endpoint: Endpoint): boolean {
+  return endpoint.startsWith('https:');
 }
 
 /** Resolves when the archive has not grown for `quietMs`. Throws `CommandFailure` if it keeps growing. */

@@ -90,8 +90,10 @@ function pace({ connections, replicas }: Primary, attempt: number, signal: Abort
 
 async function findPrimary(connections: Connections, signal: AbortSignal): Promise<Primary> {
   try {
-    const { reached, leader } = await surveyDistant(connections, signal);
-    const endpoints = [...new Set([...connections.endpoints, ...reached.map(({ endpoint }) => endpoint)])];
+    const { reached, unreached, leader } = await surveyDistant(connections, signal);
+    // A member that is down now may be the only one that runs when the standby is promoted.
+    const members = [...reached, ...unreached].map(({ endpoint }) => endpoint);
+    const endpoints = [...new Set([...connections.endpoints, ...members])];
     return { connections, endpoints, replicas: followersFirst(reached, leader) };
   } catch (error) {
     throw error instanceof CommandFailure ? peerFailure(error) : error;
