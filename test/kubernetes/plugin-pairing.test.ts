@@ -19,19 +19,25 @@ function addCluster(
   kubectl: StandInKubectl,
   name: string,
   source: string,
-  { secret = name, secretName = `${name}-peer` } = {},
+  {
+    secret = name,
+    secretUid = name,
+    secretName = `${name}-peer`,
+    moreEndpoints = [] as readonly string[],
+    status = name === 'east' ? { standby: { role: 'Primary' } } : {},
+  } = {},
 ): object {
   const standby = {
     access: {},
-    source: { endpoints: [`${source}.example.com:9379`], secretName },
+    source: { endpoints: [`${source}.example.com:9379`, ...moreEndpoints], secretName },
   };
   const cluster = {
     ...demo({ standby }, { name, uid: name }),
-    status: { tls: { secretName: 'certificate' }, ...(name === 'east' && { standby: { role: 'Primary' } }) },
+    status: { tls: { secretName: 'certificate' }, clusterId: name, ...status },
   };
   kubectl.answer(`${GET_CLUSTERS} ${name}`, cluster);
   kubectl.answer(`get secret ${name}-replication`, {
-    metadata: { uid: name },
+    metadata: { uid: secretUid },
     data: { secret: btoa(secret) },
   });
   return cluster;
@@ -42,8 +48,13 @@ function storingKubectl(t: TestContext): StandInKubectl {
   renameSync(kubectl.file('kubectl'), kubectl.file('reading-kubectl'));
   writeFileSync(kubectl.file('kubectl'), STORING_KUBECTL, { mode: 0o755 });
   kubectl.secret('certificate', 'ca.crt', 'authority');
-  kubectl.answer('get secret east-peer', '');
+  for (const name of ['east', 'west', 'north']) kubectl.answer(`get secret ${name}-peer`, '');
   return kubectl;
+}
+
+function storedSecret(kubectl: StandInKubectl, name: string): string {
+  const stored = readFileSync(kubectl.file(`answer get secret ${name}-peer`), 'utf8');
+  return atob((JSON.parse(stored) as { data: { secret: string } }).data.secret);
 }
 
 test('a primary keeps the credentials of its first standby until its source changes', async (t) => {
@@ -55,10 +66,7 @@ test('a primary keeps the credentials of its first standby until its source chan
   ]);
   const pair = async (peer: string): Promise<string> =>
     succeeded(await kubectl.run(`standby pair east --peer ${peer}`)).error;
-  const secretOf = (name: string): string => {
-    const stored = readFileSync(kubectl.file(`answer get secret ${name}-peer`), 'utf8');
-    return atob((JSON.parse(stored) as { data: { secret: string } }).data.secret);
-  };
+  const secretOf = (name: string): string => storedSecret(kubectl, name);
 
   await pair('west');
   const note = await pair('north');
@@ -72,6 +80,38 @@ test('a primary keeps the credentials of its first standby until its source chan
   addCluster(kubectl, 'east', 'north');
   await pair('north');
   assert.equal(secretOf('east'), 'north');
+});
+
+for (const [situation, east, north] of [
+  ['the primary has not reported its role', { status: {} }, {}],
+  ['the first standby has got another address', { moreEndpoints: ['west-2.example.com:9379'] }, {}],
+  ['both standbys use the same Secret for their access', {}, { secretUid: 'west' }],
+] as const) {
+  test(`a second standby does not replace the credentials of the first if ${situation}`, async (t) => {
+    const kubectl = storingKubectl(t);
+    kubectl.answer(GET_CLUSTERS, [
+      addCluster(kubectl, 'east', 'west'),
+      addCluster(kubectl, 'west', 'east'),
+      addCluster(kubectl, 'north', 'east', north),
+    ]);
+    succeeded(await kubectl.run('standby pair east --peer west'));
+    addCluster(kubectl, 'east', 'west', east);
+    succeeded(await kubectl.run('standby pair east --peer north'));
+    assert.deepEqual([storedSecret(kubectl, 'east'), storedSecret(kubectl, 'north')], ['west', 'east']);
+  });
+}
+
+test('a standby gets the new Secret of the cluster that it follows', async (t) => {
+  const kubectl = storingKubectl(t);
+  const status = { standby: { role: 'Standby', primary: 'east' } };
+  kubectl.answer(GET_CLUSTERS, [
+    addCluster(kubectl, 'east', 'west'),
+    addCluster(kubectl, 'west', 'east', { status }),
+  ]);
+  succeeded(await kubectl.run('standby pair east --peer west'));
+  addCluster(kubectl, 'east', 'west', { secret: 'recreated', secretUid: 'new' });
+  succeeded(await kubectl.run('standby pair east --peer west'));
+  assert.equal(storedSecret(kubectl, 'west'), 'recreated');
 });
 
 test('clusters in one namespace share a Secret only if they have the same source', async (t) => {

@@ -12,11 +12,15 @@ import { readSecret } from '../secrets.ts';
 
 /** The uid of the copied Secret. It identifies a cluster across rotations, and when it is seeded again. */
 const COPY_OF_ANNOTATION = 'paxoskv.dev/copy-of';
+/** The namespace and name of the copied cluster. Two clusters with different CAs can share one secret. */
+const CLUSTER_ANNOTATION = 'paxoskv.dev/source-cluster';
 /** The reader's `spec.standby.source.endpoints` at the time of the copy. */
 const ENDPOINTS_ANNOTATION = 'paxoskv.dev/source-endpoints';
 
 interface Copy {
   readonly reader: Site;
+  /** Whether the reader's status shows that it follows the copied cluster. */
+  readonly isFollowed: boolean;
   readonly name: string;
   readonly annotations: Readonly<Record<string, string>>;
   readonly data: object;
@@ -42,9 +46,9 @@ export const STANDBY_PAIR: Command = {
     const secrets: { cluster: string; name: string }[] = [];
     for (const copy of copies) {
       const { reader, name } = copy;
-      if (await isForOtherStandby(copy)) {
+      if (await isForOtherCluster(copy)) {
         invocation.output.note(
-          `The Secret ${name} of ${reader.title} was not changed, because it has the credentials of another standby. To replace them, delete that Secret and repeat the command.`,
+          `The Secret ${name} of ${reader.title} was not changed, because it has the credentials of another cluster. To replace them, delete that Secret and repeat the command.`,
         );
         continue;
       }
@@ -79,8 +83,14 @@ async function copyFor(reader: Site, { kubectl, cluster, title }: Site): Promise
     'ca.crt': await valueOf(ofTls, 'ca.crt'),
   };
   const { metadata } = await kubectl.json<Live>(['get', 'secret', ofAccess]);
-  const annotations = { [COPY_OF_ANNOTATION]: metadata.uid, [ENDPOINTS_ANNOTATION]: endpoints.join() };
-  return { reader, name, annotations, data };
+  const annotations = {
+    [COPY_OF_ANNOTATION]: metadata.uid,
+    [CLUSTER_ANNOTATION]: `${cluster.metadata.namespace}/${cluster.metadata.name}`,
+    [ENDPOINTS_ANNOTATION]: endpoints.join(),
+  };
+  const followed = reader.cluster.status.standby?.primary;
+  const isFollowed = followed !== undefined && followed === cluster.status.clusterId;
+  return { reader, isFollowed, name, annotations, data };
 }
 
 /** A copy has the credentials of one source, so only the readers of that source can share it. */
@@ -97,15 +107,17 @@ async function refuseSharedSecret(reader: Site, name: string, endpoints: readonl
     );
 }
 
-/** The specs do not always show which standby a primary reads. The one that was paired first then stays. */
-async function isForOtherStandby({ reader, name, annotations }: Copy): Promise<boolean> {
-  const { role = 'Standby' } = reader.cluster.status.standby ?? {};
-  if (role === 'Standby') return false;
+/**
+ * The specs do not always show which cluster is at the reader's endpoints. The one that was paired first
+ * therefore stays, until the reader follows another cluster or names none of the earlier endpoints.
+ */
+async function isForOtherCluster({ reader, isFollowed, name, annotations }: Copy): Promise<boolean> {
+  if (isFollowed) return false;
   const before = (await reader.kubectl.find<Live>('secret', name))?.metadata.annotations ?? {};
-  return (
-    before[ENDPOINTS_ANNOTATION] === annotations[ENDPOINTS_ANNOTATION] &&
-    before[COPY_OF_ANNOTATION] !== annotations[COPY_OF_ANNOTATION]
-  );
+  const endpoints = reader.cluster.spec.standby?.source?.endpoints ?? [];
+  const keepsEndpoint = before[ENDPOINTS_ANNOTATION]?.split(',').some((each) => endpoints.includes(each));
+  const differs = (key: string): boolean => before[key] !== undefined && before[key] !== annotations[key];
+  return keepsEndpoint === true && (differs(COPY_OF_ANNOTATION) || differs(CLUSTER_ANNOTATION));
 }
 
 /** The API server refuses to overwrite a value that somebody else has written. */
