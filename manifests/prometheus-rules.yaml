@@ -413,7 +413,7 @@ groups:
           description: The archiver cannot take a backup or delete old ones, and keeps retrying. Its log contains the error.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVBackupFailing.md
       - alert: PaxosKVLogArchiveBehind
-        expr: time() - (max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds) > 0) > 300
+        expr: time() - ((max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds) - max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_log_time_lead_seconds) or max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds)) > 0) > 300
         for: 5m
         labels:
           severity: warning

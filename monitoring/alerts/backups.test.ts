@@ -73,6 +73,22 @@ testAlerts('backups', [
     description: 'A restore would lack the writes of the last 5m 1s.',
   },
   {
+    name: 'PaxosKVLogArchiveBehind',
+    // The cluster's clock is ten minutes ahead.
+    series: [
+      { series: ofArchiver('log_time_lead_seconds'), well: 600 },
+      {
+        series: ofArchiver('restorable_to_timestamp_seconds'),
+        well: 0,
+        fault: { is: { secondsAhead: 299 } },
+        below: { is: { secondsAhead: 300 } },
+      },
+    ],
+    labels,
+    summary: 'shop/demo-archiver is behind in archiving the log',
+    description: 'A restore would lack the writes of the last 5m 1s.',
+  },
+  {
     name: 'PaxosKVArchiverDown',
     series: [{ series: UP, well: 1, fault: { is: 0 }, below: { is: undefined } }],
     labels: { namespace: 'shop', name: 'demo' },

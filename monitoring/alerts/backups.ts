@@ -9,6 +9,9 @@ const failures = (matcher: string): string =>
   `sum by (namespace, job, paxoskv_dev_cluster, task) (increase(paxoskv_archive_failures_total{${matcher}}[15m])) > 0`;
 
 const LAST_BACKUP = ofArchive('last_backup_timestamp_seconds');
+const RESTORABLE_TO = ofArchive('restorable_to_timestamp_seconds');
+/** The end of the archive by a wall clock. Archivers up to release 0.4.0 do not report the lead. */
+const ARCHIVED_UNTIL = `(${RESTORABLE_TO} - ${ofArchive('log_time_lead_seconds')} or ${RESTORABLE_TO})`;
 /**
  * Allows a large backup to be written and read back. Measured from the due time, so that it suits any
  * schedule.
@@ -51,7 +54,7 @@ export const BACKUP_ALERTS: readonly Alert[] = [
     name: 'PaxosKVLogArchiveBehind',
     severity: 'warning',
     for: '5m',
-    expr: `time() - (${ofArchive('restorable_to_timestamp_seconds')} > 0) > ${LOG_AGE_SECONDS_MAX}`,
+    expr: `time() - (${ARCHIVED_UNTIL} > 0) > ${LOG_AGE_SECONDS_MAX}`,
     summary: `${CLUSTER} is behind in archiving the log`,
     description: 'A restore would lack the writes of the last {{ $value | humanizeDuration }}.',
   },

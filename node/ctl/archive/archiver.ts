@@ -137,6 +137,11 @@ export class Archiver {
     };
   }
 
+  /** See `LogFollower.leadMs`. */
+  get leadMs(): number {
+    return this.#follower?.leadMs ?? 0;
+  }
+
   get #catalog(): Catalog {
     return this.#follower?.archive.known ?? { backups: [], log: [] };
   }

@@ -16,6 +16,7 @@ import {
   encodeLog,
   encodeManifest,
   type LogFile,
+  type LogNotes,
   logName,
   logSpanOf,
   slotText,
@@ -81,8 +82,8 @@ export class ClusterArchive {
   }
 
   /** Resolves with the size of the file. */
-  async writeLog(span: LogSpan, records: readonly Uint8Array[], digest?: string): Promise<number> {
-    const bytes = encodeLog(this.cluster, span, records, digest);
+  async writeLog(span: LogSpan, records: readonly Uint8Array[], notes?: LogNotes): Promise<number> {
+    const bytes = encodeLog(this.cluster, span, records, notes);
     await this.#destination.write(this.#log + logName(span), [bytes]);
     this.#change(({ backups, log }) => ({ backups, log: joined([...log, span]) }));
     return bytes.length;
@@ -93,7 +94,7 @@ export class ClusterArchive {
     return (await this.readLogFile(span))?.entries;
   }
 
-  /** Like `readLog`, but also returns the digest. */
+  /** Like `readLog`, but also returns the notes in its header. */
   async readLogFile(span: LogSpan): Promise<LogFile | undefined> {
     return await this.#read(this.#log + logName(span), async (chunks) => {
       try {

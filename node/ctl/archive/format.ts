@@ -18,10 +18,16 @@ const BACKUP_FILE = /^(\d{8}T\d{6}\.\d{3}Z-\d+)\.(?:backup|json)$/;
 /** The fastest level, because compression must keep up with the cluster. */
 const GZIP_LEVEL = 1;
 
-export interface LogFile {
-  readonly entries: Entry[];
+/** The optional fields in the header of a log file. */
+export interface LogNotes {
   /** The rolling digest at the file's last slot. Releases up to 0.3.0 neither write nor read it. */
-  readonly digest: string | undefined;
+  readonly digest?: string | undefined;
+  /** How far the file's time was ahead of the archiver's clock. Releases up to 0.4.0 do not write it. */
+  readonly leadMs?: number | undefined;
+}
+
+export interface LogFile extends LogNotes {
+  readonly entries: Entry[];
 }
 
 export function backupName(timeMs: number, slot: Slot): string {
@@ -74,9 +80,11 @@ export function encodeLog(
   cluster: string,
   span: LogSpan,
   records: readonly Uint8Array[],
-  digest?: string,
+  notes: LogNotes = {},
 ): Buffer {
-  const header = Buffer.from(`${JSON.stringify({ format: FORMAT, cluster, name: logName(span), digest })}\n`);
+  const header = Buffer.from(
+    `${JSON.stringify({ format: FORMAT, cluster, name: logName(span), ...notes })}\n`,
+  );
   return gzipSync(Buffer.concat([header, ...records]), { level: GZIP_LEVEL });
 }
 
@@ -89,10 +97,14 @@ export function decodeLog(cluster: string, span: LogSpan, file: Buffer): LogFile
     throw new Corruption((cause as Error).message, { cause });
   }
   const headerBytes = bytes.indexOf('\n') + 1;
-  const { digest } = checkedHeader(cluster, logName(span), bytes.subarray(0, headerBytes));
+  const { digest, leadMs } = checkedHeader(cluster, logName(span), bytes.subarray(0, headerBytes));
   const entries = decodeEntries(bytes.subarray(headerBytes), span.first);
   if (span.first + entries.length !== span.last + 1) throw new Corruption(`it has ${entries.length} entries`);
-  return { entries, digest: typeof digest === 'string' ? digest : undefined };
+  return {
+    entries,
+    digest: typeof digest === 'string' ? digest : undefined,
+    leadMs: typeof leadMs === 'number' ? leadMs : undefined,
+  };
 }
 
 function checkedHeader(cluster: string, name: string, bytes: Buffer): Record<string, unknown> {

@@ -52,6 +52,9 @@ export class LogFollower {
   #bytes = 0;
   /** The rolling digest at the end of the span, if the replica knew it. */
   #digest: string | undefined;
+  /** How far the cluster's log time was ahead of this machine's clock at the last read. */
+  #leadMs: number | undefined;
+  #writtenLeadMs = 0;
   #hasNews = false;
   #written: LogSpan | undefined;
   #hasReadBack = false;
@@ -71,6 +74,11 @@ export class LogFollower {
    */
   get hasReadBack(): boolean {
     return this.#hasReadBack;
+  }
+
+  /** How far the time of the last file that this process wrote was ahead of this machine's clock. */
+  get leadMs(): number {
+    return this.#writtenLeadMs;
   }
 
   get isFull(): boolean {
@@ -107,7 +115,11 @@ export class LogFollower {
     if (span === undefined || !this.#hasNews) return;
     // Do not add files while reading back fails, because they could not be restored.
     await this.#readBack();
-    const bytes = await this.archive.writeLog(span, this.#records, this.#digest);
+    const bytes = await this.archive.writeLog(span, this.#records, {
+      digest: this.#digest,
+      leadMs: this.#leadMs,
+    });
+    this.#writtenLeadMs = this.#leadMs ?? 0;
     this.#written = span;
     this.#beginAfter(span.last, span.timeMs);
     if (before?.first === span.first && before.timeMs < span.timeMs) this.#events.superseded(before);
@@ -124,8 +136,10 @@ export class LogFollower {
     try {
       const span = this.#span ?? this.#beginAfter((await replica.end()).last, 0);
       if (isNew) await this.#requireSameHistory(replica);
+      const clockMs = Date.now();
       const piece = await replica.read(span.last + 1);
       if (piece === undefined) return 'trimmed';
+      if (piece.end !== undefined) this.#leadMs = Math.ceil(piece.end.timeMs - clockMs);
       await this.#recorder.update(replica, span.last, piece);
       const isAtEnd = this.#add(span, piece);
       this.#source = replica;

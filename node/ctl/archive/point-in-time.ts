@@ -18,6 +18,9 @@ import { hasBackup, listArchives, type ListedArchive, windowsText } from './list
 import { stampOf } from '../../src/codec/entry-records.ts';
 import type { RestoreTarget } from './restore-target.ts';
 
+/** A smaller difference between the clocks may be only the delay of the archiver's request. */
+const LEAD_MS_NOTABLE = 5_000;
+
 export interface PastState {
   readonly state: ReplicaState;
   readonly cluster: string;
@@ -61,12 +64,29 @@ async function readState(
     if (target.backup !== undefined) return { ...past, time: backup.time };
     await replay(listed, backup, past, target.timeMs ?? Infinity, progress);
     if (omissions.hasStopped) return { ...past, time: timeText(state.applier.stampMs) };
+    if (target.timeMs !== undefined) await warnOfWrongClock(listed, target.timeMs, warn);
     return { ...past, time: timeText(target.timeMs ?? reachOf(catalog, backup).timeMs) };
   }
   throw new CommandFailure(
     EXIT.no,
     'every backup from which that time could be restored is damaged or missing',
     'choose another time: paxosctl archive list shows the backups',
+  );
+}
+
+/** People take the time of an incident from a wall clock, but the archive is ordered by log time. */
+async function warnOfWrongClock(
+  { archive, catalog }: ListedArchive,
+  timeMs: number,
+  warn: Warn,
+): Promise<void> {
+  const span = catalog.log.find((each) => each.timeMs >= timeMs);
+  const { leadMs = 0 } = (span && (await archive.readLogFile(span))) ?? {};
+  if (Math.abs(leadMs) <= LEAD_MS_NOTABLE) return;
+  const [direction, effect] = leadMs > 0 ? ['ahead of', 'lack earlier'] : ['behind', 'contain later'];
+  warn(
+    `at ${timeText(timeMs)}, the cluster's clock was ${Math.round(Math.abs(leadMs) / 1_000)} s ${direction} the archiver's, so the result may ${effect} writes. ` +
+      `If you mean that time by the archiver's clock, pass --time ${timeText(timeMs + leadMs)}`,
   );
 }
 

@@ -1,6 +1,7 @@
 /** How restore and recover treat the data of a cluster that has taken part in replication. */
 import { isInProgress } from '../../lib/admin-api/replication.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
+import { completeThroughMsOf } from '../../src/replication/lag.ts';
 import { recoveredState } from '../../src/replication/seeds.ts';
 import type { ReplicationState, SavedReplication } from '../../src/replication/state.ts';
 import { timeText } from '../archive/catalog.ts';
@@ -22,8 +23,13 @@ export function stateAfterRecovery(
   const recovered = recoveredState(mayHaveGiven ? { ...state, role: 'giving' } : state);
   if (droppedAtMs === undefined || recovered === undefined || recovered.following === null) return recovered;
   const completeThroughMs = Math.min(recovered.following.completeThroughMs, droppedAtMs);
+  const { currentAt } = recovered;
+  const lostMs = recovered.following.completeThroughMs - completeThroughMs;
   return {
     ...recovered,
+    ...(currentAt && {
+      currentAt: { logTimeMs: currentAt.logTimeMs - lostMs, clockMs: currentAt.clockMs - lostMs },
+    }),
     following: { ...recovered.following, completeThroughMs },
     problem: { cause: 'digest', detail: DROPPED },
   };
@@ -68,6 +74,6 @@ export function stalenessNotes(state: ReplicationState | undefined): string[] {
   return [
     following === null
       ? 'The data comes from a cluster that was no longer the primary. Its successor may have newer writes.'
-      : `The data comes from a standby of cluster ${following.primary}, and has every write that was acknowledged before ${timeText(following.completeThroughMs)}.`,
+      : `The data comes from a standby of cluster ${following.primary}, and has every write that was acknowledged before ${timeText(completeThroughMsOf(state, following))}.`,
   ];
 }

@@ -27,7 +27,7 @@ function bucket() {
     const records = Array.from({ length: last - first + 1 }, (_, index) =>
       entryRecord({ slot: first + index, ballot: { round: 1, replica: 1 }, value: { kind: 'noop' } }),
     );
-    files.set(logName(span), damaged ?? encodeLog(PRIMARY, span, records, `digest at ${last}`));
+    files.set(logName(span), damaged ?? encodeLog(PRIMARY, span, records, { digest: `digest at ${last}` }));
   };
   const digestAtEnd = async (slot: number, checksum: number | null = null): Promise<string | undefined> => {
     const start = {

@@ -7,7 +7,8 @@ import { ClusterArchive, type Warn } from '../archive/cluster-archive.ts';
 import type { Destination } from '../archive/destination.ts';
 import { inOrder } from '../archive/in-order.ts';
 import { CannotFollow, otherHistory, RESEED } from './cannot-follow.ts';
-import type { Excerpt } from '../../src/replication/excerpts.ts';
+import type { TimeReading } from './current-at.ts';
+import type { TimedExcerpt } from './log-source.ts';
 
 /** A listing begins this many files before the standby's position, because two archivers' files overlap. */
 const FILES_BEHIND = 4;
@@ -23,6 +24,8 @@ export class ArchivedLog {
   #searched: Slot | undefined;
   /** The last slot that was read. A standby at any other slot is compared with the archive first. */
   #reached: Slot | undefined;
+  /** The time of the last file that was read. */
+  #reachedMs = 0;
 
   constructor(destination: Destination, primary: string, warn: Warn) {
     this.archive = new ClusterArchive(destination, primary, warn);
@@ -30,14 +33,13 @@ export class ArchivedLog {
   }
 
   /** A `LogSource` that ends with the newest file. */
-  async *read(start: FollowingStatus): AsyncGenerator<Excerpt, void> {
+  async *read(start: FollowingStatus): AsyncGenerator<TimedExcerpt, void> {
     const { primary } = start;
     const listed = await this.filesAround(start.slot);
     const primarySlot = joined(listed).at(-1)?.last ?? 0;
     const files = listed.filter(
       ({ last, timeMs }) =>
-        last > start.slot ||
-        (last === start.slot && (this.#reached !== last || timeMs > start.completeThroughMs)),
+        last > start.slot || (last === start.slot && (this.#reached !== last || timeMs > this.#reachedMs)),
     );
     let through = start.slot;
     for await (const [span, file] of inOrder(
@@ -47,13 +49,15 @@ export class ArchivedLog {
       if (span.first > through + 1) break;
       // A file of another archiver may have the same slots.
       if (file === undefined || span.last < through) continue;
-      const { entries, digest } = file;
+      const { entries, digest, leadMs } = file;
       const known = entries[start.slot - span.first];
       if (known !== undefined && start.checksum !== null && entryChecksum(known) !== start.checksum)
         throw otherHistory(this.url, start.slot);
       through = span.last;
       this.#reached = through;
-      yield { primary, entries, through, digest, completeThroughMs: span.timeMs, primarySlot };
+      this.#reachedMs = span.timeMs;
+      const reading = readingOf(span.timeMs, leadMs);
+      yield { primary, entries, through, digest, completeThroughMs: span.timeMs, reading, primarySlot };
     }
     if (through < primarySlot)
       throw new CannotFollow(
@@ -93,4 +97,13 @@ export class ArchivedLog {
     this.#listed = { firsts, last: joined(files).at(-1)?.last ?? 0 };
     return files;
   }
+}
+
+/**
+ * Nobody answers at an archive, so the age of a file can only be measured with wall clocks: those of the
+ * archiver and of this process. Both are right again as soon as they are corrected, unlike a log time.
+ */
+function readingOf(logTimeMs: number, leadMs = 0): TimeReading {
+  const ageMs = Math.max(0, Date.now() - (logTimeMs - leadMs));
+  return { logTimeMs, atMs: performance.now() - ageMs };
 }

@@ -14,7 +14,7 @@ import type { FaultLog } from './fault-log.ts';
 import { PrimaryLog } from './primary-log.ts';
 import { NotReplayed, type Replay, replay } from './replay.ts';
 import type { ReplicationClient } from './replication-client.ts';
-import type { Excerpt, LogSource } from '../../src/replication/excerpts.ts';
+import type { LogSource, TimedExcerpt } from './log-source.ts';
 
 /** A shorter failure, such as an election, is not reported as a problem. */
 const GRACE_MS = 3_000;
@@ -133,7 +133,7 @@ export class Following {
     return this.#isFallingBack || !this.#isDirect;
   }
 
-  async *#whileNeeded(archived: AsyncIterable<Excerpt>): AsyncGenerator<Excerpt, void> {
+  async *#whileNeeded(archived: AsyncIterable<TimedExcerpt>): AsyncGenerator<TimedExcerpt, void> {
     for await (const excerpt of archived) {
       if (!this.#needsArchive) return;
       yield excerpt;

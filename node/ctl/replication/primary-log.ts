@@ -1,6 +1,11 @@
 /** Reads the log of a primary from its admin ports. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { RETAIN_HEADER, STANDBY_HEADER, WAIT_HEADER } from '../../lib/admin-api/log-headers.ts';
+import {
+  RETAIN_HEADER,
+  STANDBY_HEADER,
+  WAIT_HEADER,
+  WAITED_HEADER,
+} from '../../lib/admin-api/log-headers.ts';
 import type { FollowingStatus } from '../../lib/admin-api/replication.ts';
 import { ResponseFields } from '../../lib/admin-api/response-fields.ts';
 import { entryChecksum } from '../../src/codec/wal-record.ts';
@@ -8,7 +13,8 @@ import type { Slot } from '../../src/paxos/ballot.ts';
 import { type LogPiece, logPieceOf } from '../archive/replica-reader.ts';
 import { CannotFollow, otherHistory, RESEED } from './cannot-follow.ts';
 import { type Answer, type ClusterLink, jsonOf } from './cluster-link.ts';
-import type { Excerpt } from '../../src/replication/excerpts.ts';
+import { NEVER } from './current-at.ts';
+import type { TimedExcerpt } from './log-source.ts';
 
 /** How often the standby of an idle primary learns that it is still current. */
 const HEARTBEAT_MS = 250;
@@ -21,7 +27,10 @@ const DIGEST_POLL_MS = 1_000;
 const SHORT_LOG_MS = 2_000;
 
 type Position = Pick<FollowingStatus, 'primary' | 'slot' | 'checksum'>;
-type Piece = LogPiece & Pick<Answer, 'endpoint' | 'connection'>;
+interface Piece extends LogPiece, Pick<Answer, 'endpoint' | 'connection'> {
+  /** The time in `end` was read no earlier than this, by the monotonic clock of this process. */
+  readonly readAtMs: number;
+}
 
 export class PrimaryLog {
   readonly #link: ClusterLink;
@@ -36,13 +45,14 @@ export class PrimaryLog {
   }
 
   /** A `LogSource` that ends only by failing. */
-  async *read(start: FollowingStatus, signal: AbortSignal): AsyncGenerator<Excerpt, void> {
+  async *read(start: FollowingStatus, signal: AbortSignal): AsyncGenerator<TimedExcerpt, void> {
     const { primary } = start;
     // Any new connection may lead to a primary that has restarted with older disks.
     const verified = new WeakSet<object>();
     let position: Position = start;
     let heartbeatAtMs = 0;
     let digestAtMs = 0;
+    let reading = NEVER;
     for (let waitMs = 0; ; waitMs = HEARTBEAT_MS) {
       const beganMs = performance.now();
       const replayed = this.#replayed();
@@ -53,6 +63,7 @@ export class PrimaryLog {
         await this.#requireSameHistory(position, start, piece, signal);
         verified.add(connection);
       }
+      if (end !== undefined) reading = { logTimeMs: Math.floor(end.timeMs), atMs: piece.readAtMs };
       const last = entries.at(-1);
       if (last !== undefined) position = { primary, slot: last.slot, checksum: entryChecksum(last) };
       const through = position.slot;
@@ -71,6 +82,7 @@ export class PrimaryLog {
           through,
           digest,
           completeThroughMs,
+          reading,
           primarySlot: Math.max(through, end?.last ?? 0),
         };
       }
@@ -81,6 +93,7 @@ export class PrimaryLog {
 
   async #readFrom(primary: string, from: Slot, waitMs: number, signal: AbortSignal): Promise<Piece> {
     const retained = Math.min(from, this.#replayed()?.slot ?? from);
+    const sentAtMs = performance.now();
     return await this.#link.ask({
       path: `/v1/log/entries?from=${from}`,
       headers: {
@@ -91,8 +104,11 @@ export class PrimaryLog {
       signal,
       parse: (answer) => {
         const piece = pieceOf(answer, primary, from);
-        if (piece !== undefined)
-          return { ...piece, endpoint: answer.endpoint, connection: answer.connection };
+        const { endpoint, connection, headers } = answer;
+        // Releases up to 0.4.0 do not say how long they have waited.
+        const waitedMs = Number(headers[WAITED_HEADER] ?? waitMs);
+        const readAtMs = Math.min(performance.now(), sentAtMs + waitedMs);
+        if (piece !== undefined) return { ...piece, endpoint, connection, readAtMs };
         throw new CannotFollow(
           'gap',
           `the primary has removed slot ${from} from its log before the standby read it`,

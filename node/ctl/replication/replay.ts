@@ -4,7 +4,8 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected } from '../../lib/cli/failure.ts';
 import { failureText } from './cannot-follow.ts';
 import type { ReplicationClient } from './replication-client.ts';
-import { type LogSource, runsOf } from '../../src/replication/excerpts.ts';
+import type { LogSource } from './log-source.ts';
+import { runsOf } from '../../src/replication/excerpts.ts';
 
 /** The standby did not replay a run, so another source would not help. */
 export class NotReplayed extends CommandFailure {}
@@ -43,8 +44,9 @@ export async function replay(
       const ahead = excerpts.next();
       // Prevents Node.js from reporting an early rejection as unhandled.
       void Promise.allSettled([ahead]);
-      for (const run of runsOf(read.value, replayed, isBrief)) {
-        const { refusal, status } = await standby.follow(cluster, run).catch(notReplayed);
+      const { reading, ...excerpt } = read.value;
+      for (const run of runsOf(excerpt, replayed, isBrief)) {
+        const { refusal, status } = await standby.follow(cluster, run, reading).catch(notReplayed);
         const { following, problem } = status;
         if (following?.primary !== start.primary) return;
         // A run is also refused if another replicator was faster.

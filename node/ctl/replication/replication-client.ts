@@ -8,8 +8,10 @@ import type {
   StepOutcome,
 } from '../../lib/admin-api/replication.ts';
 import { refused } from '../../lib/cli/failure.ts';
+import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { CannotFollow } from './cannot-follow.ts';
 import { type Answer, type ClusterLink, jsonOf } from './cluster-link.ts';
+import { currentAtOf, type TimeReading } from './current-at.ts';
 import type { Patience } from './hedging.ts';
 
 /** A run may contain long commands, and each repetition adds it to the standby's log again. */
@@ -34,6 +36,7 @@ export class ReplicationClient {
   readonly link: ClusterLink;
   readonly #signal: AbortSignal;
   #latest: ReplicationStatus | undefined;
+  #latestAtMs = 0;
 
   constructor(link: ClusterLink, signal: AbortSignal) {
     this.link = link;
@@ -56,8 +59,9 @@ export class ReplicationClient {
       requireWanted(answer, status.cluster, isWanted);
       return status;
     };
-    this.#latest = await this.link.ask({ path: '/v1/replication', signal: this.#signal, parse, ...patience });
-    return this.#latest;
+    const status = await this.link.ask({ path: '/v1/replication', signal: this.#signal, parse, ...patience });
+    this.#note(status);
+    return status;
   }
 
   /** Asks every endpoint, and passes on each status as soon as it arrives. Failures are ignored. */
@@ -98,8 +102,20 @@ export class ReplicationClient {
     return await this.#post('steps', 'application/json', JSON.stringify({ cluster, ...step }));
   }
 
-  async follow(cluster: string, { records, ...fields }: FollowedRun): Promise<StepOutcome> {
+  /** `reading` relates the primary's log time to the clock of this process. */
+  async follow(
+    cluster: string,
+    { records, ...fields }: Omit<FollowedRun, 'currentAt'>,
+    reading: TimeReading,
+  ): Promise<StepOutcome> {
     const query = new URLSearchParams({ cluster });
+    const latest = this.#latest;
+    if (latest !== undefined && latest.version >= SINCE.standbyTimes) {
+      const own = { logTimeMs: latest.timeMs, atMs: this.#latestAtMs };
+      const { logTimeMs, clockMs } = currentAtOf(fields.completeThroughMs, reading, own);
+      query.set('currentLogTimeMs', String(logTimeMs));
+      query.set('currentClockMs', String(clockMs));
+    }
     for (const [name, value] of Object.entries(fields))
       if (value !== undefined) query.set(name, String(value));
     return await this.#post(`entries?${query.toString()}`, 'application/octet-stream', records, RUN_PATIENCE);
@@ -120,8 +136,13 @@ export class ReplicationClient {
       parse: (answer) => jsonOf(answer, parseStepOutcome),
       ...patience,
     });
-    this.#latest = outcome.status;
+    this.#note(outcome.status);
     return outcome;
+  }
+
+  #note(status: ReplicationStatus): void {
+    this.#latest = status;
+    this.#latestAtMs = performance.now();
   }
 }
 

@@ -13,8 +13,6 @@ import type { ClusterLink } from './cluster-link.ts';
 
 const STOP_IT = 'stop all of its replicas first, or use paxosctl switchover, which loses nothing';
 const ARCHIVE_POLL_MS = 500;
-/** This is longer than any interval of an archiver, so an older archive need not be watched. */
-const ABANDONED_MS = 15 * 60_000;
 /** An archiver writes what it has buffered even after its cluster has stopped. */
 const LATE_FILES_MAX = 2;
 
@@ -71,7 +69,10 @@ function usesTls(endpoint: Endpoint): boolean {
   return endpoint.startsWith('https:');
 }
 
-/** Resolves when the archive has not grown for `quietMs`. Throws `CommandFailure` if it keeps growing. */
+/**
+ * Resolves when the archive has not grown for `quietMs`. Throws `CommandFailure` if it keeps growing.
+ * The times of its files are only compared with each other, because the standby has another clock.
+ */
 export async function requireQuietArchive(
   own: ReplicationStatus,
   log: ArchivedLog,
@@ -81,7 +82,6 @@ export async function requireQuietArchive(
   const readEndMs = async (): Promise<number> =>
     joined(await log.filesAround(own.following?.slot ?? 0)).at(-1)?.timeMs ?? 0;
   let endMs = await readEndMs();
-  if (own.timeMs - endMs > ABANDONED_MS) return;
   let files = 0;
   for (let sinceMs = performance.now(); performance.now() - sinceMs < quietMs;) {
     await pause(ARCHIVE_POLL_MS, undefined, { signal });
@@ -90,7 +90,7 @@ export async function requireQuietArchive(
     endMs = nextMs;
     sinceMs = performance.now();
     files += 1;
-    if (endMs > own.timeMs || files > LATE_FILES_MAX)
+    if (files > LATE_FILES_MAX)
       throw refused(
         `the primary is still running: its archive has just advanced to ${timeText(endMs)}`,
         STOP_IT,

@@ -141,7 +141,7 @@ export class Switchover {
     const deadlineMs = performance.now() + FOLLOWING_MS;
     while (performance.now() < deadlineMs && !signal.aborted) {
       await attempt(pause(2 * SWITCHOVER_POLL_MS, undefined, { signal }).then(() => source.status()));
-      if ((source.latest?.following?.completeThroughMs ?? 0) > sinceMs) return true;
+      if ((source.latest?.following?.completeThroughMs ?? sinceMs) !== sinceMs) return true;
     }
     return false;
   }

@@ -115,6 +115,7 @@ async function copy(primary: Primary, endpoint: Endpoint, target: SeedTarget): P
   const { connections } = primary;
   const ended = new AbortController();
   const signal = AbortSignal.any([target.signal, ended.signal]);
+  const clockMs = Date.now();
   const end = await connections.send('admin', endpoint, { path: '/v1/log/entries', signal });
   if (end.status !== 200) throw new Refusal(endpoint, problemOf(end.status, end.body));
   // Without a quorum, this replica may not know of the split yet.
@@ -135,6 +136,7 @@ async function copy(primary: Primary, endpoint: Endpoint, target: SeedTarget): P
     chunks: chunksOf(response, endpoint, connections.transferSilenceMs),
     estimatedBytes: Number(response.headers['paxoskv-estimated-bytes']),
     completeThroughMs: Math.floor(Number((isCurrent ? end : response).headers['paxoskv-time'])),
+    clockMs: isCurrent ? clockMs : undefined,
     peerEndpoints: primary.endpoints,
   };
   try {

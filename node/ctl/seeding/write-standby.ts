@@ -34,6 +34,8 @@ export interface SeedSource {
   readonly estimatedBytes: number;
   /** The backup has every write that was acknowledged before this time, if it is that of a primary. */
   readonly completeThroughMs: number;
+  /** The same moment by the clock of this machine, if that is known. */
+  readonly clockMs?: number | undefined;
   readonly peerEndpoints: readonly string[];
 }
 
@@ -54,13 +56,13 @@ export interface Seeded extends Pick<SeedTarget, 'shard'> {
  * if the backup is damaged or incomplete.
  */
 export async function writeStandby(source: SeedSource, target: SeedTarget): Promise<Seeded> {
-  const { name, estimatedBytes, completeThroughMs, peerEndpoints } = source;
+  const { name, estimatedBytes, completeThroughMs, clockMs, peerEndpoints } = source;
   const { cluster, shard, directories, members, progress, signal } = target;
   for (const directory of directories) beginRestore(directory);
   requireDiskSpace(estimatedBytes, directories);
   const rewriter = new SnapshotRewriter((header) => {
     const configuration = standbyConfiguration(header, members);
-    const seed = { cluster, configuration, peerEndpoints, completeThroughMs };
+    const seed = { cluster, configuration, peerEndpoints, completeThroughMs, clockMs };
     return standbyHeader(header, shard === undefined ? seed : { ...seed, shard });
   });
   let replicas: SeedFiles[] | undefined;

@@ -15,3 +15,5 @@ export const STANDBY_HEADER = 'paxoskv-standby';
 
 /** In a response: the rolling digest after the last entry, or before `from` if there are no entries. */
 export const DIGEST_HEADER = 'paxoskv-digest';
+/** In a response: how many milliseconds the request waited before `PaxosKV-Time` was read. */
+export const WAITED_HEADER = 'paxoskv-waited-ms';

@@ -93,7 +93,7 @@ export interface FollowingStatus {
   readonly primarySlot: number;
   /** The standby has every write that was acknowledged before this time. */
   readonly completeThroughMs: number;
-  /** The time since `completeThroughMs`. */
+  /** The time that has passed since that moment. */
   readonly lagMs: number;
 }
 
@@ -150,13 +150,26 @@ export type ReplicationStep =
     }
   | { readonly step: 'abort'; readonly number: number; readonly reason: string }
   | { readonly step: 'give'; readonly number: number; readonly to: string }
-  | { readonly step: 'take'; readonly number: number }
+  | {
+      readonly step: 'take';
+      readonly number: number;
+      /** A log time that the primary has reached. The standby's own log time continues from there. */
+      readonly primaryTimeMs?: number | undefined;
+    }
   | { readonly step: 'decline'; readonly number: number }
   | { readonly step: 'drop'; readonly number: number; readonly to: string; readonly receipt: string }
   | { readonly step: 'reclaim'; readonly number: number; readonly to: string; readonly reason: string }
   | { readonly step: 'promote'; readonly term: Term }
   | { readonly step: 'fence'; readonly lineage: string; readonly promotions: number }
   | { readonly step: 'report'; readonly term: Term; readonly problem: ReplicationProblem | null };
+
+/** A moment at which a standby had every acknowledged write, without reference to the primary's clock. */
+export interface CurrentAt {
+  /** The standby's own log time, which measures the lag. */
+  readonly logTimeMs: number;
+  /** The wall clock of the replicator, which is right even if a log time has run ahead. */
+  readonly clockMs: number;
+}
 
 /**
  * Consecutive chosen entries of the primary. A run without entries only shows that the standby is current.
@@ -172,6 +185,8 @@ export interface FollowedRun {
   readonly digest: string | undefined;
   /** Every write that was acknowledged before this time is in a slot up to `through`. 0 if it is unknown. */
   readonly completeThroughMs: number;
+  /** The moment of `completeThroughMs`, which is a log time of the primary, if the replicator knows it. */
+  readonly currentAt?: CurrentAt | undefined;
   /** The newest slot that the primary is known to have. */
   readonly primarySlot: number;
 }

@@ -95,11 +95,12 @@ export abstract class Mover {
     });
   }
 
-  #copy({ following, term }: ReplicationStatus, source: Group, done: () => void): void {
+  #copy({ following, term, timeMs }: ReplicationStatus, source: Group, done: () => void): void {
     if (following === null) return done();
     const random = this.#random;
     // A replicator reads ahead while it posts, so its runs can arrive out of order.
     const from = following.slot + (!this.#world.isCalm && random.chance(0.05) ? 2 : 1);
+    const currentAt = { logTimeMs: timeMs, clockMs: this.#group.machines[0]?.clock.wallMs() ?? 0 };
     this.#link.readLog(source, from, (page) => {
       if (page === undefined) return done();
       if (page.entries === undefined) {
@@ -118,6 +119,7 @@ export abstract class Mover {
         through,
         digest: random.chance(0.9) ? source.digests.get(through) : undefined,
         completeThroughMs: through >= page.slot ? page.timeMs : 0,
+        currentAt: through >= page.slot ? currentAt : undefined,
         primarySlot: page.slot,
       };
       this.#link.follow(this.#group, run, done);

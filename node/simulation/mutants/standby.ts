@@ -224,16 +224,30 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
   {
     name: 'take lets log time go back',
     file: STEP_APPLIER,
-    replace: 'log.stampMs = Math.max(log.stampMs, frozenAtMs, before.following?.position.stampMs ?? 0);',
+    replace: 'log.stampMs = Math.max(log.stampMs, frozenAtMs, primaryTimeMs(before, step, log.version));',
     by: '',
     why: 'a write runs at an earlier time than its predecessor',
   },
   {
     name: 'give ignores the clocks',
     file: 'src/replication-plan/readiness.ts',
-    replace: '  const differenceMs =',
-    by: '  if (following.verifiedSlot === following.slot) return undefined;\n  const differenceMs =',
+    replace: '  const aheadMs =',
+    by: '  if (following.verifiedSlot === following.slot) return undefined;\n  const aheadMs =',
     why: 'a primary whose clock is ahead ends locks early',
+  },
+  {
+    name: 'give refuses a standby that is behind',
+    file: 'src/replication-plan/readiness.ts',
+    replace: 'status.target !== null && -aheadMs',
+    by: '-aheadMs',
+    why: 'no switchover succeeds for hours after the clocks of the primary were ahead',
+  },
+  {
+    name: 'lag compares log times',
+    file: 'src/replication/lag.ts',
+    replace: 'currentAt?.logTimeMs ?? following.completeThroughMs',
+    by: 'following.completeThroughMs',
+    why: 'a standby that receives nothing reports no lag after the clocks of the primary were ahead',
   },
   {
     name: 'promotion reuses revisions',
@@ -245,7 +259,7 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
   {
     name: 'promotion reports its own time',
     file: TRANSITIONS,
-    replace: 'state.following?.completeThroughMs ?? end.frozenAtMs',
+    replace: 'state.following === null ? end.frozenAtMs : completeThroughMsOf(state, state.following)',
     by: 'end.position.stampMs',
     why: 'writes before the reported time are lost',
   },

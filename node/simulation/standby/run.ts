@@ -3,6 +3,7 @@
  * directly follow a step of a switchover.
  */
 import { isInProgress } from '../../lib/admin-api/replication.ts';
+import { Violation } from '../checkers/violation.ts';
 import { AdminLink } from '../groups/admin-link.ts';
 import { Faults } from '../groups/faults.ts';
 import type { Group } from '../groups/group.ts';
@@ -16,6 +17,10 @@ import { SwitchoverMover } from './switchover-mover.ts';
 import { drawStandbyRunOptions, type StandbyWorld } from './world.ts';
 
 const FAULTS_MS = 400;
+const CLOCK_ACCIDENT_SHARE = 0.15;
+const ACCIDENT_AHEAD_MS = 600_000;
+/** Long enough for a leader to learn the clocks of its peers, and for the movers' requests to arrive. */
+const ACCIDENT_STAGE_MS = 100;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runStandbySeed(seed: number, readable?: (line: string) => void): CountedResult {
@@ -25,6 +30,7 @@ export function runStandbySeed(seed: number, readable?: (line: string) => void):
     run.injectFaults();
     run.recover();
     run.checkOutcome();
+    if (random.fork('accident').chance(CLOCK_ACCIDENT_SHARE)) run.surviveClockAccident();
   });
   return { seed, ...result };
 }
@@ -37,6 +43,7 @@ class StandbyRun {
   readonly #workload: Workload;
   readonly #faults: Faults;
   readonly #administrator: Administrator;
+  readonly #movers: SwitchoverMover[] = [];
 
   constructor(random: Random, world: StandbyWorld) {
     const groups = new Lineage(random.fork('groups'), world);
@@ -48,16 +55,16 @@ class StandbyRun {
     this.#faults = new Faults(random.fork('faults'), world, groups);
     this.#administrator = new Administrator(random.fork('administrator'), world, groups, this.#link);
     groups.onChange = (group) => this.#disturb(group);
-    groups.onAdded = (group) => {
-      for (let number = 1; number <= world.options.moversPerGroup; number += 1)
-        new SwitchoverMover(
-          group,
-          random.fork(`mover ${number} of ${group.name}`),
-          world,
-          groups,
-          this.#link,
-        ).start();
-    };
+    groups.onAdded = (group) => this.#startMovers(group);
+  }
+
+  #startMovers(group: Group): void {
+    for (let number = 1; number <= this.#world.options.moversPerGroup; number += 1) {
+      const random = this.#random.fork(`mover ${number} of ${group.name}`);
+      const mover = new SwitchoverMover(group, random, this.#world, this.#groups, this.#link);
+      this.#movers.push(mover);
+      mover.start();
+    }
   }
 
   injectFaults(): void {
@@ -75,15 +82,10 @@ class StandbyRun {
 
   /** Once the faults have ended, a switchover must succeed. */
   recover(): void {
-    const groups = this.#groups;
     this.#world.trace.event('the faults end');
     this.#world.isCalm = true;
     this.#faults.end();
-    const wanted = groups.handovers + 1;
-    this.#administrator.handoversWanted = wanted;
-    eventually(this.#world, () =>
-      groups.handovers >= wanted ? undefined : this.#groups.stuck('no switchover succeeds'),
-    );
+    this.#switchOver(1);
     this.#workload.stop();
     eventually(this.#world, () => this.#unsettled() ?? this.#workload.drain());
   }
@@ -101,6 +103,43 @@ class StandbyRun {
     for (const group of groups.running)
       for (const { replica } of group.machines)
         if (replica !== undefined) groups.checker.checkContents(group, replica, 'the end');
+  }
+
+  /** The primary's clocks are far ahead for a moment, which leaves its log time ahead for the rest of the run. */
+  surviveClockAccident(): void {
+    const { time, trace, count } = this.#world;
+    const groups = this.#groups;
+    const wait = (): void => time.runUntil(time.now + ACCIDENT_STAGE_MS);
+    const machines = groups.primary?.machines ?? [];
+    count('clock accident');
+    trace.event('the clocks of the primary are ahead for a moment');
+    for (const byMs of [ACCIDENT_AHEAD_MS, -ACCIDENT_AHEAD_MS]) {
+      for (const { clock } of machines) clock.jump(byMs);
+      wait();
+    }
+    for (const mover of this.#movers.splice(0)) mover.stop();
+    wait();
+    wait();
+    for (const group of groups.running) {
+      for (const { replica } of group.machines) {
+        const lagMs = replica?.replication.status()?.following?.lagMs ?? Infinity;
+        if (lagMs < ACCIDENT_STAGE_MS / 2)
+          throw new Violation(
+            `LagIsVisible: ${group.name} receives nothing, but reports a lag of ${lagMs} ms`,
+          );
+      }
+      this.#startMovers(group);
+    }
+    this.#switchOver(2);
+  }
+
+  #switchOver(times: number): void {
+    const groups = this.#groups;
+    const wanted = groups.handovers + times;
+    this.#administrator.handoversWanted = wanted;
+    eventually(this.#world, () =>
+      groups.handovers >= wanted ? undefined : groups.stuck('no switchover succeeds'),
+    );
   }
 
   #disturb(group: Group): void {

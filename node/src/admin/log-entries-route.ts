@@ -7,7 +7,13 @@
  * Without `from`, the response has only these headers.
  */
 import type { Express, Response } from 'express';
-import { DIGEST_HEADER, RETAIN_HEADER, WAIT_HEADER, WAIT_MS_MAX } from '../../lib/admin-api/log-headers.ts';
+import {
+  DIGEST_HEADER,
+  RETAIN_HEADER,
+  WAIT_HEADER,
+  WAIT_MS_MAX,
+  WAITED_HEADER,
+} from '../../lib/admin-api/log-headers.ts';
 import { catchUp } from '../auth/replica-as-user.ts';
 import { entryRecord } from '../codec/wal-record.ts';
 import { integerParameter, parseQuery, splitTarget } from '../http/transport/query.ts';
@@ -42,13 +48,16 @@ export function addLogEntriesRoute(routes: Express, parts: LogEntriesParts, repl
       const waitMs = integerHeader(request, WAIT_HEADER, WAIT_MS_MAX) ?? 0;
       const retainedFrom = integerHeader(request, RETAIN_HEADER, SLOT_MAX);
       if (retainedFrom !== undefined) parts.retention.hold(standbyOf(request), retainedFrom);
-      const answer = (): void =>
+      const arrivedAtMs = performance.now();
+      const answer = (): void => {
+        response.setHeader(WAITED_HEADER, Math.floor(performance.now() - arrivedAtMs));
         confirmTime(replica, (timeMs) => {
           const status = replica.status();
           response.set({ 'Cache-Control': 'no-store', 'PaxosKV-Cluster': status.cluster ?? '' });
           if (timeMs !== undefined) response.set({ 'PaxosKV-Slot': status.applied, 'PaxosKV-Time': timeMs });
           sendEntries(parts, from, status, response);
         });
+      };
       if (waitMs > 0 && parameters.has('from')) parts.feed.wait(from, waitMs, answer);
       else answer();
     })

@@ -84,12 +84,24 @@ function parseRun(
     'digest',
     'completeThroughMs',
     'primarySlot',
+    'currentLogTimeMs',
+    'currentClockMs',
   ]);
   if (!values.has('through')) throw new InvalidInput('through', undefined, 'must be given');
   const through = integerParameter(values, 'through', 0, NUMBER_MAX, 0);
   const digest = values.get('digest');
   if (digest !== undefined && !/^[0-9a-f]{16}$/.test(digest))
     throw new InvalidInput('digest', digest, 'must be 16 lowercase hexadecimal digits');
+  if (values.has('currentLogTimeMs') !== values.has('currentClockMs'))
+    throw new InvalidInput(
+      'currentClockMs',
+      values.get('currentClockMs'),
+      'must be given exactly if currentLogTimeMs is',
+    );
+  const currentAt = {
+    logTimeMs: integerParameter(values, 'currentLogTimeMs', 0, NUMBER_MAX, 0),
+    clockMs: integerParameter(values, 'currentClockMs', 0, NUMBER_MAX, 0),
+  };
   return {
     cluster: parseClusterId(values.get('cluster'), 'cluster'),
     run: {
@@ -99,6 +111,7 @@ function parseRun(
       digest,
       completeThroughMs: integerParameter(values, 'completeThroughMs', 0, NUMBER_MAX, 0),
       primarySlot: integerParameter(values, 'primarySlot', 0, NUMBER_MAX, through),
+      currentAt: values.has('currentClockMs') ? currentAt : undefined,
     },
   };
 }

@@ -89,6 +89,8 @@ export const SINCE = {
   olderDumpTargets: 6,
   /** A shard logs `fence` if another one serves its hash slots, and `join` records the origin of a copy. */
   shardFences: 6,
+  /** A standby records when it was last current by its own clocks, and `take` carries the primary's time. */
+  standbyTimes: 6,
 } as const;
 
 /**

@@ -69,12 +69,12 @@ const took = (number: number): Fields => ({ taken: { number, receipt: '' } });
 
 test('a primary gives its data only to a standby that is ready, and aborts after the deadline', () => {
   assert.equal(stepOf(PRIMARY, standby({ timeMs: 1_110 })), 'give');
+  assert.equal(stepOf({ ...PRIMARY, timeMs: 20_000 }, standby()), 'give');
   const unready = [
     undefined,
     standby({ cluster: 'U' }),
     standby({ version: 6 }),
     standby({ timeMs: 1_111 }),
-    standby({ timeMs: 889 }),
     standby({ handover: null }),
     standby(stopped('memory')),
     standby({}, { lagMs: 500 }),
@@ -105,6 +105,20 @@ test('a standby takes over only after it has replayed and verified the handover'
   assert.equal(stepOf(standby({ handover: GIVEN, declined: 3 })), undefined);
   assert.equal(stepOf(standby({ handover: GIVEN, cluster: 'U' })), undefined);
   assert.equal(stepOf(standby({ handover: GIVEN }), { ...PRIMARY, ...PROMOTED }), undefined);
+});
+
+test('a standby takes over at the log time of its primary, once its cluster version allows that', () => {
+  for (const [version, more] of [
+    [5, {}],
+    [6, { primaryTimeMs: 9_000 }],
+  ] as const) {
+    const peer = { status: { ...GIVING, version, timeMs: 9_000 }, hasAllVoters: true, uncertaintyMs: 10 };
+    assert.deepEqual(nextStep({ own: standby({ version, handover: GIVEN }), peer }), {
+      step: 'take',
+      number: 3,
+      ...more,
+    });
+  }
 });
 
 test('a standby declines a handover that it cannot complete', () => {

@@ -9,6 +9,7 @@ import {
   type ReplicationStatus,
   type ReplicationStep,
 } from '../../lib/admin-api/replication.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
 import { isPermanent } from '../replication/problems.ts';
 import { cancellingStep, closingStep, nextHandoverNumber } from './handover-steps.ts';
 import { obstacleToGiving, type PeerObservation } from './readiness.ts';
@@ -83,7 +84,8 @@ function stepOfStandby({ own, peer, isCancelled }: Observation): ReplicationStep
     handover?.to === own.cluster &&
     isInProgress(handover) &&
     handover.number > Math.max(own.declined, own.taken?.number ?? 0);
-  const announced = peer?.status.cluster === following.primary ? peer.status.handover : null;
+  const primary = peer?.status.cluster === following.primary ? peer.status : undefined;
+  const announced = primary?.handover ?? null;
   const handover = [own.handover, announced].find(isUndecided);
   if (handover === undefined) return undefined;
   const { number } = handover;
@@ -91,7 +93,10 @@ function stepOfStandby({ own, peer, isCancelled }: Observation): ReplicationStep
   const hasOtherVersion = announced?.phase === 'given' && peer?.status.version !== own.version;
   if (isCancelled === true || isPermanent(problem) || hasOtherVersion) return { step: 'decline', number };
   const hasReplayedGive = handover === own.handover && handover.phase === 'given';
-  if (hasReplayedGive && following.verifiedSlot === following.slot) return { step: 'take', number };
+  if (hasReplayedGive && following.verifiedSlot === following.slot)
+    return primary !== undefined && own.version >= SINCE.standbyTimes
+      ? { step: 'take', number, primaryTimeMs: primary.timeMs }
+      : { step: 'take', number };
   const isStuck = problem !== null && (problem.cause !== 'unreachable' || following.lagMs > DECLINE_LAG_MS);
   return isStuck ? { step: 'decline', number } : undefined;
 }

@@ -33,9 +33,13 @@ export function obstacleToGiving(
   if (!hasAllVoters) return 'a voter of the standby is not connected';
   if (uncertaintyMs > UNCERTAINTY_MS_MAX)
     return `the clusters took ${Math.round(uncertaintyMs)} ms to respond, which is too long to compare their clocks`;
-  const differenceMs = Math.abs(status.timeMs - primary.timeMs);
-  if (differenceMs > CLOCK_DIFFERENCE_MS_MAX + uncertaintyMs)
-    return `the clocks of the clusters differ by ${Math.round(differenceMs)} ms, and the limit is ${CLOCK_DIFFERENCE_MS_MAX} ms`;
+  const aheadMs = status.timeMs - primary.timeMs;
+  const toleratedMs = CLOCK_DIFFERENCE_MS_MAX + uncertaintyMs;
+  if (aheadMs > toleratedMs)
+    return `the clock of the ${taker} is ${Math.round(aheadMs)} ms ahead, so keys would expire early, and the limit is ${CLOCK_DIFFERENCE_MS_MAX} ms`;
+  // A standby that is behind adopts the primary's log time, but a new shard waits until it has reached it.
+  if (status.target !== null && -aheadMs > toleratedMs)
+    return `the clock of the ${taker} is ${Math.round(-aheadMs)} ms behind, and the limit is ${CLOCK_DIFFERENCE_MS_MAX} ms`;
   if (following.lagMs >= lagMsMax)
     return `the ${taker} lags by ${Math.round(following.lagMs)} ms, and the limit is ${lagMsMax} ms`;
   if (following.verifiedSlot !== following.slot) return `the digest of the ${taker} has not been verified`;

@@ -1,5 +1,5 @@
 /** Divides what was read from a primary's log into runs that fit into the standby's log. */
-import type { FollowedRun, FollowingStatus } from '../../lib/admin-api/replication.ts';
+import type { FollowedRun } from '../../lib/admin-api/replication.ts';
 import { stampOf } from '../codec/entry-records.ts';
 import { entryRecord } from '../codec/wal-record.ts';
 import type { Slot } from '../paxos/ballot.ts';
@@ -19,9 +19,6 @@ const BRIEF_RUN_ENTRIES_MIN = 8;
 export interface Excerpt extends Omit<FollowedRun, 'records'> {
   readonly entries: readonly Entry[];
 }
-
-/** Reads the entries after the standby's position. It may end when it reaches the newest one. */
-export type LogSource = (start: FollowingStatus, signal: AbortSignal) => AsyncGenerator<Excerpt, void>;
 
 /** Leaves out the entries up to `replayed`. */
 export function* runsOf(

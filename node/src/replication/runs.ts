@@ -4,6 +4,7 @@ import type { FollowedRun } from '../../lib/admin-api/replication.ts';
 import { bodyLength, decodeRecord, isIntact, recordBytes } from '../codec/wal-record.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
+import { assumedCurrentAt, withCurrentAt } from './lag.ts';
 import { digestProblem } from './problems.ts';
 import { type Following, type ReplicationState, withFollowing } from './state.ts';
 import type { LoggedRun } from './step-command.ts';
@@ -69,16 +70,35 @@ export function refuseRun(
 
 /** Returns the state of a standby whose copy is now at the end of the run. See `BatchEnd.isExact`. */
 export function afterRun(state: ReplicationState, run: LoggedRun, isExact: boolean): ReplicationState {
-  const { digest, role, verifiedSlot, completeThroughMs } = state.following as Following;
+  const { digest, verifiedSlot, completeThroughMs } = state.following as Following;
   if (isExact && run.digest !== undefined && run.digest !== digest)
     return { ...state, problem: digestProblem(run.through, digest, run.digest) };
-  // A frozen primary knows nothing about the writes that a third cluster may be acknowledging.
-  const hasAllWrites = role === 'primary' || (role === 'giving' && state.handover?.to === run.cluster);
   return withFollowing(
     { ...state, problem: null },
     {
       verifiedSlot: run.digest === undefined ? verifiedSlot : run.through,
-      completeThroughMs: Math.max(completeThroughMs, hasAllWrites ? run.completeThroughMs : 0),
+      completeThroughMs: Math.max(completeThroughMs, hasAllWrites(state, run) ? run.completeThroughMs : 0),
     },
   );
+}
+
+/** Records when the standby was current, after a run that it has applied at its own log time `stampMs`. */
+export function withTimeOfRun(
+  before: ReplicationState,
+  after: ReplicationState,
+  run: LoggedRun,
+  stampMs: number,
+): ReplicationState {
+  const following = after.following as Following;
+  if (run.currentAt !== undefined)
+    return after.problem === null && hasAllWrites(after, run)
+      ? withCurrentAt(after, run.currentAt, stampMs)
+      : after;
+  const hasAdvanced = following.completeThroughMs > (before.following as Following).completeThroughMs;
+  return hasAdvanced ? withCurrentAt(after, assumedCurrentAt(following, stampMs), stampMs) : after;
+}
+
+/** A frozen primary knows nothing about the writes that a third cluster may be acknowledging. */
+function hasAllWrites({ following, handover }: ReplicationState, { cluster }: LoggedRun): boolean {
+  return following?.role === 'primary' || (following?.role === 'giving' && handover?.to === cluster);
 }

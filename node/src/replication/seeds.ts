@@ -1,6 +1,7 @@
 /** The replication states with which new clusters begin. */
 import { isInProgress, isSharded } from '../../lib/admin-api/replication.ts';
 import { InvalidInput } from '../../lib/errors.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
 import {
   type Following,
   initialState,
@@ -25,6 +26,8 @@ export interface NewStandby {
   readonly peerEndpoints: readonly string[];
   /** The source has every write that was acknowledged before this time. It counts only for a primary. */
   readonly completeThroughMs?: number | undefined;
+  /** The same moment by the clock of the machine that writes the seed, if that is known. */
+  readonly clockMs?: number | undefined;
   /** The shard that it is to become. It must be given exactly if the source is sharded. */
   readonly shard?: number | undefined;
 }
@@ -59,9 +62,13 @@ export function standbyState(source: SeedSource, standby: NewStandby): SavedRepl
           primarySlot: position.applied,
           completeThroughMs: Math.max(data.timeMs, role === 'primary' ? (standby.completeThroughMs ?? 0) : 0),
         };
+  const { clockMs } = standby;
+  const knowsTime = clockMs !== undefined && role === 'primary' && standby.version >= SINCE.standbyTimes;
   return {
     ...initialState(cluster),
     ...sharedPart(state),
+    // The standby's log time begins at that of the snapshot, or at its clock if that is later.
+    ...(knowsTime && { currentAt: { logTimeMs: Math.max(position.stampMs, clockMs), clockMs } }),
     role: 'standby',
     peerEndpoints: standby.peerEndpoints,
     following,

@@ -3,7 +3,7 @@
  * saved in snapshots, outside of both digests. A cluster that has never taken part in replication has none.
  * Snapshots store it as JSON, so the names of its fields must not change, and none may be undefined.
  */
-import type { ClusterRole, ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import type { ClusterRole, CurrentAt, ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import type { Ballot, Slot } from '../paxos/ballot.ts';
 
 /** How far a log has been applied, and the state that determines which batch is valid next. */
@@ -28,6 +28,7 @@ export interface Following {
   readonly digest: string;
   readonly verifiedSlot: Slot;
   readonly primarySlot: Slot;
+  /** A log time of the primary. It must not be compared with the standby's: see `lag.ts`. */
   readonly completeThroughMs: number;
 }
 
@@ -50,6 +51,8 @@ export interface ReplicationState
     > {
   /** Null unless the role is `standby`. */
   readonly following: Following | null;
+  /** When this standby last had every write. It is absent before `SINCE.standbyTimes`. */
+  readonly currentAt?: CurrentAt;
 }
 
 /** The state in a snapshot, with the figures that other clusters derive from the rest of the header. */

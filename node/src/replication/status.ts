@@ -1,4 +1,5 @@
 /** Presents the replication state to the admin port. */
+import { completeThroughMsOf, lagMsOf } from './lag.ts';
 import type { FollowingStatus, ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import type { Following, ReplicationState } from './state.ts';
 
@@ -7,7 +8,7 @@ export function replicationStatus(
   { cluster, version, timeMs }: Pick<ReplicationStatus, 'cluster' | 'version' | 'timeMs'>,
 ): ReplicationStatus {
   const { role, lineage, term, peerEndpoints, problem, handover, declined, taken, promotion } = state;
-  const following = state.following && followingStatus(state.following, timeMs);
+  const following = state.following && followingStatus(state, state.following, timeMs);
   return {
     cluster,
     role,
@@ -27,9 +28,8 @@ export function replicationStatus(
   };
 }
 
-function followingStatus(following: Following, timeMs: number): FollowingStatus {
-  const { primary, position, checksum, digest, verifiedSlot, primarySlot, completeThroughMs } = following;
-  const lagMs = Math.max(0, timeMs - completeThroughMs);
+function followingStatus(state: ReplicationState, following: Following, timeMs: number): FollowingStatus {
+  const { primary, position, checksum, digest, verifiedSlot, primarySlot } = following;
   return {
     primary,
     slot: position.applied,
@@ -37,7 +37,7 @@ function followingStatus(following: Following, timeMs: number): FollowingStatus 
     digest,
     verifiedSlot,
     primarySlot,
-    completeThroughMs,
-    lagMs,
+    completeThroughMs: completeThroughMsOf(state, following),
+    lagMs: lagMsOf(state, following, timeMs),
   };
 }

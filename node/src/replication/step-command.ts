@@ -3,6 +3,7 @@
  * UTF-8, so that a later version can add fields. A `follow` step has its log records as the second.
  */
 import type { FollowedRun, ReplicationStep } from '../../lib/admin-api/replication.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
 
 /** What the smallest member of the standby can afford. It is logged so that all members stop alike. */
 export interface Capacity {
@@ -22,6 +23,11 @@ export interface LoggedRun extends FollowedRun {
   readonly step: 'follow';
   readonly cluster: string;
   readonly capacity: Capacity;
+}
+
+/** Returns the cluster version that a step needs for fields that were added later, or 0. */
+export function versionOfStep(step: ReplicationStep): number {
+  return step.step === 'take' && step.primaryTimeMs !== undefined ? SINCE.standbyTimes : 0;
 }
 
 export function encodeStep(cluster: string, step: ReplicationStep): string[] {

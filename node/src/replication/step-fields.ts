@@ -26,7 +26,7 @@ const ENDPOINT = /^[!-+\--~]{1,300}$/;
 type Parser<Value> = (value: unknown, field: string) => Value;
 type StepParsers = {
   readonly [Step in ReplicationStep as Step['step']]: {
-    readonly [Field in Exclude<keyof Step, 'step'>]: Parser<Step[Field]>;
+    readonly [Field in Exclude<keyof Step, 'step'>]-?: Parser<Step[Field]>;
   };
 };
 
@@ -34,7 +34,7 @@ const STEPS: StepParsers = {
   open: { number: positive, to: parseClusterId, endpoints },
   abort: { number: positive, reason: text },
   give: { number: positive, to: parseClusterId },
-  take: { number: positive },
+  take: { number: positive, primaryTimeMs: optionalTime },
   decline: { number: positive },
   drop: { number: positive, to: parseClusterId, receipt },
   reclaim: { number: positive, to: parseClusterId, reason: text },
@@ -100,6 +100,10 @@ function integer(value: unknown, field: string, min: number, max = NUMBER_MAX): 
 
 function positive(value: unknown, field: string): number {
   return integer(value, field, 1);
+}
+
+function optionalTime(value: unknown, field: string): number | undefined {
+  return value === undefined ? undefined : integer(value, field, 0);
 }
 
 function text(value: unknown, field: string): string {

@@ -1,5 +1,7 @@
 /** The effects of the steps whose conditions (`steps.ts`) hold. */
 import { type Handover, isInProgress } from '../../lib/admin-api/replication.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
+import { completeThroughMsOf } from './lag.ts';
 import { digestProblem } from './problems.ts';
 import { decodeReceipt, encodeReceipt, type Receipt } from './receipt.ts';
 import type { ReplicationState } from './state.ts';
@@ -66,7 +68,8 @@ export function afterResuming(state: ReplicationState, step: ResumingStep, end: 
       return serving(inPhase(state, 'reclaimed', step.reason));
     case 'promote': {
       const promotions = Math.max(state.term.promotions, state.fencedBy) + 1;
-      const completeThroughMs = state.following?.completeThroughMs ?? end.frozenAtMs;
+      const completeThroughMs =
+        state.following === null ? end.frozenAtMs : completeThroughMsOf(state, state.following);
       const promotion = { atMs: end.position.stampMs, completeThroughMs };
       return { ...serving(overtaken(state)), term: { ...state.term, promotions }, promotion };
     }
@@ -96,12 +99,13 @@ export function serving(state: ReplicationState): ReplicationState {
 function followingFrom(
   state: ReplicationState,
   receipt: Receipt,
-  { digest, isExact }: BatchEnd,
+  { digest, isExact, frozenAtMs, version: ownVersion }: BatchEnd,
 ): ReplicationState {
   const { cluster, position, version, checksum } = receipt;
   const differs = isExact && digest !== receipt.digest;
   return {
     ...state,
+    ...(ownVersion >= SINCE.standbyTimes && { currentAt: { logTimeMs: frozenAtMs, clockMs: frozenAtMs } }),
     role: 'standby',
     problem: differs ? digestProblem(position.applied, digest, receipt.digest) : null,
     following: {

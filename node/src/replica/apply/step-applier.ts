@@ -7,11 +7,12 @@ import assert from 'node:assert/strict';
 import { isSharded, type ReplicationProblem } from '../../../lib/admin-api/replication.ts';
 import { entryChecksum } from '../../codec/wal-record.ts';
 import type { Store } from '../../kv/store.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Entry } from '../../paxos/entry.ts';
 import { historyProblem, isPermanent, shardedProblem, versionProblem } from '../../replication/problems.ts';
 import type { Receipt } from '../../replication/receipt.ts';
 import { revisionAfterReclaim } from '../../replication/revisions.ts';
-import { afterRun, entriesOf, refuseRun } from '../../replication/runs.ts';
+import { afterRun, entriesOf, refuseRun, withTimeOfRun } from '../../replication/runs.ts';
 import { isShardStep, refuseShardStep } from '../../replication/sharding/shard-steps.ts';
 import {
   afterBecomingShard,
@@ -58,7 +59,7 @@ export class StepApplier implements StepHandler {
     if (log.roleStep !== undefined) return 'the role of this cluster was changing at the same moment';
     const step = decodeStep(args);
     const before = this.#stateOf(log, step.cluster);
-    if (step.step === 'follow') return yield* this.#follow(executor, before, step, log.version);
+    if (step.step === 'follow') return yield* this.#follow(executor, before, step, log);
     if (isShardStep(step) || isSharded(before)) return this.#applyInShard(executor, log, before, step);
     const refusal = refuseStep(before, step, {
       version: log.version,
@@ -124,7 +125,7 @@ export class StepApplier implements StepHandler {
     if (before.target !== null && makesShard(step)) return this.#becomeShard(store, log, entry, step);
     if (!isResuming(step)) return;
     const frozenAtMs = store.state.timeMs;
-    log.stampMs = Math.max(log.stampMs, frozenAtMs, before.following?.position.stampMs ?? 0);
+    log.stampMs = Math.max(log.stampMs, frozenAtMs, primaryTimeMs(before, step, log.version));
     forgetProcesses(store);
     if (step.step === 'promote') skipLostHistory(store, log.stampMs);
     const end = endOfBatch(store, log, entry);
@@ -153,7 +154,7 @@ export class StepApplier implements StepHandler {
     executor: BatchExecutor,
     before: ReplicationState,
     run: LoggedRun,
-    ownVersion: number,
+    { version: ownVersion, stampMs }: AppliedLog,
   ): Generator<undefined, string | undefined> {
     const { first, entries } = entriesOf(run, ownVersion);
     const refusal = refuseRun(before, run, first);
@@ -174,7 +175,8 @@ export class StepApplier implements StepHandler {
       if (isPermanent(this.#standby().problem)) return this.#standby().problem?.detail;
     }
     if (log.applied < run.through) return this.#stop(versionProblem(log.applied + 1, ownVersion));
-    this.state = afterRun(this.#standby(), run, executor.isExact);
+    const after = afterRun(this.#standby(), run, executor.isExact);
+    this.state = ownVersion >= SINCE.standbyTimes ? withTimeOfRun(before, after, run, stampMs) : after;
     return this.state.problem?.detail;
   }
 
@@ -209,6 +211,15 @@ export class StepApplier implements StepHandler {
     this.state = { ...this.#standby(), problem };
     return problem.detail;
   }
+}
+
+/**
+ * Returns the latest log time that the former primary is known to have reached. It includes the pause of a
+ * switchover, or a log time that is ahead of the clocks would lose that pause, and could not switch back.
+ */
+function primaryTimeMs({ following }: ReplicationState, step: LoggedStep, version: number): number {
+  const namedMs = step.step === 'take' && version >= SINCE.standbyTimes ? step.primaryTimeMs : undefined;
+  return Math.max(following?.position.stampMs ?? 0, namedMs ?? 0);
 }
 
 /** Whether the step turns the target of a split into a shard. It takes effect at the end of its batch. */

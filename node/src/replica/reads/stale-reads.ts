@@ -4,6 +4,7 @@
  */
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
+import { lagMsOf } from '../../replication/lag.ts';
 import type { Applier } from '../apply/applier.ts';
 import { Failure, handOver, type Outcome, type ReplySink, type Staleness } from '../replica-api.ts';
 import type { Clock } from '../time/clock.ts';
@@ -91,7 +92,12 @@ export class StaleReads {
   #clusterLagMs(): number {
     const { isPrimary, replication, store } = this.#applier;
     if (isPrimary) return 0;
-    return Math.ceil(this.#time.nowMs - (replication?.following?.completeThroughMs ?? store.state.timeMs));
+    const { nowMs } = this.#time;
+    return Math.ceil(
+      replication?.following
+        ? lagMsOf(replication, replication.following, nowMs)
+        : nowMs - store.state.timeMs,
+    );
   }
 
   get isInUse(): boolean {

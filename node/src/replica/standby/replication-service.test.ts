@@ -130,3 +130,24 @@ test('sharding is enabled and announced only once no standby follows and no impo
   primary.write('FLUSHALL');
   assert.deepEqual([enable(), announced, notices], [null, [null, 0], ['shard-slots']]);
 });
+
+test('the lag does not depend on the log time of the primary, and a late run does not change it', () => {
+  const [primary, standby] = primaryAndStandby();
+  const { service, follow } = serviceOf(standby);
+  const runAt = (timeMs: number): FollowedRun => ({
+    ...primary.runFrom(3),
+    currentAt: { logTimeMs: timeMs, clockMs: timeMs },
+  });
+  const startMs = standby.nowMs;
+  primary.nowMs += 600_000;
+  primary.write('SET key 1');
+  follow(runAt(startMs));
+  standby.nowMs += 15_000;
+  follow(runAt(startMs - 1_000));
+  assert.partialDeepStrictEqual(service.status()?.following, { lagMs: 15_000, completeThroughMs: startMs });
+  // The replicator of release 0.4.0 names no moment.
+  primary.nowMs += 15_000;
+  follow(primary.runFrom(3));
+  standby.nowMs += 2_000;
+  assert.equal(service.status()?.following?.lagMs, 2_000);
+});

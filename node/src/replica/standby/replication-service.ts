@@ -13,12 +13,13 @@ import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { MemoryPressure } from '../../memory/pressure.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
+import { VERSION_TOO_LOW } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { isPermanent } from '../../replication/problems.ts';
 import { initialState, type ReplicationState, servedOwnership } from '../../replication/state.ts';
 import { replicationStatus } from '../../replication/status.ts';
-import { encodeRun, encodeStep } from '../../replication/step-command.ts';
+import { encodeRun, encodeStep, versionOfStep } from '../../replication/step-command.ts';
 import type { LogRetention } from '../../snapshot/log-retention.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { DiskMonitor } from '../health/disk-monitor.ts';
@@ -119,7 +120,7 @@ export class ReplicationService implements ReplicationApi {
   submit(cluster: string, step: ReplicationStep, done: StepDone): void {
     const { applier, retention } = this.#options;
     const obstacle = step.step === 'enable' ? enableObstacle(applier.store, retention.hasStandby) : undefined;
-    const refusal = this.#refuseCluster(cluster) ?? obstacle;
+    const refusal = this.#refuseCluster(cluster) ?? this.#refuseVersion(step) ?? obstacle;
     if (refusal === undefined) this.#log(encodeStep(cluster, step), done);
     else this.#answer(refusal, done);
   }
@@ -180,6 +181,11 @@ export class ReplicationService implements ReplicationApi {
   #refuseCluster(named: string): string | undefined {
     const { cluster } = this.#options.peerRegistry;
     return named === cluster ? undefined : `this is cluster ${cluster}, not ${named}`;
+  }
+
+  /** Neither an older member nor an older standby could read the step. */
+  #refuseVersion(step: ReplicationStep): string | undefined {
+    return this.#options.core.configurations.version < versionOfStep(step) ? VERSION_TOO_LOW : undefined;
   }
 
   #lackOfRoom(): ReplicationProblem | undefined {

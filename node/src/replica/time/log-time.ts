@@ -9,7 +9,7 @@
  * The fraction by which log time slows down. A lead of two hours is gone after eight days, and a TTL of one
  * hour lasts about half a minute longer.
  */
-const SLEW_RATE = 0.01;
+export const SLEW_RATE = 0.01;
 
 export class LogTime {
   #timeMs = 0;

@@ -35,3 +35,10 @@ test('ids are integers of at most 48 bits above those of earlier releases, even 
     }
   }
 });
+
+test('ids keep increasing across a restart after the clocks were ahead', () => {
+  const aheadMs = NOW_MS + 600_000;
+  const [before = Infinity] = idsOf(new ClientIds(), 1024, aheadMs, 1);
+  const status = { id: 1024, members: MEMBERS, replication: { timeMs: aheadMs + 1_000 } };
+  assert.ok(new ClientIds().next(status, NOW_MS + 1_000) > before);
+});
