@@ -441,6 +441,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/replication-plan': [
     'node/src/replication/problems.ts',
+    'node/src/replication/step-command.ts',
     'node/lib/sharding/',
     'node/lib/admin-api/split-pace.ts',
     'node/lib/admin-api/replication.ts',

@@ -3,7 +3,12 @@ import { BatchReader } from '../../src/codec/command-batch.ts';
 import type { LogRecord } from '../../src/codec/wal-record.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import { decodeStep, type LoggedRun, type LoggedStep } from '../../src/replication/step-command.ts';
+import {
+  decodeStep,
+  type LoggedRosterStep,
+  type LoggedRun,
+  type LoggedStep,
+} from '../../src/replication/step-command.ts';
 
 /** A quick test that errs only if a client's data looks like a step. */
 export function mayHoldSteps(bytes: Buffer): boolean {
@@ -11,7 +16,7 @@ export function mayHoldSteps(bytes: Buffer): boolean {
 }
 
 /** The log does not say whether a step had an effect. */
-export function* stepsOf({ value }: Entry): Generator<LoggedStep | LoggedRun> {
+export function* stepsOf({ value }: Entry): Generator<LoggedStep | LoggedRosterStep | LoggedRun> {
   if (value.kind !== 'commands') return;
   const bytes = Buffer.from(value.bytes.buffer, value.bytes.byteOffset, value.bytes.length);
   // Decoding every batch would make a long log slow to search.

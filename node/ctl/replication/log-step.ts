@@ -1,5 +1,5 @@
 /** Submits a step for a replicator, and writes the outcome to its log. */
-import type { ReplicationStep } from '../../lib/admin-api/replication.ts';
+import type { SubmittedStep } from '../../lib/admin-api/replication.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
 import type { ReplicationClient } from './replication-client.ts';
 
@@ -7,7 +7,7 @@ import type { ReplicationClient } from './replication-client.ts';
 export async function logStep(
   client: ReplicationClient,
   cluster: string,
-  step: ReplicationStep,
+  step: SubmittedStep,
   logger: Logger,
 ): Promise<boolean> {
   const { refusal } = await client.submit(cluster, step);

@@ -57,7 +57,7 @@ export class PrimaryLog {
       const beganMs = performance.now();
       const replayed = this.#replayed();
       if (replayed?.primary === primary && replayed.slot > position.slot) position = replayed;
-      const piece = await this.#readFrom(primary, position.slot + 1, waitMs, signal);
+      const piece = await this.#readFrom(start, position.slot + 1, waitMs, signal);
       const { entries, end, connection } = piece;
       if (!verified.has(connection) || (end?.last ?? Infinity) < position.slot) {
         await this.#requireSameHistory(position, start, piece, signal);
@@ -91,8 +91,14 @@ export class PrimaryLog {
     }
   }
 
-  async #readFrom(primary: string, from: Slot, waitMs: number, signal: AbortSignal): Promise<Piece> {
-    const retained = Math.min(from, this.#replayed()?.slot ?? from);
+  async #readFrom(
+    { primary, slot }: Position,
+    from: Slot,
+    waitMs: number,
+    signal: AbortSignal,
+  ): Promise<Piece> {
+    // A restarted primary takes this slot as replayed, so it must not be one that has only been read.
+    const retained = Math.min(from, this.#replayed()?.slot ?? slot);
     const sentAtMs = performance.now();
     return await this.#link.ask({
       path: `/v1/log/entries?from=${from}`,

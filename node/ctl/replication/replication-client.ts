@@ -4,7 +4,7 @@ import { parseReplicationStatus, parseStepOutcome } from '../../lib/admin-api/re
 import type {
   FollowedRun,
   ReplicationStatus,
-  ReplicationStep,
+  SubmittedStep,
   StepOutcome,
 } from '../../lib/admin-api/replication.ts';
 import { refused } from '../../lib/cli/failure.ts';
@@ -98,7 +98,7 @@ export class ReplicationClient {
     };
   }
 
-  async submit(cluster: string, step: ReplicationStep): Promise<StepOutcome> {
+  async submit(cluster: string, step: SubmittedStep): Promise<StepOutcome> {
     return await this.#post('steps', 'application/json', JSON.stringify({ cluster, ...step }));
   }
 

@@ -3,8 +3,9 @@
  * to its own cluster. It has no persistent state. Each task is independent, and is retried after a failure.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { isInProgress, type ReplicationStatus, type RosterStep } from '../../lib/admin-api/replication.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
+import { enlistingStep } from '../../src/replication-plan/enlisting-step.ts';
 import { nextStep, type Observation, OPEN_MS_MAX } from '../../src/replication-plan/next-step.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
 import type { Destination } from '../archive/destination.ts';
@@ -69,7 +70,7 @@ export class Replicator {
       this.#repeat('own', TICK_MS, () => this.#move()),
       this.#repeat('report', OBSERVE_MS, async () => (await this.#currentFollowing()?.follow()) ?? TICK_MS),
       this.#repeat('fallback', OBSERVE_MS, () => this.#followArchive()),
-      this.#repeat('promotions', OBSERVE_MS, () => this.#findPromotion()),
+      this.#repeat('promotions', OBSERVE_MS, () => this.#surveyPeers()),
       this.#repeat('discovery', MAINTAIN_MS, () => this.#maintain()),
       this.#repeat('audit', MAINTAIN_MS, () => this.#audit()),
       this.#repeat('pace', OBSERVE_MS, () => this.#mover.pace()),
@@ -131,14 +132,18 @@ export class Replicator {
   }
 
   /** The peer's endpoints may belong to several clusters, and any of them may have been promoted. */
-  async #findPromotion(): Promise<number> {
+  async #surveyPeers(): Promise<number> {
     const own = this.#own.latest;
     if (own === undefined || !this.#needsPeer(own)) return TICK_MS;
+    const steps = new Map<string, RosterStep>();
     await this.#peer.survey((status) => {
+      const step = enlistingStep(own, status);
+      if (step !== undefined) steps.set(step.standby, step);
       if (!supersedes(status, own)) return;
       this.#promoted = status;
       this.#observeAtMs = 0;
     });
+    for (const step of steps.values()) await logStep(this.#own, own.cluster, step, this.#options.logger);
     return OBSERVE_MS;
   }
 

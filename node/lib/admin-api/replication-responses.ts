@@ -44,6 +44,8 @@ export function readReplicationStatus(fields: ResponseFields): ReplicationStatus
     handover: fields.objectOrNull('handover', readHandover),
     ownership: fields.objectOrNull('ownership', readOwnership),
     target: fields.objectOrNull('target', readSplitTarget),
+    ...(fields.has('standbys') && { standbys: fields.texts('standbys', CLUSTER_ID) }),
+    ...(fields.has('awaitedStandbys') && { awaitedStandbys: fields.texts('awaitedStandbys', CLUSTER_ID) }),
     declined: fields.number('declined'),
     taken: fields.objectOrNull('taken', (taken) => ({
       number: taken.number('number'),

@@ -123,6 +123,21 @@ export interface ReplicationStatus {
   readonly ownership: Ownership | null;
   /** Null unless this cluster was seeded for a split and has not taken it. */
   readonly target: SplitTarget | null;
+  /** The cluster IDs of the standbys that this primary has recorded. It is absent until the first one. */
+  readonly standbys?: readonly string[];
+  /** Present while this replica holds writes after a restart, with the standbys of which it has no news. */
+  readonly awaitedStandbys?: readonly string[];
+}
+
+/** Adds a standby to those that a primary has recorded, or removes it. Neither changes a role. */
+export type RosterStep =
+  | { readonly step: 'enlist'; readonly standby: string }
+  | { readonly step: 'dismiss'; readonly standby: string };
+
+export type SubmittedStep = ReplicationStep | RosterStep;
+
+export function isRosterStep(step: { readonly step: string }): step is RosterStep {
+  return step.step === 'enlist' || step.step === 'dismiss';
 }
 
 /** The steps that only shards log. `split` opens a handover, which then continues like a switchover. */

@@ -106,6 +106,8 @@ export interface ClusterOptions {
   /** The bytes that may wait for the disk. This is typically small, because the workload writes little. */
   readonly unwrittenBytesMax: number;
   readonly dataQuotaBytes: number | undefined;
+  /** See `RestartGuardOptions`. */
+  readonly standbyNewsMs?: number;
 }
 
 export function drawClusterOptions(random: Random): ClusterOptions {

@@ -209,6 +209,7 @@ export class Machine {
         applyWorkMax: this.#owner.options.applyWorkMax,
         unwrittenBytesMax: this.#owner.options.unwrittenBytesMax,
         dataQuotaBytes: this.#owner.options.dataQuotaBytes,
+        standbyNewsMs: this.#owner.options.standbyNewsMs,
         memory,
         memoryPressure: NO_PRESSURE,
         makeLinks: (recovered) => this.#attach(process, recovered.replica),

@@ -5,7 +5,7 @@
 import type {
   FollowedRun,
   ReplicationStatus,
-  ReplicationStep,
+  SubmittedStep,
   StepOutcome,
 } from '../../lib/admin-api/replication.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
@@ -34,7 +34,7 @@ export interface LogPage {
 
 interface Sent {
   /** By their text, so that each is kept once. */
-  readonly steps: Map<string, ReplicationStep>;
+  readonly steps: Map<string, SubmittedStep>;
   readonly runs: FollowedRun[];
 }
 
@@ -62,8 +62,10 @@ export class AdminLink {
     }
   }
 
-  readLog(group: Group, from: Slot, done: Respond<LogPage>): void {
+  /** `standby` names the reader, if it has replayed the slot before `from`. */
+  readLog(group: Group, from: Slot, done: Respond<LogPage>, standby?: string): void {
     this.#request(group, done, (replica, respond, { log, process }) => {
+      if (standby !== undefined) replica.replication.noteReader(standby, from - 1);
       const timeMs = replica.replication.status()?.timeMs ?? 0;
       catchUp(replica, respond, () => {
         const slot = replica.applier.applied;
@@ -82,12 +84,12 @@ export class AdminLink {
   }
 
   /** `cluster` is the ID of the group that the sender believes to have reached. */
-  submit(group: Group, step: ReplicationStep, done: () => void = () => undefined, cluster = group.id): void {
+  submit(group: Group, step: SubmittedStep, done: () => void = () => undefined, cluster = group.id): void {
     this.#sentTo(group).steps.set(JSON.stringify(step), step);
     this.#deliver(group, cluster, step, done);
   }
 
-  #deliver(group: Group, cluster: string, step: ReplicationStep, done: () => void): void {
+  #deliver(group: Group, cluster: string, step: SubmittedStep, done: () => void): void {
     this.#request(group, done, ({ replication }, respond) =>
       replication.submit(cluster, step, (outcome) => {
         this.#note(group, step.step, JSON.stringify(step), outcome);

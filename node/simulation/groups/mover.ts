@@ -101,28 +101,35 @@ export abstract class Mover {
     // A replicator reads ahead while it posts, so its runs can arrive out of order.
     const from = following.slot + (!this.#world.isCalm && random.chance(0.05) ? 2 : 1);
     const currentAt = { logTimeMs: timeMs, clockMs: this.#group.machines[0]?.clock.wallMs() ?? 0 };
-    this.#link.readLog(source, from, (page) => {
-      if (page === undefined) return done();
-      if (page.entries === undefined) {
-        if (source.id !== following.primary) return done();
-        const problem = { cause: 'gap', detail: `slot ${from} is no longer in the log` } as const;
-        return this.#link.submit(this.#group, { step: 'report', term, problem }, done);
-      }
-      // Contents can be compared only where a run ends.
-      const compared = page.entries.findLastIndex(({ slot }) => slot % CONTENTS_EVERY_SLOTS === 0);
-      const entries =
-        compared >= 0 && random.chance(0.5) ? page.entries.slice(0, compared + 1) : page.entries;
-      const through = from + entries.length - 1;
-      const run = {
-        primary: source.id,
-        records: Buffer.concat(entries.map(entryRecord)),
-        through,
-        digest: random.chance(0.9) ? source.digests.get(through) : undefined,
-        completeThroughMs: through >= page.slot ? page.timeMs : 0,
-        currentAt: through >= page.slot ? currentAt : undefined,
-        primarySlot: page.slot,
-      };
-      this.#link.follow(this.#group, run, done);
-    });
+    const standby =
+      source.id === following.primary && from === following.slot + 1 ? this.#group.id : undefined;
+    this.#link.readLog(
+      source,
+      from,
+      (page) => {
+        if (page === undefined) return done();
+        if (page.entries === undefined) {
+          if (source.id !== following.primary) return done();
+          const problem = { cause: 'gap', detail: `slot ${from} is no longer in the log` } as const;
+          return this.#link.submit(this.#group, { step: 'report', term, problem }, done);
+        }
+        // Contents can be compared only where a run ends.
+        const compared = page.entries.findLastIndex(({ slot }) => slot % CONTENTS_EVERY_SLOTS === 0);
+        const entries =
+          compared >= 0 && random.chance(0.5) ? page.entries.slice(0, compared + 1) : page.entries;
+        const through = from + entries.length - 1;
+        const run = {
+          primary: source.id,
+          records: Buffer.concat(entries.map(entryRecord)),
+          through,
+          digest: random.chance(0.9) ? source.digests.get(through) : undefined,
+          completeThroughMs: through >= page.slot ? page.timeMs : 0,
+          currentAt: through >= page.slot ? currentAt : undefined,
+          primarySlot: page.slot,
+        };
+        this.#link.follow(this.#group, run, done);
+      },
+      standby,
+    );
   }
 }

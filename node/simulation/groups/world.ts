@@ -20,6 +20,9 @@ const QUICK_TIMING: Timing = {
 /** Covers the longest timeout that recovery may wait for, which is that of a stalled snapshot transfer. */
 const RECOVERY_MS_MAX = 12_000;
 
+/** How long a restarted primary waits for news of its standbys. A mover needs a few rounds for that. */
+export const STANDBY_NEWS_MS = 150;
+
 export interface RunOptions {
   /** The probability that a group has three replicas instead of one. */
   readonly largeGroupShare: number;
@@ -63,6 +66,7 @@ export function drawGroupOptions(
     expireKeysMax,
     unwrittenBytesMax: 2 ** 26,
     dataQuotaBytes: undefined,
+    standbyNewsMs: STANDBY_NEWS_MS,
   };
 }
 

@@ -231,15 +231,15 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
   {
     name: 'give ignores the clocks',
     file: 'src/replication-plan/readiness.ts',
-    replace: '  const aheadMs =',
-    by: '  if (following.verifiedSlot === following.slot) return undefined;\n  const aheadMs =',
+    replace: '  const differenceMs =',
+    by: '  if (following.verifiedSlot === following.slot) return undefined;\n  const differenceMs =',
     why: 'a primary whose clock is ahead ends locks early',
   },
   {
     name: 'give refuses a standby that is behind',
     file: 'src/replication-plan/readiness.ts',
-    replace: 'status.target !== null && -aheadMs',
-    by: '-aheadMs',
+    replace: 'status.target !== null && -differenceMs',
+    by: '-differenceMs',
     why: 'no switchover succeeds for hours after the clocks of the primary were ahead',
   },
   {
@@ -262,6 +262,24 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
     replace: 'state.following === null ? end.frozenAtMs : completeThroughMsOf(state, state.following)',
     by: 'end.position.stampMs',
     why: 'writes before the reported time are lost',
+  },
+  {
+    name: 'restart holds no writes',
+    file: 'src/replica/standby/restart-guard.ts',
+    replace: 'return !this.#hasResumed && this.awaited.length > 0;',
+    by: 'return false;',
+    why: 'an old primary acknowledges writes until it is fenced',
+  },
+  {
+    name: 'restart misses a standby at the end of the log',
+    file: 'src/replica/writes/held-writes.ts',
+    replace: 'pendingWrites.refuseUnsubmitted(NO_LEADER);',
+    by: '',
+    why: 'an old primary acknowledges the writes that arrived before it had applied its last slots',
+    seenBy: {
+      file: 'src/replica/writes/held-writes.test.ts',
+      name: 'a write that was queued before the standby was known is refused',
+    },
   },
   {
     name: 'old primary is not fenced',

@@ -13,6 +13,7 @@ import { Random } from '../random.ts';
 import type { CountedResult } from '../run-context.ts';
 import { Administrator } from './administrator.ts';
 import { Lineage } from './lineage.ts';
+import { restartOldPrimary } from './returning-primary.ts';
 import { SwitchoverMover } from './switchover-mover.ts';
 import { drawStandbyRunOptions, type StandbyWorld } from './world.ts';
 
@@ -105,7 +106,7 @@ class StandbyRun {
         if (replica !== undefined) groups.checker.checkContents(group, replica, 'the end');
   }
 
-  /** The primary's clocks are far ahead for a moment, which leaves its log time ahead for the rest of the run. */
+  /** The primary's clocks are far ahead for a moment, and its log time stays ahead from then on. */
   surviveClockAccident(): void {
     const { time, trace, count } = this.#world;
     const groups = this.#groups;
@@ -146,12 +147,26 @@ class StandbyRun {
     const { options, isCalm } = this.#world;
     const random = this.#random;
     if (random.chance(0.5)) this.#workload.burst(group);
+    this.#restartOldPrimary(group);
     if (isCalm) return;
     this.#administrator.confuseStandbys(group);
     this.#faults.followStep(group, random);
     if (random.chance(options.strayStepShare / 2)) this.#link.repeat(group);
     if (random.chance(options.strayStepShare))
       this.#administrator.sendStrayStep(random.pick(this.#groups.running));
+  }
+
+  /** Sometimes restarts a primary that `group` has replaced by force, before that primary is fenced. */
+  #restartOldPrimary(group: Group): void {
+    const { role, term } = group.status ?? {};
+    if (role !== 'primary' || term === undefined) return;
+    const old = this.#groups.running.find(
+      ({ status, machines }) =>
+        status?.role === 'primary' &&
+        status.term.promotions < term.promotions &&
+        machines.every(({ isUp }) => isUp),
+    );
+    if (old !== undefined && this.#random.chance(0.5)) restartOldPrimary(this.#world, old, group);
   }
 
   /** One group must serve, and all others must follow it. */

@@ -22,7 +22,7 @@ import type { Command } from '../kv/declaration/command.ts';
 import { commandByName } from '../kv/execution/registry.ts';
 import type { DigestHistory } from '../kv/state/digest-history.ts';
 import type { Slot } from '../paxos/ballot.ts';
-import { Failure, type ReplicaApi, type ReplicaStatus } from '../replica/replica-api.ts';
+import { Failure, type ReplicaApi, type ReplicaStatus, type ReplicationApi } from '../replica/replica-api.ts';
 import type { LogRetention } from '../snapshot/log-retention.ts';
 import type { LogFeed } from './log-feed.ts';
 import { type ReadableLog, readEntries, SLOT_MAX } from './log-route.ts';
@@ -37,6 +37,7 @@ export interface LogEntriesParts {
   readonly feed: Pick<LogFeed, 'wait' | 'read'>;
   readonly digests: DigestHistory;
   readonly retention: Pick<LogRetention, 'hold'>;
+  readonly replication: Pick<ReplicationApi, 'noteReader'>;
 }
 
 export function addLogEntriesRoute(routes: Express, parts: LogEntriesParts, replica: ReplicaApi): void {
@@ -47,7 +48,13 @@ export function addLogEntriesRoute(routes: Express, parts: LogEntriesParts, repl
       const from = integerParameter(parameters, 'from', 1, SLOT_MAX, SLOT_MAX);
       const waitMs = integerHeader(request, WAIT_HEADER, WAIT_MS_MAX) ?? 0;
       const retainedFrom = integerHeader(request, RETAIN_HEADER, SLOT_MAX);
-      if (retainedFrom !== undefined) parts.retention.hold(standbyOf(request), retainedFrom);
+      if (retainedFrom !== undefined) {
+        const standby = standbyOf(request);
+        parts.retention.hold(standby, retainedFrom);
+        // A seed never waits for entries, and its standby may never come to exist.
+        if (standby !== undefined && WAIT_HEADER in request.headers)
+          parts.replication.noteReader(standby, retainedFrom);
+      }
       const arrivedAtMs = performance.now();
       const answer = (): void => {
         response.setHeader(WAITED_HEADER, Math.floor(performance.now() - arrivedAtMs));

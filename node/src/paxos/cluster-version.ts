@@ -91,6 +91,8 @@ export const SINCE = {
   shardFences: 6,
   /** A standby records when it was last current by its own clocks, and `take` carries the primary's time. */
   standbyTimes: 6,
+  /** A primary records its standbys, and holds writes after a restart until it has news of them. */
+  standbyRoster: 6,
 } as const;
 
 /**

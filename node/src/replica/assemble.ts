@@ -43,6 +43,7 @@ import { Replica } from './replica.ts';
 import { GatewayExpiry } from './resumable/gateway-expiry.ts';
 import type { SessionsApi } from './resumable/sessions-api.ts';
 import { ReplicationService } from './standby/replication-service.ts';
+import { RestartGuard } from './standby/restart-guard.ts';
 import { TimeKeeper } from './time/time-keeper.ts';
 import type { Turn } from './turn.ts';
 import { Proposer } from './writes/proposer.ts';
@@ -240,6 +241,7 @@ function buildMembership(
 /** The parts that carry writes, reads and pub/sub messages. */
 interface RequestPaths {
   readonly availability: Availability;
+  readonly restartGuard: RestartGuard;
   readonly admission: WriteAdmission;
   readonly memoryAgreement: MemoryAgreement;
   readonly proposer: Proposer;
@@ -266,7 +268,8 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
   const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
   const write: WriteAdmission['write'] = (...request) => admission.write(...request);
   const relay = new MessageRelay(core, outbox, { ...options, readiness, connected, wake, write });
-  const flow = buildFlowControl(options, pendingReads, relay);
+  const flow = buildFlowControl(options, pendingReads, relay, () => admission.heldWrites.cost);
+  const restartGuard = new RestartGuard({ ...options, core, peerQueries: parts.peerQueries });
   const { quorumLossTimeoutMs } = options;
   const availability = new Availability({
     ...parts,
@@ -281,7 +284,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     availability,
     read: (code, args, sink, token) => pendingReads.add(code, args, sink, token, clock.nowMs()),
   });
-  const admission = new WriteAdmission({
+  const admission: WriteAdmission = new WriteAdmission({
     self,
     incarnation,
     clock,
@@ -293,11 +296,13 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     availability,
     lifecycle,
     memoryPressure: options.memoryPressure,
+    restartGuard,
     queue: flow.writes,
     wake,
   });
   return {
     availability,
+    restartGuard,
     admission,
     memoryAgreement,
     proposer: new Proposer(core, applier, pendingWrites, outbox, {
@@ -320,10 +325,11 @@ function buildFlowControl(
   options: ReplicaOptions,
   pendingReads: PendingReads,
   relay: MessageRelay,
+  heldCost: () => number,
 ): FlowControl {
   const { applier, pendingWrites, memory, memoryPressure, defer } = options;
   const flow = new FlowControl({
-    writesInFlight: () => pendingWrites.cost,
+    writesInFlight: () => pendingWrites.cost + heldCost(),
     readsInFlight: () => pendingReads.cost + relay.pending.cost,
     costs: pendingWrites.costs,
     // The log has to hold the flow control windows of several replicas at once.
@@ -368,6 +374,7 @@ function buildStateKeeping(
   const replication = new ReplicationService({
     ...parts,
     retention: snapshots.retention,
+    clock,
     self: options.self,
     applier,
     observe,

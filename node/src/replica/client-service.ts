@@ -173,9 +173,10 @@ export class ClientService implements ReplicaApi {
     admission.uploader.work(clock.nowMs());
   }
 
-  /** Admits or refuses the writes that wait for a higher cluster version. */
+  /** Admits or refuses the writes that wait for a higher cluster version, or for news of a standby. */
   reviewHeldWrites(): void {
     this.#options.admission.versionGate.review();
+    this.#options.admission.heldWrites.review();
   }
 
   /** Fails the requests that cannot proceed for lack of a leader, a quorum or progress. */
@@ -192,6 +193,7 @@ export class ClientService implements ReplicaApi {
     this.#leaderlessSinceMs ??= nowMs;
     if (nowMs - this.#leaderlessSinceMs < LEADERLESS_GRACE_MS) return;
     pendingWrites.refuseUnsubmitted(NO_LEADER);
+    this.#options.admission.heldWrites.refuseAll(NO_LEADER);
     pendingReads.refuseQueued(nowMs, NO_LEADER);
   }
 
@@ -238,9 +240,10 @@ export class ClientService implements ReplicaApi {
     waitingReads.refuseAll(applier.notPrimary);
   }
 
-  /** Fails the writes that are blocked or held by the version gate, because the replica is stopping. */
+  /** Fails the writes that are blocked or held, because the replica is stopping. */
   refuseBlockedClients(): void {
     const { admission, lifecycle } = this.#options;
+    admission.heldWrites.refuseAll(lifecycle.refusalReason);
     admission.versionGate.refuseAll(lifecycle.refusalReason);
     admission.waitingClients.refuseAll(lifecycle.refusalReason);
     admission.uploader.refuseAll(lifecycle.refusalReason);

@@ -9,8 +9,8 @@ import type {
   ClusterRole,
   FollowedRun,
   ReplicationStatus,
-  ReplicationStep,
   StepOutcome,
+  SubmittedStep,
 } from '../../lib/admin-api/replication.ts';
 import type { Ownership, SplitTarget } from '../../lib/sharding/ownership.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
@@ -217,7 +217,9 @@ export interface ReplicationApi {
    * Logs a step, and calls `done` once its slot has been applied here. The step is refused unless `cluster`
    * is the ID of this cluster. `done` may be called before this method returns.
    */
-  submit(cluster: string, step: ReplicationStep, done: (outcome: StepOutcome | Failure) => void): void;
+  submit(cluster: string, step: SubmittedStep, done: (outcome: StepOutcome | Failure) => void): void;
+  /** Notes that the replicator of a standby reads the log, and that the standby has replayed this slot. */
+  noteReader(standby: string, replayed: number): void;
   /** Like `submit`, for entries of the primary. A run with damaged records is refused. */
   follow(cluster: string, run: FollowedRun, done: (outcome: StepOutcome | Failure) => void): void;
   /**

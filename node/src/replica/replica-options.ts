@@ -81,6 +81,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly unwrittenBytesMax?: number;
   /** Defaults to `QUORUM_LOSS_TIMEOUT_MS`. With 0, clients are never disconnected. */
   readonly quorumLossTimeoutMs?: number;
+  /** See `RestartGuardOptions`. The simulator lowers it to match its short runs. */
+  readonly standbyNewsMs?: number | undefined;
   /** See `ContentCheckOptions`. */
   readonly verifyIntervalMs?: number;
   /** Defaults to `SNAPSHOT_SIZES`. */

@@ -69,6 +69,7 @@ export class Replica implements Turn {
     parts.flowMonitor.tick(clock.nowMs());
     parts.timeKeeper.tick();
     parts.usageExchange.tick();
+    if (!parts.lifecycle.isClosed) parts.replication.tick();
     parts.clients.retryReads();
     parts.drain.review();
     if (parts.applier.isPrimary) parts.memoryAgreement.review();
@@ -325,6 +326,7 @@ export class Replica implements Turn {
     clients.attach(store);
     if (core.chosen < header.applier.applied) this.#skipTo(header);
     this.#parts.replication.review();
+    clients.reviewHeldWrites();
     this.wake();
   }
 

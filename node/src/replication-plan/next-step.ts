@@ -9,8 +9,8 @@ import {
   type ReplicationStatus,
   type ReplicationStep,
 } from '../../lib/admin-api/replication.ts';
-import { SINCE } from '../paxos/cluster-version.ts';
 import { isPermanent } from '../replication/problems.ts';
+import { versionOfStep } from '../replication/step-command.ts';
 import { cancellingStep, closingStep, nextHandoverNumber } from './handover-steps.ts';
 import { obstacleToGiving, type PeerObservation } from './readiness.ts';
 
@@ -93,10 +93,14 @@ function stepOfStandby({ own, peer, isCancelled }: Observation): ReplicationStep
   const hasOtherVersion = announced?.phase === 'given' && peer?.status.version !== own.version;
   if (isCancelled === true || isPermanent(problem) || hasOtherVersion) return { step: 'decline', number };
   const hasReplayedGive = handover === own.handover && handover.phase === 'given';
-  if (hasReplayedGive && following.verifiedSlot === following.slot)
-    return primary !== undefined && own.version >= SINCE.standbyTimes
-      ? { step: 'take', number, primaryTimeMs: primary.timeMs }
-      : { step: 'take', number };
+  if (hasReplayedGive && following.verifiedSlot === following.slot) {
+    const timed: ReplicationStep | undefined = primary && {
+      step: 'take',
+      number,
+      primaryTimeMs: primary.timeMs,
+    };
+    return timed !== undefined && own.version >= versionOfStep(timed) ? timed : { step: 'take', number };
+  }
   const isStuck = problem !== null && (problem.cause !== 'unreachable' || following.lagMs > DECLINE_LAG_MS);
   return isStuck ? { step: 'decline', number } : undefined;
 }

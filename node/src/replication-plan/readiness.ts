@@ -33,13 +33,13 @@ export function obstacleToGiving(
   if (!hasAllVoters) return 'a voter of the standby is not connected';
   if (uncertaintyMs > UNCERTAINTY_MS_MAX)
     return `the clusters took ${Math.round(uncertaintyMs)} ms to respond, which is too long to compare their clocks`;
-  const aheadMs = status.timeMs - primary.timeMs;
+  const differenceMs = status.timeMs - primary.timeMs;
   const toleratedMs = CLOCK_DIFFERENCE_MS_MAX + uncertaintyMs;
-  if (aheadMs > toleratedMs)
-    return `the clock of the ${taker} is ${Math.round(aheadMs)} ms ahead, so keys would expire early, and the limit is ${CLOCK_DIFFERENCE_MS_MAX} ms`;
+  if (differenceMs > toleratedMs)
+    return `the clock of the ${taker} is ${Math.round(differenceMs)} ms ahead, so keys would expire early, and the limit is ${CLOCK_DIFFERENCE_MS_MAX} ms`;
   // A standby that is behind adopts the primary's log time, but a new shard waits until it has reached it.
-  if (status.target !== null && -aheadMs > toleratedMs)
-    return `the clock of the ${taker} is ${Math.round(-aheadMs)} ms behind, and the limit is ${CLOCK_DIFFERENCE_MS_MAX} ms`;
+  if (status.target !== null && -differenceMs > toleratedMs)
+    return `the clock of the ${taker} is ${Math.round(-differenceMs)} ms behind, and the limit is ${CLOCK_DIFFERENCE_MS_MAX} ms`;
   if (following.lagMs >= lagMsMax)
     return `the ${taker} lags by ${Math.round(following.lagMs)} ms, and the limit is ${lagMsMax} ms`;
   if (following.verifiedSlot !== following.slot) return `the digest of the ${taker} has not been verified`;

@@ -47,7 +47,7 @@ export interface ReplicationState
     SharedState,
     Pick<
       ReplicationStatus,
-      'role' | 'peerEndpoints' | 'problem' | 'declined' | 'taken' | 'promotion' | 'target'
+      'role' | 'peerEndpoints' | 'problem' | 'declined' | 'taken' | 'promotion' | 'target' | 'standbys'
     > {
   /** Null unless the role is `standby`. */
   readonly following: Following | null;

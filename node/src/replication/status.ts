@@ -25,6 +25,7 @@ export function replicationStatus(
     promotion,
     ownership: state.ownership,
     target: state.target,
+    ...(state.standbys && { standbys: state.standbys }),
   };
 }
 

@@ -2,7 +2,13 @@
  * The arguments of `kv.replicate`, the command that carries a step in the log. The first is a JSON object in
  * UTF-8, so that a later version can add fields. A `follow` step has its log records as the second.
  */
-import type { FollowedRun, ReplicationStep } from '../../lib/admin-api/replication.ts';
+import {
+  type FollowedRun,
+  isRosterStep,
+  type ReplicationStep,
+  type RosterStep,
+  type SubmittedStep,
+} from '../../lib/admin-api/replication.ts';
 import { SINCE } from '../paxos/cluster-version.ts';
 
 /** What the smallest member of the standby can afford. It is logged so that all members stop alike. */
@@ -19,18 +25,21 @@ export const UNLIMITED: Capacity = {
 /** `cluster` is the ID of the cluster that logs the step. */
 export type LoggedStep = ReplicationStep & { readonly cluster: string };
 
+export type LoggedRosterStep = RosterStep & { readonly cluster: string };
+
 export interface LoggedRun extends FollowedRun {
   readonly step: 'follow';
   readonly cluster: string;
   readonly capacity: Capacity;
 }
 
-/** Returns the cluster version that a step needs for fields that were added later, or 0. */
-export function versionOfStep(step: ReplicationStep): number {
+/** Returns the cluster version that a step needs if it or one of its fields was added later, or 0. */
+export function versionOfStep(step: SubmittedStep): number {
+  if (isRosterStep(step)) return SINCE.standbyRoster;
   return step.step === 'take' && step.primaryTimeMs !== undefined ? SINCE.standbyTimes : 0;
 }
 
-export function encodeStep(cluster: string, step: ReplicationStep): string[] {
+export function encodeStep(cluster: string, step: SubmittedStep): string[] {
   return [encodeFields({ ...step, cluster })];
 }
 
@@ -43,9 +52,13 @@ export function encodeRun(
   return [encodeFields({ ...run, step: 'follow', cluster, capacity }), text];
 }
 
-export function decodeStep([fields = '', records = '']: readonly string[]): LoggedStep | LoggedRun {
+export function decodeStep([fields = '', records = '']: readonly string[]):
+  | LoggedStep
+  | LoggedRosterStep
+  | LoggedRun {
   const step = JSON.parse(Buffer.from(fields, 'latin1').toString()) as
     | LoggedStep
+    | LoggedRosterStep
     | Omit<LoggedRun, 'records'>;
   return step.step === 'follow' ? { ...step, records: Buffer.from(records, 'latin1') } : step;
 }

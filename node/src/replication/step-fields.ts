@@ -2,7 +2,7 @@
 import {
   PROBLEM_CAUSES,
   type ReplicationProblem,
-  type ReplicationStep,
+  type SubmittedStep,
   type Term,
 } from '../../lib/admin-api/replication.ts';
 import { parseClusterId, recordOf } from '../../lib/admin-api/request-fields.ts';
@@ -25,7 +25,7 @@ const ENDPOINT = /^[!-+\--~]{1,300}$/;
 
 type Parser<Value> = (value: unknown, field: string) => Value;
 type StepParsers = {
-  readonly [Step in ReplicationStep as Step['step']]: {
+  readonly [Step in SubmittedStep as Step['step']]: {
     readonly [Field in Exclude<keyof Step, 'step'>]-?: Parser<Step[Field]>;
   };
 };
@@ -41,6 +41,8 @@ const STEPS: StepParsers = {
   promote: { term },
   fence: { lineage: parseClusterId, promotions: positive },
   report: { term, problem },
+  enlist: { standby: parseClusterId },
+  dismiss: { standby: parseClusterId },
   enable: { endpoints },
   disable: {},
   split: { number: positive, shard: shardNumber, firstSlot: hashSlot, endpoints },
@@ -59,7 +61,7 @@ export const STEP_FIELDS: readonly string[] = [
 /** `{"cluster": "32 digits", "step": "take", "number": 1}`. Throws `InvalidInput`. */
 export function parseStep(record: Readonly<Record<string, unknown>>): {
   readonly cluster: string;
-  readonly step: ReplicationStep;
+  readonly step: SubmittedStep;
 } {
   const { cluster, step, ...given } = record;
   const name = oneOf(step, 'step', STEP_NAMES);
@@ -68,7 +70,7 @@ export function parseStep(record: Readonly<Record<string, unknown>>): {
   const fields = Object.entries(parsers).map(([field, parse]) => [field, parse(given[field], field)]);
   return {
     cluster: parseClusterId(cluster, 'cluster'),
-    step: { step: name, ...Object.fromEntries(fields) } as ReplicationStep,
+    step: { step: name, ...Object.fromEntries(fields) } as SubmittedStep,
   };
 }
 

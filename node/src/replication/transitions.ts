@@ -60,10 +60,15 @@ export function afterResuming(state: ReplicationState, step: ResumingStep, end: 
     case 'take': {
       const { cluster, number } = step;
       const taken = { number, receipt: encodeReceipt({ ...end, cluster, number }) };
-      return { ...serving(completed(state, number)), taken };
+      const roster = end.version >= SINCE.standbyRoster && { standbys: [(state.handover as Handover).from] };
+      return { ...serving(completed(state, number)), taken, ...roster };
     }
     case 'drop':
-      return followingFrom(completed(state, step.number), decodeReceipt(step.receipt) as Receipt, end);
+      return followingFrom(
+        completed(withoutRoster(state), step.number),
+        decodeReceipt(step.receipt) as Receipt,
+        end,
+      );
     case 'reclaim':
       return serving(inPhase(state, 'reclaimed', step.reason));
     case 'promote': {
@@ -71,7 +76,7 @@ export function afterResuming(state: ReplicationState, step: ResumingStep, end: 
       const completeThroughMs =
         state.following === null ? end.frozenAtMs : completeThroughMsOf(state, state.following);
       const promotion = { atMs: end.position.stampMs, completeThroughMs };
-      return { ...serving(overtaken(state)), term: { ...state.term, promotions }, promotion };
+      return { ...serving(overtaken(withoutRoster(state))), term: { ...state.term, promotions }, promotion };
     }
   }
 }
@@ -86,6 +91,10 @@ export function inPhase(
 
 function completed(state: ReplicationState, number: number): ReplicationState {
   return { ...inPhase(state, 'completed'), term: { ...state.term, handover: number } };
+}
+
+function withoutRoster({ standbys: _standbys, ...state }: ReplicationState): ReplicationState {
+  return state;
 }
 
 function overtaken(state: ReplicationState): ReplicationState {

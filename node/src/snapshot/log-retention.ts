@@ -45,6 +45,10 @@ export class LogRetention {
     return this.#clock.nowMs() - this.#heldAtMs < STANDBY_SILENCE_MS;
   }
 
+  isHeldFor(standby: string): boolean {
+    return (this.#holds.get(standby)?.untilMs ?? -Infinity) > this.#clock.nowMs();
+  }
+
   /** Drops all requests. */
   release(): void {
     this.#holds.clear();

@@ -4,7 +4,12 @@
  * The steps in those entries come back here, and are applied to what the standby knows of its primary.
  */
 import assert from 'node:assert/strict';
-import { isSharded, type ReplicationProblem } from '../../../lib/admin-api/replication.ts';
+import {
+  isRosterStep,
+  isSharded,
+  type RosterStep,
+  type ReplicationProblem,
+} from '../../../lib/admin-api/replication.ts';
 import { entryChecksum } from '../../codec/wal-record.ts';
 import type { Store } from '../../kv/store.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
@@ -12,6 +17,7 @@ import type { Entry } from '../../paxos/entry.ts';
 import { historyProblem, isPermanent, shardedProblem, versionProblem } from '../../replication/problems.ts';
 import type { Receipt } from '../../replication/receipt.ts';
 import { revisionAfterReclaim } from '../../replication/revisions.ts';
+import { afterRosterStep, refuseRosterStep } from '../../replication/roster.ts';
 import { afterRun, entriesOf, refuseRun, withTimeOfRun } from '../../replication/runs.ts';
 import { isShardStep, refuseShardStep } from '../../replication/sharding/shard-steps.ts';
 import {
@@ -60,6 +66,7 @@ export class StepApplier implements StepHandler {
     const step = decodeStep(args);
     const before = this.#stateOf(log, step.cluster);
     if (step.step === 'follow') return yield* this.#follow(executor, before, step, log);
+    if (isRosterStep(step)) return log.isOwn ? this.#changeRoster(before, step) : undefined;
     if (isShardStep(step) || isSharded(before)) return this.#applyInShard(executor, log, before, step);
     const refusal = refuseStep(before, step, {
       version: log.version,
@@ -70,6 +77,12 @@ export class StepApplier implements StepHandler {
     if (after?.role !== before.role) log.roleStep = step;
     if (after !== undefined) this.#setStateOf(log, after);
     return undefined;
+  }
+
+  #changeRoster(before: ReplicationState, step: RosterStep): string | undefined {
+    const refusal = refuseRosterStep(before, step);
+    if (refusal === undefined) this.state = afterRosterStep(before, step);
+    return refusal;
   }
 
   #applyInShard(

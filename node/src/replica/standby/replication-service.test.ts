@@ -15,13 +15,14 @@ import { configurationOf, load, type LoggedCluster, primaryAndStandby } from './
 
 function serviceOf(cluster: LoggedCluster, applier: Applier = cluster.applier) {
   const disk = { full: false, isFullInMinority: () => false };
-  const retention = { hasStandby: false };
+  const retention = { hasStandby: false, isHeldFor: () => false };
   const notices: string[] = [];
   const changes: RoleChange[] = [];
   const outcomes: (StepOutcome | Failure)[] = [];
   const service = new ReplicationService({
     self: 1,
     core: {
+      role: 'leader',
       configurations: new ConfigurationHistory([{ from: 1, configuration: configurationOf(VERSION) }]),
     },
     applier,
@@ -31,6 +32,8 @@ function serviceOf(cluster: LoggedCluster, applier: Applier = cluster.applier) {
     memoryAgreement: { capacity: UNLIMITED },
     disk,
     retention,
+    restartGuard: { awaited: [], noteNews() {}, noteReplayed() {}, tick() {} },
+    clock: { nowMs: () => cluster.nowMs },
     memoryPressure: { isCritical: false } as MemoryPressure,
     observe: (event) => void notices.push(event.kind === 'notice' ? event.name : event.kind),
   });

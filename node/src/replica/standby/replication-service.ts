@@ -5,14 +5,14 @@ import {
   isSharded,
   type ReplicationProblem,
   type ReplicationStatus,
-  type ReplicationStep,
+  type SubmittedStep,
   type StepOutcome,
 } from '../../../lib/admin-api/replication.ts';
 import type { Ownership, SplitTarget } from '../../../lib/sharding/ownership.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { MemoryPressure } from '../../memory/pressure.ts';
-import type { ReplicaId } from '../../paxos/ballot.ts';
+import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
 import { VERSION_TOO_LOW } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { ErrorReply } from '../../redis/reply.ts';
@@ -34,10 +34,13 @@ import {
 } from '../replica-api.ts';
 import { enableObstacle } from '../sharding/enable-obstacle.ts';
 import { shardNotices } from '../sharding/shard-notices.ts';
+import type { Clock } from '../time/clock.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 import type { MemoryAgreement } from '../writes/memory-agreement.ts';
 import { memoryProblem } from './memory-problem.ts';
 import { replicationNotices } from './replication-notices.ts';
+import type { RestartGuard } from './restart-guard.ts';
+import { RosterKeeper } from './roster-keeper.ts';
 import { runDamage } from './run-damage.ts';
 
 /**
@@ -61,7 +64,7 @@ type StepDone = (outcome: StepOutcome | Failure) => void;
 
 export interface ReplicationServiceOptions {
   readonly self: ReplicaId;
-  readonly core: Pick<Paxos, 'configurations'>;
+  readonly core: Pick<Paxos, 'configurations' | 'role'>;
   readonly applier: Pick<Applier, 'applied' | 'replication' | 'isPrimary' | 'store'>;
   readonly admission: Pick<ReplicaApi, 'write'>;
   readonly peerRegistry: Pick<PeerRegistry, 'cluster'>;
@@ -69,12 +72,15 @@ export interface ReplicationServiceOptions {
   readonly memoryAgreement: Pick<MemoryAgreement, 'capacity'>;
   readonly disk: Pick<DiskMonitor, 'full' | 'isFullInMinority'>;
   readonly memoryPressure: MemoryPressure;
-  readonly retention: Pick<LogRetention, 'hasStandby'>;
+  readonly retention: Pick<LogRetention, 'hasStandby' | 'isHeldFor'>;
+  readonly restartGuard: Pick<RestartGuard, 'awaited' | 'noteNews' | 'noteReplayed' | 'tick'>;
+  readonly clock: Pick<Clock, 'nowMs'>;
   readonly observe: Observer;
 }
 
 export class ReplicationService implements ReplicationApi {
   readonly #options: ReplicationServiceOptions;
+  readonly #roster: RosterKeeper;
   readonly #listeners: ((change: RoleChange) => void)[] = [];
   readonly #ownershipListeners: ((change: OwnershipChange) => void)[] = [];
   /** The steps that have been applied while their slot is not complete yet. */
@@ -86,6 +92,11 @@ export class ReplicationService implements ReplicationApi {
   constructor(options: ReplicationServiceOptions) {
     this.#options = options;
     this.#settled = options.applier.replication;
+    this.#roster = new RosterKeeper({
+      ...options,
+      // The keeper repeats a step until the state shows its effect.
+      submit: (step) => this.submit(options.peerRegistry.cluster ?? '', step, () => undefined),
+    });
   }
 
   get isPrimary(): boolean {
@@ -114,15 +125,32 @@ export class ReplicationService implements ReplicationApi {
       applier.replication?.role === this.#settled?.role && this.ownership === servedOwnership(this.#settled);
     const state = isSettled ? this.#settled : applier.replication;
     const { version } = core.configurations;
-    return replicationStatus(state ?? initialState(cluster), { cluster, version, timeMs: timeKeeper.nowMs });
+    const status = replicationStatus(state ?? initialState(cluster), {
+      cluster,
+      version,
+      timeMs: timeKeeper.nowMs,
+    });
+    const { awaited } = this.#options.restartGuard;
+    return awaited.length === 0 ? status : { ...status, awaitedStandbys: awaited };
   }
 
-  submit(cluster: string, step: ReplicationStep, done: StepDone): void {
+  noteReader(standby: string, replayed: Slot): void {
+    this.#options.restartGuard.noteReplayed(standby, replayed);
+    this.#roster.noteReader(standby);
+  }
+
+  tick(): void {
+    this.#options.restartGuard.tick();
+    this.#roster.tick();
+  }
+
+  submit(cluster: string, step: SubmittedStep, done: StepDone): void {
     const { applier, retention } = this.#options;
     const obstacle = step.step === 'enable' ? enableObstacle(applier.store, retention.hasStandby) : undefined;
     const refusal = this.#refuseCluster(cluster) ?? this.#refuseVersion(step) ?? obstacle;
-    if (refusal === undefined) this.#log(encodeStep(cluster, step), done);
-    else this.#answer(refusal, done);
+    if (refusal !== undefined) return this.#answer(refusal, done);
+    if (step.step === 'enlist') this.#options.restartGuard.noteNews(step.standby);
+    this.#log(encodeStep(cluster, step), done);
   }
 
   follow(cluster: string, run: FollowedRun, done: StepDone): void {
@@ -184,7 +212,7 @@ export class ReplicationService implements ReplicationApi {
   }
 
   /** Neither an older member nor an older standby could read the step. */
-  #refuseVersion(step: ReplicationStep): string | undefined {
+  #refuseVersion(step: SubmittedStep): string | undefined {
     return this.#options.core.configurations.version < versionOfStep(step) ? VERSION_TOO_LOW : undefined;
   }
 

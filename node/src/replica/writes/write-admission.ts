@@ -1,9 +1,9 @@
 /**
  * Decides whether and when a write enters the queue for the log. A write passes these checks in order:
  *
- *     shutdown ──► version gate ──► blocking commands ──► role, quota, disk and memory ──► PendingWrites
+ *     shutdown ──► version gate ──► blocking commands ──► restart ──► role and space ──► PendingWrites
  *
- * A large write goes to the `Uploader` instead, whose pieces take the last two steps.
+ * A large write goes to the `Uploader` instead, whose pieces take the last three steps.
  */
 import { isInProgress } from '../../../lib/admin-api/replication.ts';
 import { ArrivalClock } from '../../flow/arrival-clock.ts';
@@ -28,6 +28,7 @@ import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.t
 import { Failure, type ReplySink } from '../replica-api.ts';
 import type { Clock } from '../time/clock.ts';
 import type { Turn } from '../turn.ts';
+import { HeldWrites, type HeldWritesOptions } from './held-writes.ts';
 import type { PendingWrites, WriteSink } from './pending-writes.ts';
 import { pressureRefusal } from './pressure-refusal.ts';
 import { growthRefusal } from './space-limit-proposer.ts';
@@ -46,6 +47,7 @@ export interface WriteAdmissionOptions {
   readonly availability: Pick<Availability, 'isCutOff'>;
   readonly lifecycle: ReadonlyLifecycle;
   readonly memoryPressure: MemoryPressure;
+  readonly restartGuard: HeldWritesOptions['restartGuard'];
   readonly queue: FairQueue;
   readonly wake: Turn['wake'];
 }
@@ -54,6 +56,7 @@ export class WriteAdmission {
   readonly versionGate: VersionGate;
   readonly waitingClients: WaitingClients;
   readonly uploader: Uploader;
+  readonly heldWrites: HeldWrites;
   readonly arrivalClock: ArrivalClock;
   readonly #options: WriteAdmissionOptions;
 
@@ -61,6 +64,8 @@ export class WriteAdmission {
     const { self, incarnation, clock, core, applier, versionUpgrade, queue, availability } = options;
     this.#options = options;
     this.arrivalClock = new ArrivalClock(clock);
+    const { restartGuard, pendingWrites } = options;
+    this.heldWrites = new HeldWrites({ restartGuard, pendingWrites, write: this.#admit });
     this.versionGate = new VersionGate({
       version: () => core.configurations.version,
       hasMemberBelow: (version) =>
@@ -123,6 +128,11 @@ export class WriteAdmission {
   }
 
   readonly #enqueue = (code: number, args: readonly string[], sink: ReplySink, token: number): void => {
+    if (this.#options.lifecycle.isClosed) this.#admit(code, args, sink, token);
+    else this.heldWrites.write(code, args, sink, token);
+  };
+
+  readonly #admit = (code: number, args: readonly string[], sink: ReplySink, token: number): void => {
     const { pendingWrites, wake } = this.#options;
     const refusal = this.#refusalOf(code, args);
     if (refusal !== undefined) return sink.settle(token, refusal);

@@ -1,6 +1,6 @@
 /** A cluster without consensus: the test decides what each slot holds. */
 import assert from 'node:assert/strict';
-import type { FollowedRun, ReplicationStep } from '../../../../lib/admin-api/replication.ts';
+import type { FollowedRun, SubmittedStep } from '../../../../lib/admin-api/replication.ts';
 import { type BatchHeader, encodeBatch } from '../../../codec/command-batch.ts';
 import { entryRecord } from '../../../codec/wal-record.ts';
 import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
@@ -24,7 +24,7 @@ export const START_MS = 1_800_000_000_000;
 const PROCESS = 7;
 const ADDRESSES = { host: 'localhost', peerPort: 1, redisPort: 2, clusterPort: 3, httpPort: 4, adminPort: 5 };
 
-type Request = string | QueuedCommand | ReplicationStep;
+type Request = string | QueuedCommand | SubmittedStep;
 type Chunks = Pick<SnapshotWriter, 'next'>;
 
 export function configurationOf(version: number): Configuration {

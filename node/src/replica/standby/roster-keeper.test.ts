@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { VERSION } from '../../paxos/cluster-version.ts';
+import { ConfigurationHistory } from '../../paxos/configuration-history.ts';
+import { LogRetention } from '../../snapshot/log-retention.ts';
+import { FORGET_MS, RosterKeeper } from './roster-keeper.ts';
+import { configurationOf, primaryAndStandby } from './testing/logged-cluster.ts';
+
+function keeperAt(version: number) {
+  const [primary, standby] = primaryAndStandby(version);
+  const clock = { nowMs: () => primary.nowMs };
+  const retention = new LogRetention(clock, () => undefined);
+  const configurations = new ConfigurationHistory([{ from: 1, configuration: configurationOf(version) }]);
+  const keeper = new RosterKeeper({
+    core: { role: 'leader', configurations },
+    applier: primary.applier,
+    retention,
+    clock,
+    submit: (step) => primary.accepts(step),
+  });
+  return { primary, standby, retention, keeper };
+}
+
+test('a standby is recorded while it reads, and forgotten a day after it has stopped', () => {
+  const { primary, standby, retention, keeper } = keeperAt(VERSION);
+  keeper.noteReader(standby.id);
+  standby.follow(primary);
+  assert.equal(standby.state.standbys, undefined);
+  for (let day = 0; day < 2; day += 1) {
+    primary.nowMs += FORGET_MS;
+    retention.hold(standby.id, 1);
+    keeper.tick();
+  }
+  assert.deepEqual(primary.state.standbys, [standby.id]);
+  primary.nowMs += FORGET_MS;
+  keeper.tick();
+  assert.deepEqual(primary.state.standbys, []);
+});
+
+test('a switchover records the former primary', () => {
+  const { primary, standby, keeper } = keeperAt(VERSION);
+  keeper.noteReader(standby.id);
+  primary.switchTo(standby);
+  assert.deepEqual([primary.state.standbys, standby.state.standbys], [undefined, [primary.id]]);
+});
+
+test('nothing is recorded at cluster version 5', () => {
+  const { primary, standby, keeper } = keeperAt(5);
+  keeper.noteReader(standby.id);
+  assert.equal(primary.applier.replication, undefined);
+});
