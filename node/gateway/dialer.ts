@@ -49,6 +49,21 @@ export class Dialer {
     return this.#hasFoundQuorum;
   }
 
+  /**
+   * Whether an endpoint may yet reveal a cluster. One that has failed is awaited only if none of the others
+   * has answered, because then the whole cluster may be restarting.
+   */
+  get awaitsEndpoints(): boolean {
+    const { discovery } = this.#options;
+    if (!discovery.hasEndpoints) return false;
+    const dials = [...discovery.targets].flatMap(([address, { isEndpoint }]) =>
+      isEndpoint ? [this.#dials.get(address)] : [],
+    );
+    const unanswered = dials.filter((dial) => dial?.socket?.link?.lastStatus?.isServing !== true);
+    if (discovery.isResolving || unanswered.length === dials.length) return true;
+    return unanswered.some((dial) => (dial?.failures ?? 0) === 0);
+  }
+
   /** Why addresses cannot be used. */
   get problems(): string[] {
     return [...this.#dials].flatMap(([address, { problem }]) =>

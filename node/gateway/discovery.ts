@@ -79,6 +79,18 @@ export class Discovery {
     return targets;
   }
 
+  get hasEndpoints(): boolean {
+    return this.#endpoints.length > 0;
+  }
+
+  /** Whether the first lookup of an endpoint has yet to end. */
+  get isResolving(): boolean {
+    return this.#endpoints.some(({ host }) => {
+      const lookup = this.#lookups.get(host);
+      return lookup === undefined || (lookup.ips.length === 0 && !lookup.hasFailed);
+    });
+  }
+
   setEndpoints(endpoints: readonly Endpoint[]): void {
     this.#endpoints = endpoints;
   }

@@ -65,6 +65,7 @@ export class GatewayProcess implements AdminPages {
       quorumTimeoutMs: options.quorumTimeoutMs,
       clusterId: options.clusterId,
       bufferBytes: plan.bufferBytes,
+      awaitsEndpoints: () => this.#clusters.some(({ dialer }) => dialer.awaitsEndpoints),
       observe: (event) => {
         this.#counters.observe(event);
         if (this.#phase !== 'stopped') logEvent(logger, event);
@@ -145,12 +146,17 @@ export class GatewayProcess implements AdminPages {
    */
   unreadyReasons(): string[] {
     if (this.#phase === 'stopping' || this.#phase === 'stopped') return ['The gateway is stopping.'];
-    if (this.#gateway.hasServed) return [];
-    return this.#clusters.flatMap(({ option, dialer }) =>
+    const { hasServed, ambiguity, isStarting } = this.#gateway;
+    if (hasServed) return [];
+    if (ambiguity !== undefined) return [`The gateway cannot choose a cluster: ${ambiguity}.`];
+    const reasons = this.#clusters.flatMap(({ option, dialer }) =>
       dialer.hasFoundQuorum
         ? []
         : [`The gateway has not found a usable replica through ${option}.`, ...dialer.problems],
     );
+    return reasons.length === 0 && isStarting
+      ? ['The gateway waits for its other endpoints to answer.']
+      : reasons;
   }
 
   metrics(): string {

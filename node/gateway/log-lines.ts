@@ -35,6 +35,8 @@ export function logEvent(logger: Logger, event: GatewayEvent): void {
       const { cluster } = event;
       return logger.log('info', 'primary-changed', `the cluster ${cluster} is now the primary`, { cluster });
     }
+    case 'ambiguity':
+      return logger.log('error', 'cluster-ambiguous', event.detail);
     case 'promotion':
       return logger.log(
         'warn',

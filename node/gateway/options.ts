@@ -85,7 +85,7 @@ export const GATEWAY_SPECS: readonly OptionSpec[] = [
   {
     name: 'cluster-id',
     value: 'ID',
-    help: 'use only this cluster and its lineage (default: the first primary that answers)',
+    help: 'use only this cluster and its lineage (default: the only one at the endpoints)',
   },
   {
     name: 'quorum-timeout',

@@ -682,6 +682,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/retry/',
     'node/src/gateway-protocol/',
     'node/src/paxos/ballot.ts',
+    'node/src/paxos/cluster-version.ts',
   ],
   'node/ctl': [
     'node/src/',

@@ -1,6 +1,7 @@
 /**
- * The state of a connection, as one shard has reported it. The gateway reads it only in a sharded cluster,
- * where the session and the subscriptions belong to one shard, and the rest follows the connection.
+ * The state of a connection, as one shard has reported it. The gateway parses it only when it needs a field.
+ * In a sharded cluster, the session and the subscriptions belong to one shard, and the rest follows the
+ * connection.
  */
 import type { StateFields } from '../../src/gateway-protocol/shard-rules.ts';
 
@@ -20,6 +21,11 @@ export class CarriedState {
 
   get isAuthenticated(): boolean {
     return typeof this.fields.user === 'string';
+  }
+
+  /** A client that has a name expects to be found in `CLIENT LIST`, as the workers of BullMQ do. */
+  get isNamed(): boolean {
+    return (this.fields.name ?? '') !== '';
   }
 
   get isSubscribed(): boolean {

@@ -83,15 +83,63 @@ test('the replicas of one cluster do not vouch for those of the other', () => {
 });
 
 test('a standby that answers first does not choose the lineage, but its term counts', () => {
-  for (const [lineage, isUsed] of [
-    ['obsolete', true],
-    ['ours', false],
-  ] as const) {
-    const gateway = newGateway();
-    const standby = new PlayedReplica(gateway, { ...STANDBY, lineage, term: PROMOTED });
-    assert.deepEqual([standby.closeReason, gateway.hasServed], [undefined, false]);
-    const primary = new PlayedReplica(gateway, { id: 1 });
-    assert.equal(gateway.shards.first.replicas.preferred === primary.link, isUsed);
+  const gateway = newGateway();
+  const standby = new PlayedReplica(gateway, { ...STANDBY, term: PROMOTED });
+  assert.deepEqual([standby.closeReason, gateway.hasServed], [undefined, false]);
+  const { link } = new PlayedReplica(gateway, { id: 1 });
+  assert.ok(link.lastStatus !== undefined && gateway.isSuperseded(link.lastStatus) && !gateway.hasServed);
+});
+
+const RIVALS = {
+  'an empty cluster': { cluster: 'empty', lineage: 'empty' },
+  'a standby of another lineage': { ...STANDBY, lineage: 'other' },
+  'a copy that was recovered by force': { cluster: 'recovered' },
+  'a shard of another lineage': {
+    cluster: 'shard',
+    lineage: 'other',
+    shard: { number: 1, slots: { first: 8192, last: 16383 }, count: 2 },
+  },
+};
+
+for (const [name, rival] of Object.entries(RIVALS)) {
+  test(`a starting gateway does not choose between a primary and ${name}, even if one of them goes down`, () => {
+    for (const statuses of [
+      [rival, {}],
+      [{}, rival],
+    ]) {
+      const bench = new GatewayBench({ awaitsEndpoints: () => true });
+      for (const replica of bench.replicas) replica.isSilent = true;
+      bench.pass(1_000);
+      const [first, second] = statuses.map(
+        (status) => new PlayedReplica(bench.gateway, { id: 7, ...status }),
+      );
+      first?.link.closed();
+      bench.pass(5_000);
+      second?.report({});
+      assert.equal(bench.gateway.hasServed, false);
+      assert.match(bench.gateway.ambiguity ?? '', new RegExp(`${rival.cluster} of .*--cluster-id`));
+    }
+  });
+}
+
+test('a gateway starts although an endpoint never answers, and at once if it has a fixed id', () => {
+  assert.ok(new GatewayBench({ awaitsEndpoints: () => true, clusterId: 'ours' }).gateway.hasServed);
+  const bench = new GatewayBench({ awaitsEndpoints: () => true });
+  bench.pass(3_000);
+  assert.equal(bench.gateway.hasServed, false);
+  bench.pass(1_000);
+  assert.equal(bench.gateway.hasServed, true);
+});
+
+test('a new cluster does not replace a lost primary whose standby runs, nor if there is a second new one', () => {
+  for (const other of [STANDBY, { cluster: 'restored', lineage: 'restored' }]) {
+    const bench = new GatewayBench();
+    bench.report({ hasQuorum: false });
+    for (let seconds = 0; seconds < 40; seconds += 1) {
+      bench.pass(1_000);
+      for (const status of [other, RIVALS['an empty cluster']])
+        assert.ok(new PlayedReplica(bench.gateway, status).link.lastStatus && !bench.gateway.isAvailable);
+    }
   }
 });
 

@@ -1,16 +1,29 @@
 /**
  * Decides which cluster the gateway uses: the primary with the highest term in one lineage. An address can
  * pass to a replica of an unrelated cluster, whose data the applications must not see. But a restored cluster
- * is unrelated too, and must not need new gateways.
+ * is unrelated too, and must not need new gateways. The gateway never chooses between two candidates.
  */
 import { compareTerms, type Term } from '../../lib/admin-api/replication.ts';
 import type { LinkStatus } from '../../src/gateway-protocol/frames.ts';
+
+/** The circumstances in which the gateway meets a replica of a cluster that it does not use. */
+export interface Encounter {
+  readonly isEndpoint: boolean;
+  /** Whether the gateway is starting, and other endpoints may yet answer. */
+  readonly isEarly: boolean;
+  /**
+   * Whether the replica has another lineage, while a standby or a shard of the gateway's own has a quorum.
+   */
+  readonly isLineageAlive: boolean;
+}
 
 export class ClusterIdentity {
   readonly #fixedId: string | undefined;
   readonly #timeoutMs: number;
   /** The clusters that have run at the same time as this one, and therefore do not replace it. */
   readonly #foreign = new Set<string>();
+  /** The clusters that could be the first one, or could replace this one in its present outage. */
+  readonly #candidates = new Map<string, LinkStatus>();
   #lineage: string | undefined;
   /** The highest term that any replica of the lineage has reported. */
   #term: Term = { promotions: 0, handover: 0 };
@@ -33,9 +46,27 @@ export class ClusterIdentity {
     return this.#lineage;
   }
 
+  get unavailableMs(): number {
+    return this.#unavailableMs;
+  }
+
+  /** Two candidates that do not share their data. Neither is used, even if the other goes down. */
+  get rivals(): readonly [LinkStatus, LinkStatus] | undefined {
+    for (const one of this.#candidates.values()) {
+      const other = this.#candidates.values().find((each) => areRivals(one, each));
+      if (other !== undefined) return [one, other];
+    }
+    return undefined;
+  }
+
   /** Lets another shard determine the lineage, so that a gateway can start while shard 0 is down. */
-  learnLineage({ lineage, role, term }: LinkStatus): void {
-    if (this.#lineage !== undefined || role !== 'primary' || lineage !== (this.#fixedId ?? lineage)) return;
+  learnLineage(status: LinkStatus, isEarly: boolean): void {
+    const { lineage, role, term } = status;
+    if (this.#lineage !== undefined) return;
+    if (this.#fixedId === undefined) this.#candidates.set(status.cluster, status);
+    const mayChoose =
+      this.#fixedId === undefined ? !isEarly && this.rivals === undefined : lineage === this.#fixedId;
+    if (role !== 'primary' || !mayChoose) return;
     this.#lineage = lineage;
     this.#term = term;
   }
@@ -44,10 +75,12 @@ export class ClusterIdentity {
   forget(): void {
     this.#lineage = this.#primary = undefined;
     this.#foreign.clear();
+    this.#candidates.clear();
   }
 
   tick(elapsedMs: number, isAvailable: boolean): void {
     this.#unavailableMs = isAvailable ? 0 : this.#unavailableMs + elapsedMs;
+    if (isAvailable) this.#candidates.clear();
   }
 
   /** A second primary of one term, as after a forced recovery, does not continue the history of the first. */
@@ -72,9 +105,14 @@ export class ClusterIdentity {
   }
 
   /** Called for a serving replica that is not included. Returns true if the gateway now uses its lineage. */
-  adopts(status: LinkStatus, isEndpoint: boolean): boolean {
-    if (this.#lineage !== undefined && this.#unavailableMs === 0) this.#foreign.add(status.cluster);
-    if (!this.#mayAdopt(status, isEndpoint)) return false;
+  adopts(status: LinkStatus, encounter: Encounter): boolean {
+    const isFirst = this.#lineage === undefined;
+    if (!isFirst && (this.#unavailableMs === 0 || encounter.isLineageAlive))
+      this.#foreign.add(status.cluster);
+    const isCandidate = isFirst || (encounter.isEndpoint && !this.#foreign.has(status.cluster));
+    if (isCandidate && this.#fixedId === undefined) this.#candidates.set(status.cluster, status);
+    if (!isCandidate || !this.#mayAdopt(status, encounter)) return false;
+    this.#candidates.clear();
     this.#lineage = status.lineage;
     this.#term = status.term;
     this.#primary = status.role === 'primary' ? status.cluster : undefined;
@@ -82,15 +120,24 @@ export class ClusterIdentity {
     return true;
   }
 
-  #mayAdopt({ cluster, lineage, role }: LinkStatus, isEndpoint: boolean): boolean {
+  #mayAdopt({ cluster, lineage, role }: LinkStatus, { isEarly }: Encounter): boolean {
     const isFirst = this.#lineage === undefined;
     if (this.#fixedId !== undefined) return isFirst && [cluster, lineage].includes(this.#fixedId);
     // A standby may be left over from a primary that has since been restored.
-    if (role !== 'primary') return false;
-    return isFirst || (isEndpoint && !this.#foreign.has(cluster) && this.#unavailableMs >= this.#timeoutMs);
+    if (role !== 'primary' || this.rivals !== undefined) return false;
+    return isFirst ? !isEarly : this.#unavailableMs >= this.#timeoutMs;
   }
 
   #claimsTerm({ role, term }: LinkStatus): boolean {
     return role === 'primary' && compareTerms(term, this.#term) === 0;
   }
+}
+
+/** A forced recovery creates a second primary of the same lineage and term. */
+function areRivals(one: LinkStatus, other: LinkStatus): boolean {
+  if (one.lineage !== other.lineage) return true;
+  const areTwins = one.cluster !== other.cluster && (one.shard?.number ?? 0) === (other.shard?.number ?? 0);
+  return (
+    areTwins && one.role === 'primary' && other.role === 'primary' && compareTerms(one.term, other.term) === 0
+  );
 }

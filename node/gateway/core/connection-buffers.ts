@@ -3,12 +3,14 @@ import type { BufferBudget, Holder } from './buffer-budget.ts';
 import type { ApplicationSocket } from './gateway-io.ts';
 import { HeldOutput } from './held-output.ts';
 import { KeptInput } from './kept-input.ts';
-import { ALLOWANCE_BYTES, UNSENT_BYTES_MAX, UNUSED_WINDOW_MS_MAX } from './limits.ts';
+import { ALLOWANCE_BYTES, HELD_BYTES_MAX, UNSENT_BYTES_MAX, UNUSED_WINDOW_MS_MAX } from './limits.ts';
 import type { Stream } from './stream.ts';
 
 export interface BufferUser {
   readonly stream: Stream | undefined;
   readonly hasUnanswered: boolean;
+  /** Whether the input waits because no replica with a quorum can take it. */
+  readonly isHeld: boolean;
   readonly stateBytes: number;
 }
 
@@ -93,7 +95,10 @@ export class ConnectionBuffers implements Holder {
   #mayRead(): boolean {
     const { input } = this;
     const budget = this.#budget;
-    if (!budget.isScarce) return input.backlogBytes < UNSENT_BYTES_MAX;
+    if (!budget.isScarce)
+      return (
+        input.backlogBytes < UNSENT_BYTES_MAX || (input.backlogBytes < HELD_BYTES_MAX && this.#user.isHeld)
+      );
     if (input.memoryBytes <= ALLOWANCE_BYTES) return !budget.isExhausted;
     if (input.backlogBytes > 0) return false;
     return (this.#permittedAt === input.end && !budget.isExhausted) || budget.requestTurn(this);

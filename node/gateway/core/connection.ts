@@ -8,10 +8,12 @@ import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
 import type { BufferBudget } from './buffer-budget.ts';
 import { CarriedState } from './carried-state.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
+import { EndedInput, type Forbidden } from './ended-input.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
-import { isServed, isStranded, leaveStream, type Leg, newLeg } from './leg.ts';
+import { isCutOff, isServed, isStranded, leaveStream, type Leg, newLeg } from './leg.ts';
 import {
   DRAIN_QUIET_MS,
+  ELECTION_MS_MAX,
   EXHAUSTED_UNREAD_MS_MAX,
   FAILED_ATTEMPTS_MAX,
   ORPHANS_MAX,
@@ -83,7 +85,9 @@ export class Connection implements RoutedConnection, BufferUser {
   /** The first tick at which the first unanswered request was blocked, and the real time since then. */
   #blockedAtMs: number | undefined;
   #blockedMs = 0;
-  #hasInputEnded = false;
+  #ended: EndedInput | undefined;
+  /** A connection without a stream is *dormant* until it has a request, or until this is set. */
+  #wantsStream = true;
   #drainMs: number | undefined;
 
   constructor(number: number, socket: ApplicationSocket, context: ConnectionContext) {
@@ -111,7 +115,7 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   get hasInputEnded(): boolean {
-    return this.#hasInputEnded;
+    return this.#ended !== undefined;
   }
 
   get drainMs(): number | undefined {
@@ -137,6 +141,15 @@ export class Connection implements RoutedConnection, BufferUser {
     return this.isOpen && (this.hasUnanswered || isPinned || !isResumable) && !isServed(this.leg);
   }
 
+  get isHeld(): boolean {
+    return isCutOff(this.leg) || this.#router?.holdsNextRequest === true;
+  }
+
+  /** Whether a session may keep replies that no stream has confirmed. */
+  get hasLostStream(): boolean {
+    return this.#attempt > 1 || this.leg.stream === undefined;
+  }
+
   get stateBytes(): number {
     return this.leg.state.text.length + (this.#router?.heldBytes ?? 0);
   }
@@ -157,9 +170,10 @@ export class Connection implements RoutedConnection, BufferUser {
   /** The application has ended its input, but may still read. */
   finish(): void {
     if (!this.isOpen) return;
-    this.#hasInputEnded = true;
-    if (this.hasUnanswered) this.sendInput();
-    else this.end('application', CLOSED_BY_APPLICATION);
+    this.#ended ??= new EndedInput();
+    if (!this.hasUnanswered) return this.end('application', CLOSED_BY_APPLICATION);
+    if (this.leg.stream === undefined) this.#dropInput('pops');
+    this.place();
   }
 
   writable(): void {
@@ -182,7 +196,7 @@ export class Connection implements RoutedConnection, BufferUser {
   // --- Events of the stream ---------------------------------------------------------------------
 
   sendInput(): void {
-    if (this.#router !== undefined) return this.place();
+    if (this.#router !== undefined || this.leg.stream === undefined) return this.place();
     this.#send();
     this.#buffers.regulate();
   }
@@ -223,6 +237,7 @@ export class Connection implements RoutedConnection, BufferUser {
     });
     this.#startRouting();
     this.#router?.redirected(slot);
+    if (this.#router !== undefined) this.#dropInput('pops');
     this.place();
   }
 
@@ -232,15 +247,11 @@ export class Connection implements RoutedConnection, BufferUser {
     if (reason === 'detached' && wasRunning && this.#sinceChangeMs >= SETTLE_MS) this.#failedAttempts += 1;
     if (this.#failedAttempts >= FAILED_ATTEMPTS_MAX)
       return this.end('replica', `a request failed ${FAILED_ATTEMPTS_MAX} times in a row (${detail})`);
-    const obstacle = this.obstacleToMoving();
-    if (obstacle !== undefined)
-      return this.end('not_resumable', `it lost its replica (${detail}) while ${obstacle}`);
-    leaveStream(this.leg, 'abandon');
-    this.#buffers.input.rewind(this.#checkpoint.replayFrom);
-    this.#buffers.output.rewind();
+    if (!this.#abandonStream(detail)) return;
     this.#shortStreams = this.#sinceChangeMs < SETTLE_MS ? this.#shortStreams + 1 : 0;
     this.#sinceChangeMs = 0;
     this.#context.options.observe({ kind: 'moved', client: this.#socket.remoteAddress, reason, detail });
+    this.#dropInput('pops');
     this.place();
   }
 
@@ -249,23 +260,27 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   endedByReplica(detail: string): void {
-    if (this.#hasInputEnded) this.end('application', detail);
+    if (this.hasInputEnded) this.end('application', detail);
     else this.end(this.#isDraining() ? 'shutdown' : 'replica', detail);
   }
 
   // --- Decisions of the gateway -----------------------------------------------------------------
 
-  /** Chooses the shard, and opens a stream if the connection has none there and a replica is usable. */
+  /** Chooses the shard, and opens a stream if the connection needs one there and a replica is usable. */
   place(): void {
     if (!this.isOpen) return;
     if (this.#context.shards.count > 0) this.#startRouting();
     const router = this.#router;
-    if (router === undefined && this.leg.stream !== undefined) return;
     router?.advance();
+    if (this.hasInputEnded && this.isHeld) {
+      const waitedMs = Math.max(this.#waitedMs, this.#context.shards.outageMs);
+      this.#dropInput(waitedMs >= ELECTION_MS_MAX ? 'unsent' : 'pops');
+    }
     // The replica cannot see the end of the input behind a request that is held back.
     if (router?.holdsRequest === true && this.#hasGivenUp()) this.end('application', CLOSED_BY_APPLICATION);
     if (!this.isOpen) return;
-    if (this.leg.stream === undefined && (router === undefined || router.legs.current !== undefined)) {
+    const needsStream = this.leg.stream === undefined && (this.#wantsStream || this.hasUnanswered);
+    if (needsStream && (router === undefined || router.legs.current !== undefined)) {
       const delayMs = this.#shortStreams < 2 ? 0 : backoffMs(this.#shortStreams - 2, RESUME_BACKOFF);
       const link = this.leg.shard.replicas.choose(this.leg.link);
       if (link !== undefined && this.#sinceChangeMs >= delayMs) this.#resumeAt(link);
@@ -274,17 +289,36 @@ export class Connection implements RoutedConnection, BufferUser {
     this.#buffers.regulate();
   }
 
-  /** Moves to a better replica if the application cannot notice it. Returns whether it has moved. */
-  followLeader(): boolean {
-    if (this.leg.stream === undefined || this.#sinceChangeMs < SETTLE_MS) return false;
+  /** Makes a move that no request waits for, if one is due. Returns whether it has. */
+  relocate(): boolean {
+    if (!this.isOpen || this.#sinceChangeMs < SETTLE_MS) return false;
+    return this.leg.stream === undefined ? this.#resumeInBackground() : this.#followLeader();
+  }
+
+  #resumeInBackground(): boolean {
+    const { shard, state } = this.leg;
+    if (this.#wantsStream || this.hasUnanswered || !shard.isAvailable) return false;
+    // By the time that the connection is used, its last replica may be the best one again.
+    this.leg.link = undefined;
+    if (shard.replicas.preferred?.allowsDormancy === true && !state.isNamed) return false;
+    this.#wantsStream = true;
+    this.place();
+    return true;
+  }
+
+  /** Moves a connection that is in use to a better replica, if the application cannot notice it. */
+  #followLeader(): boolean {
+    if (this.hasInputEnded || (!this.hasUnanswered && this.#quietMs >= SETTLE_MS)) return false;
     if (!this.leg.shard.replicas.hasBetterThan(this.leg.link as Link)) {
       this.#pursuits = 0;
       return false;
     }
     if (this.#sinceChangeMs < backoffMs(this.#pursuits, STAY_BACKOFF)) return false;
     if (this.obstacleToMoving() !== undefined) return false;
-    if (this.leg.stream.isAttached && (this.#checkpoint.isPinned || this.#isDraining())) return false;
+    if (this.leg.stream?.isAttached === true && (this.#checkpoint.isPinned || this.#isDraining()))
+      return false;
     this.#pursuits += 1;
+    this.#wantsStream = true;
     this.move('leader', 'another replica is preferred');
     return true;
   }
@@ -323,6 +357,8 @@ export class Connection implements RoutedConnection, BufferUser {
     this.#buffers.tick(elapsedMs);
     this.#router?.tick(elapsedMs);
     this.#leaveUnusableReplica(elapsedMs);
+    // A client that expects pushes is resumed only now, after the requests that were waiting.
+    this.#wantsStream ||= this.leg.stream === undefined && this.#checkpoint.isPinned;
     this.place();
   }
 
@@ -335,7 +371,10 @@ export class Connection implements RoutedConnection, BufferUser {
   /** Closes the connection once the application has all complete replies. */
   end(reason: CloseReason, detail: string): void {
     if (!this.isOpen) return;
+    const refusals = this.hasUnanswered || !this.#checkpoint.isResumable ? '' : (this.#ended?.refusals ?? '');
     this.#stopServing(reason, detail);
+    if (refusals !== '' && (this.leg.state.fields.replyMode ?? 'on') === 'on')
+      this.#buffers.output.insert(refusals);
     this.#settle();
   }
 
@@ -372,7 +411,37 @@ export class Connection implements RoutedConnection, BufferUser {
 
   /** A client that closes a blocked connection has given up, and an element taken for it would be lost. */
   #hasGivenUp(): boolean {
-    return this.#hasInputEnded && this.#checkpoint.isBlocked;
+    return this.hasInputEnded && this.#checkpoint.isBlocked;
+  }
+
+  /** Keeps requests from running for a client that may have left. It does nothing while the input is open. */
+  #dropInput(forbidden: Forbidden): void {
+    if (this.#ended?.excludes(forbidden) !== false) return;
+    const { input } = this.#buffers;
+    // Without its beginning, the input cannot be divided into requests.
+    if (input.start > this.#checkpoint.replayFrom) {
+      if (forbidden === 'unsent' && input.sentEnd < input.end) this.end('application', CLOSED_BY_APPLICATION);
+      return;
+    }
+    const end = this.#ended.cut(input, this.#checkpoint, forbidden);
+    if (end === undefined || (this.leg.stream !== undefined && !this.#abandonStream('it has no quorum')))
+      return;
+    input.truncate(end);
+    this.#router?.rescan();
+    if (!this.hasUnanswered) this.end('application', CLOSED_BY_APPLICATION);
+  }
+
+  /** Returns to the last checkpoint. If that is impossible, it ends the connection and returns false. */
+  #abandonStream(detail: string): boolean {
+    const obstacle = this.obstacleToMoving();
+    if (obstacle !== undefined) {
+      this.end('not_resumable', `it lost its replica (${detail}) while ${obstacle}`);
+      return false;
+    }
+    leaveStream(this.leg, 'abandon');
+    this.#buffers.input.rewind(this.#checkpoint.replayFrom);
+    this.#buffers.output.rewind();
+    return true;
   }
 
   #mayOutliveSocket(): boolean {
@@ -422,16 +491,23 @@ export class Connection implements RoutedConnection, BufferUser {
     const { replayFrom, answered } = this.#checkpoint;
     this.#sinceChangeMs = 0;
     this.#strandedMs = 0;
-    this.openStream(this.leg, link, this, { replayFrom, answered, blockedMs: this.#blockedMs });
+    this.#wantsStream = false;
+    const isSettled = this.#attempt > 0 && this.#buffers.input.sentEnd <= answered && link.allowsDormancy;
+    const start = { replayFrom, answered, blockedMs: this.#blockedMs };
+    this.openStream(this.leg, link, this, isSettled ? { ...start, isSettled } : start);
   }
 
   /** A replica must not close the connection before a tour has reached the other shards. */
   #send(): void {
     const { stream } = this.leg;
+    if (stream === undefined) return;
+    const { input } = this.#buffers;
     const tour = this.#router?.tour;
-    if (tour !== undefined) stream?.visit(tour.after);
-    stream?.send(this.#buffers.input, this.#hasInputEnded && tour === undefined);
-    if (this.#isDraining() && tour === undefined) stream?.drain();
+    if (tour !== undefined) stream.visit(tour.after);
+    // What is never sent can be withdrawn if the client gives up. Stale reads need no quorum.
+    const isWithheld = input.unsentBytes > 0 && isCutOff(this.leg) && this.leg.state.fields.readOnly !== true;
+    if (!isWithheld) stream.send(input, this.hasInputEnded && tour === undefined);
+    if (this.#isDraining() && tour === undefined) stream.drain();
   }
 
   /** It has no effect while the beginning of an unanswered request is no longer kept. */

@@ -54,13 +54,18 @@ export type GatewayEvent =
   | { readonly kind: 'preferred'; readonly address: string | undefined; readonly shard: number | undefined }
   | { readonly kind: 'primary'; readonly cluster: string }
   | { readonly kind: 'promotion' }
+  | { readonly kind: 'ambiguity'; readonly detail: string }
   | { readonly kind: 'cluster'; readonly cluster: string; readonly previous: string | undefined };
 
 export interface GatewayOptions {
   readonly quorumTimeoutMs: number;
   /** The limit for the requests and replies that all connections hold. */
   readonly bufferBytes: number;
-  /** The lineage to use, or one of its clusters. By default, it is that of the first primary that answers. */
+  /**
+   * The lineage to use, or one of its clusters. By default, it is the only one that the endpoints lead to.
+   */
   readonly clusterId?: string | undefined;
+  /** Whether some endpoints have yet to answer. By default, none is awaited. */
+  readonly awaitsEndpoints?: () => boolean;
   readonly observe: (event: GatewayEvent) => void;
 }

@@ -64,7 +64,7 @@ test('connections follow the leader with the highest ballot, unless they would n
   const bench = new GatewayBench();
   const [first, , third] = bench.replicas;
   for (const [index, fields] of [{}, { isPinned: true }, { isResumable: false }].entries()) {
-    bench.connect('a');
+    bench.connect('ab');
     first.send(index + 1, 'A', 1, fields);
   }
   third.report({ leader: 3, ballot: { round: 2, replica: 3 } });
@@ -89,9 +89,9 @@ test('a replica that has lost its quorum to the others counts as failed', () => 
 test('a connection tries ever more rarely to follow a leader that refuses it', () => {
   const bench = new GatewayBench();
   const [leader] = bench.replicas;
-  bench.connect();
-  for (; bench.nowMs < 60_000; bench.pass(50)) leader.link.detach(leader.streams.size, 'too many clients');
-  assert.equal(leader.streams.size, 6);
+  bench.connect('a');
+  for (; bench.nowMs < 29_000; bench.pass(50)) leader.link.detach(leader.streams.size, 'too many clients');
+  assert.equal(leader.streams.size, 5);
 });
 
 test('a drain resumes a worker between two requests, and closes it only if it stays quiet', () => {
@@ -103,8 +103,13 @@ test('a drain resumes a worker between two requests, and closes it only if it st
   bench.gateway.drain();
   first.link.closed();
   bench.pass(1_000);
+  worker.connection.receive('b');
   assert.deepEqual([second.stream(1).signals, worker.isClosed], [['drain'], false]);
-  bench.pass(1_000);
+  second.send(1, 'done', 2);
+  second.link.closed();
+  bench.pass(1_900);
+  assert.deepEqual(bench.closings, []);
+  bench.pass(100);
   assert.deepEqual(bench.closings, ['shutdown']);
 });
 
@@ -123,7 +128,6 @@ test('the quorum timeout closes only the connections that wait, and the next ren
   );
   bench.report({ hasQuorum: true });
   bench.pass(50);
-  assert.equal(second.streams.size, 3);
   assert.equal(JSON.stringify(second.renewals), '[[4,[[1,2],[4,4]]]]');
 });
 
@@ -289,6 +293,7 @@ test('requests and replies beyond the budget pass through, and their connections
   const bench = new GatewayBench();
   assert.ok(echoAll(bench, 3, 10_000_000, () => undefined) <= 3_100_000);
   bench.replicas[0].link.closed();
+  for (const connection of bench.gateway.connections) connection.receive('a');
   assert.equal(bench.replicas[1].streams.size, 3);
 });
 

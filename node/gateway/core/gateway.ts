@@ -3,12 +3,12 @@
  * their events to the `Connection` or `Link` that it gets for each, and calls `tick` every `TICK_MS`.
  */
 import assert from 'node:assert/strict';
-import type { ConnectionRange, LinkStatus } from '../../src/gateway-protocol/frames.ts';
+import type { Answer, ConnectionRange, LinkStatus } from '../../src/gateway-protocol/frames.ts';
 import { PING_INTERVAL_MS, RENEW_INTERVAL_MS } from '../../src/gateway-protocol/limits.ts';
 import { BufferBudget, largestOf } from './buffer-budget.ts';
 import { Connection, type ConnectionContext } from './connection.ts';
 import type { ApplicationSocket, GatewayOptions, LinkSocket } from './gateway-io.ts';
-import { EXHAUSTED_MS_MAX, MOVES_PER_TICK_MAX, TICK_GAP_MS_MAX } from './limits.ts';
+import { EXHAUSTED_MS_MAX, MOVES_PER_TICK_MAX, START_MS_MAX, TICK_GAP_MS_MAX } from './limits.ts';
 import { Link, type LinkListener } from './link.ts';
 import { type Shard, Shards } from './shards.ts';
 
@@ -22,6 +22,10 @@ export class Gateway implements LinkListener {
   #lastConnection = 0;
   #nowMs: number | undefined;
   #pingAtMs = 0;
+  /** The time since a serving replica first answered. */
+  #sinceAnswerMs = 0;
+  #hasAnswer = false;
+  #reportedAmbiguity = false;
   #isDraining = false;
 
   constructor(options: GatewayOptions) {
@@ -34,6 +38,25 @@ export class Gateway implements LinkListener {
   /** Whether a replica has ever been usable, which proves that the cluster supports gateways. */
   get hasServed(): boolean {
     return this.shards.all.some(({ usedCluster }) => usedCluster !== undefined);
+  }
+
+  /** True while the gateway has no lineage, and gives its other endpoints time to reveal a second one. */
+  get isStarting(): boolean {
+    if (this.shards.first.identity.id !== undefined || this.#sinceAnswerMs >= START_MS_MAX) return false;
+    return this.#context.options.awaitsEndpoints?.() === true;
+  }
+
+  /** Explains why the gateway uses no cluster although it has found several. */
+  get ambiguity(): string | undefined {
+    const rivals = this.shards.all.map(({ identity }) => identity.rivals).find((each) => each !== undefined);
+    if (rivals === undefined) return undefined;
+    const [one, other] = rivals.map(
+      ({ cluster, lineage, role }) => `the ${role} ${cluster} of the lineage ${lineage}`,
+    );
+    return (
+      `the endpoints lead to ${one} and to ${other}, which do not share their data, so the gateway uses neither. ` +
+      'Find the cluster that has your data with paxosctl status, and restart the gateway with its id as --cluster-id'
+    );
   }
 
   /** Whether every shard has a usable replica. */
@@ -70,11 +93,13 @@ export class Gateway implements LinkListener {
       this.#reviewReplicas(shard);
       shard.identity.tick(elapsedMs, shard.isAvailable);
     }
+    if (this.#hasAnswer) this.#sinceAnswerMs += elapsedMs;
+    this.#reportAmbiguity();
     this.budget.tick(elapsedMs);
     let moves = 0;
     for (const connection of this.connections) {
       connection.tick(elapsedMs, nowMs);
-      if (moves < MOVES_PER_TICK_MAX && connection.followLeader()) moves += 1;
+      if (moves < MOVES_PER_TICK_MAX && connection.relocate()) moves += 1;
     }
     this.#relieveMemory(elapsedMs);
     for (const shard of this.shards.all) if (nowMs >= shard.renewAtMs) this.#renew(shard, nowMs);
@@ -103,6 +128,7 @@ export class Gateway implements LinkListener {
       this.#assign(link, shard);
     }
     if (status.isServing) {
+      this.#hasAnswer = true;
       if (shard.identity.includes(status)) this.#learn(shard, status);
       else if (shard.number === 0) this.#meetCluster(shard, link, status);
       else this.#meetShard(shard, link, status);
@@ -115,6 +141,13 @@ export class Gateway implements LinkListener {
     this.links.delete(link);
     shard.replicas.links.delete(link);
     this.#reviewReplicas(shard);
+  }
+
+  #reportAmbiguity(): void {
+    const detail = this.ambiguity;
+    if (detail !== undefined && !this.#reportedAmbiguity)
+      this.#context.options.observe({ kind: 'ambiguity', detail });
+    this.#reportedAmbiguity = detail !== undefined;
   }
 
   #assign(link: Link, shard: Shard): void {
@@ -135,7 +168,7 @@ export class Gateway implements LinkListener {
   /** The other shards are accepted by the lineage that they share with shard 0. */
   #meetShard(shard: Shard, link: Link, status: LinkStatus): void {
     const { identity } = this.shards.first;
-    identity.learnLineage(status);
+    identity.learnLineage(status, this.isStarting);
     if (status.lineage === identity.lineage) this.#meetCluster(shard, link, status);
     else if (identity.lineage !== undefined)
       link.close(
@@ -147,9 +180,18 @@ export class Gateway implements LinkListener {
     const { cluster } = status;
     const { identity, usedCluster: previous } = shard;
     const { lineage } = identity;
-    if (!identity.adopts(status, link.socket.isEndpoint || shard.number > 0)) {
+    const encounter = {
+      isEndpoint: link.socket.isEndpoint || shard.number > 0,
+      isEarly: this.isStarting,
+      isLineageAlive:
+        status.lineage !== lineage && this.links.keys().some((each) => each.hasQuorumIn(lineage)),
+    };
+    if (!identity.adopts(status, encounter)) {
       if (identity.id !== undefined)
-        link.close(`it belongs to the cluster ${cluster}, but this gateway uses the cluster ${identity.id}`);
+        link.close(
+          `it belongs to the cluster ${cluster}, but this gateway uses the cluster ${identity.id}. ` +
+            `Correct the endpoints, or restart the gateway with --cluster-id ${cluster} to change clusters`,
+        );
       return;
     }
     this.#context.options.observe({ kind: 'cluster', cluster, previous });
@@ -208,6 +250,11 @@ export class Gateway implements LinkListener {
     const ranges = openRanges(this.connections);
     link.socket.frames.renew(this.#lastConnection, ranges);
     shard.hasSessions = ranges.length > 0;
+    if (!link.allowsDormancy) return;
+    const answers = [...this.connections]
+      .filter((connection) => connection.hasReached(shard) && connection.hasLostStream)
+      .map(({ number, checkpoint }): Answer => [number, checkpoint.answered]);
+    if (answers.length > 0) link.socket.frames.answers(answers);
   }
 }
 

@@ -7,6 +7,8 @@ export class KeptInput {
   released = Number.POSITIVE_INFINITY;
   /** True if what is held back cannot be routed without more input. */
   isIncomplete = false;
+  /** No request that ends after this offset can have run. */
+  sentEnd = 0;
   readonly #sent = new ChunkQueue();
   readonly #unsent = new ChunkQueue();
   #end = 0;
@@ -46,6 +48,7 @@ export class KeptInput {
   next(bytesMax: number): string {
     const bytes = this.#unsent.take(Math.min(bytesMax, this.sendableBytes));
     this.#sent.push(bytes);
+    this.sentEnd = Math.max(this.sentEnd, this.#end - this.#unsent.bytes);
     return bytes;
   }
 
@@ -72,6 +75,17 @@ export class KeptInput {
     this.#unsent.moveTo(this.#sent);
     this.#sent.moveTo(this.#unsent);
     this.#unsent.keepLast(this.#end - offset);
+  }
+
+  /** Drops the input from `offset` on, which the current stream must not have received. */
+  truncate(offset: number): void {
+    const remaining = new ChunkQueue();
+    const bytes = offset - (this.#end - this.#unsent.bytes);
+    assert(bytes >= 0, 'InputIsKept: only unsent input is withdrawn');
+    while (remaining.bytes < bytes) remaining.push(this.#unsent.take(bytes - remaining.bytes));
+    this.#unsent.clear();
+    remaining.moveTo(this.#unsent);
+    this.#end = offset;
   }
 
   clear(): void {

@@ -30,3 +30,8 @@ export function isStranded({ shard, stream, link }: Leg): boolean {
   const { usable } = shard.replicas;
   return stream !== undefined && usable.length > 0 && !usable.includes(link as Link);
 }
+
+/** Whether no usable replica can take input, either on the leg's stream or on a new one. */
+export function isCutOff({ shard, stream, link }: Leg): boolean {
+  return stream === undefined ? !shard.isAvailable : !shard.replicas.usable.includes(link as Link);
+}

@@ -21,6 +21,11 @@ export const SUSPICION_MS_MAX = 700;
  */
 export const SILENCE_MS_MAX = 10_000;
 
+/**
+ * After the first answer, a starting gateway waits this long for its other endpoints: two lost SYN packets.
+ */
+export const START_MS_MAX = 3_500;
+
 /** A connection stays at a working replica at least this long, so that it does not chase an election. */
 export const SETTLE_MS = 1_000;
 
@@ -38,7 +43,7 @@ export const STRANDED_MS_MAX = 500;
 /** At a stop, an idle connection without a replica closes after this time, which allows for an election. */
 export const DRAIN_QUIET_MS = 2_000;
 
-/** Connections follow a new leader gradually, because each move is a write to the log. */
+/** The moves that no request waits for are gradual, because each may be a write to the log. */
 export const MOVES_PER_TICK_MAX = 100;
 
 /** The delay before a connection is resumed again when its streams keep failing. */
@@ -49,6 +54,18 @@ export const ORPHANS_MAX = 1_000;
 
 /** An application is not read while this much of its input waits to be sent. It is one read of a socket. */
 export const UNSENT_BYTES_MAX = 64 * KIB;
+
+/** Without a quorum, it is read further, because the end of its input may lie behind a large request. */
+export const HELD_BYTES_MAX = 4096 * KIB;
+
+/**
+ * A client that sends requests and closes without reading relies on them to run, also during an election. A
+ * longer wait counts as a loss of the quorum, in which the client may have given up instead.
+ */
+export const ELECTION_MS_MAX = 1_000;
+
+/** The requests of one connection that the gateway refuses itself. Further ones get no reply. */
+export const REFUSALS_MAX = 10_000;
 
 /** A connection may hold this much input, and this much of a reply, without waiting for its turn. */
 export const ALLOWANCE_BYTES = 4 * KIB;

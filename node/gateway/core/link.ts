@@ -7,7 +7,9 @@ import type {
   Opening,
   ReplicaFrames,
 } from '../../src/gateway-protocol/frames.ts';
+import { SINCE } from '../../src/paxos/cluster-version.ts';
 import type { LinkSocket } from './gateway-io.ts';
+import { WITNESS_SILENCE_MS_MAX } from './limits.ts';
 import { Stream, type StreamOwner } from './stream.ts';
 
 export interface LinkListener {
@@ -43,6 +45,18 @@ export class Link implements ReplicaFrames {
 
   get members(): readonly MemberAddress[] {
     return this.#members;
+  }
+
+  /** Whether the replica understands `answers`, and `isSettled` in an opening. */
+  get allowsDormancy(): boolean {
+    return (this.#lastStatus?.version ?? 0) >= SINCE.dormantConnections;
+  }
+
+  /** Whether the replica has just reported a quorum, in a cluster of this lineage. */
+  hasQuorumIn(lineage: string | undefined): boolean {
+    const status = this.#lastStatus;
+    if (status === undefined || this.silentMs > WITNESS_SILENCE_MS_MAX) return false;
+    return status.lineage === lineage && status.isServing && status.hasQuorum;
   }
 
   noteAlive(): void {

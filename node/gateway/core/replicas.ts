@@ -33,14 +33,22 @@ export class Replicas {
     return this.#preferred;
   }
 
-  /** Returns the link for a new stream. It leads to the replica of `avoided` only if there is no other. */
+  /**
+   * Returns the link for a new stream. It prefers the replicas that have room for clients, and among them,
+   * any other than that of `avoided`. If all are nearly full, a connection tries them in turn.
+   */
   choose(avoided: Link | undefined): Link | undefined {
-    if (avoided === undefined || !isSameReplica(avoided, this.#preferred)) return this.#preferred;
-    return this.#usable.find((link) => !isSameReplica(link, avoided)) ?? this.#preferred;
+    const preferred = this.#preferred;
+    const isOther = (link: Link): boolean => avoided === undefined || !isSameReplica(link, avoided);
+    if (preferred === undefined || (hasRoom(preferred) && isOther(preferred))) return preferred;
+    const usable = this.#usable;
+    const next = usable.indexOf(avoided as Link) + 1;
+    const others = [...usable.slice(next), ...usable.slice(0, next)].filter(isOther);
+    return others.find(hasRoom) ?? others[0] ?? preferred;
   }
 
   hasBetterThan(link: Link): boolean {
-    return this.#leader !== undefined && !isSameReplica(link, this.#leader);
+    return this.#leader !== undefined && hasRoom(this.#leader) && !isSameReplica(link, this.#leader);
   }
 
   /** Call this after a link or its status has changed. */
@@ -97,6 +105,10 @@ export class Replicas {
 
 export function isHealthy(status: LinkStatus | undefined): boolean {
   return status !== undefined && status.isServing && status.hasQuorum;
+}
+
+function hasRoom({ lastStatus }: Link): boolean {
+  return lastStatus?.isNearlyFull !== true;
 }
 
 function isTalking(link: Link): boolean {

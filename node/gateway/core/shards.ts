@@ -51,6 +51,11 @@ export class Shards {
     return this.all.slice(0, Math.max(1, this.count));
   }
 
+  /** How long the longest present outage of a shard has lasted. */
+  get outageMs(): number {
+    return Math.max(...this.needed.map(({ identity }) => identity.unavailableMs));
+  }
+
   get(number: number): Shard {
     while (this.all.length <= number)
       this.all.push(new Shard(this.all.length, new ClusterIdentity(undefined, this.#timeoutMs)));

@@ -1,4 +1,7 @@
-/** An unmodified Redis client. It never retries, and checks each reply and the end of its connection. */
+/**
+ * An unmodified Redis client. It may give up but never retries, and checks each reply and the end of its
+ * connection.
+ */
 import { SESSION_GONE } from '../../src/kv/commands/internal/gateways.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import { InvalidResp, RespReader, type ValueBuilder } from '../../src/redis/resp-reader.ts';
@@ -28,6 +31,8 @@ const VALUES: ValueBuilder<Value> = {
 
 /** Moving cannot cure a full disk, so the application gets this refusal. The request has had no effect. */
 const DISK_FULL = /^-.*disk is full[:;] this request was not executed/;
+/** The reply to a request that the gateway has dropped after the end of the input. */
+const DROPPED = /^-CLUSTERDOWN the client ended its input/;
 const UNAVAILABLE = /^-(?:TRYAGAIN|TIMEOUT|UNKNOWN|CLUSTERDOWN|LOADING)|was not executed|may or may not/;
 /** Matches the reasons for which a replica closes a subscriber instead of leaving a gap in its messages. */
 const MISSED_MESSAGES = /may have missed messages|cannot provide all messages/;
@@ -52,6 +57,9 @@ export class ApplicationConnection implements TransportListener {
   readonly #reader = new RespReader(VALUES);
   #answeredAtMs: number;
   #isAborted = false;
+  #hasGivenUp = false;
+  /** When the oldest unanswered request was sent, or earlier. */
+  #sentAtMs = 0;
 
   constructor(name: string, gateway: SimulatedGateway, world: GatewayWorld) {
     this.name = name;
@@ -77,8 +85,16 @@ export class ApplicationConnection implements TransportListener {
   }
 
   send(requests: readonly Request[]): void {
+    if (this.unanswered.length === 0) this.#sentAtMs = this.#world.time.now;
     this.unanswered.push(...requests);
     this.record.wire.write(encodeCommands(requests.map(({ words }) => words)));
+  }
+
+  /** Ends the output as a client does at its timeout, but still checks the replies. */
+  giveUp(): void {
+    this.isLeaving = this.#hasGivenUp = true;
+    this.#world.count('client gave up');
+    this.record.wire.endOutput();
   }
 
   abort(): void {
@@ -117,9 +133,15 @@ export class ApplicationConnection implements TransportListener {
     // A gateway that stops delivers the reply to every request that was executed.
     const isDrained =
       this.#gateway.isDraining && (end?.reason === 'shutdown' || end?.reason === 'application');
-    if (this.#isAborted || this.#isEndedByRestore || !isDrained)
-      for (const request of this.unanswered) request.inDoubt?.();
+    if (this.#isAborted || this.#hasGivenUp || this.#isEndedByRestore || !isDrained)
+      for (const request of this.unanswered) if (!this.#mustNotRun(request)) request.inDoubt?.();
     this.onIdle();
+  }
+
+  /** Whether the gateway has had no replica from the moment of the request until the end of the input. */
+  #mustNotRun({ words }: Request): boolean {
+    const outage = this.record.endedInOutage;
+    return outage !== undefined && outage.sinceMs < this.#sentAtMs && (outage.isLong || words[0] === 'BLPOP');
   }
 
   get #isEndedByRestore(): boolean {
@@ -142,7 +164,8 @@ export class ApplicationConnection implements TransportListener {
     if (reason === 'quorum_timeout') return time.now - this.#answeredAtMs >= 0.75 * options.quorumTimeoutMs;
     if (reason === 'memory' || detail.includes('did not fit'))
       return options.bufferBytes < AMPLE_BUFFER_BYTES;
-    return this.isLeaving && this.unanswered.length === 0;
+    // A blocking pop ends the connection of a client that has left.
+    return this.isLeaving && (this.unanswered[0]?.words[0] ?? 'BLPOP') === 'BLPOP';
   }
 
   #check(reply: Value): void {
@@ -154,7 +177,10 @@ export class ApplicationConnection implements TransportListener {
     trace.event(text);
     count('reply');
     this.#answeredAtMs = time.now;
-    if (this.mayFindDiskFull && typeof reply === 'string' && DISK_FULL.test(reply)) count('write refused');
+    if (this.isLeaving && typeof reply === 'string' && DROPPED.test(reply)) count('request dropped');
+    else if (this.#mustNotRun(request)) throw new Violation(`HeldRequestsNeverRun: ${text}`);
+    else if (this.mayFindDiskFull && typeof reply === 'string' && DISK_FULL.test(reply))
+      count('write refused');
     else if (typeof reply === 'string' && UNAVAILABLE.test(reply))
       throw new Violation(`FailuresAreHidden: ${text}`);
     else {

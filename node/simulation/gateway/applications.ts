@@ -13,6 +13,12 @@ const LEAVING_SHARE = 0.1;
 const LATE_READING_SHARE = 0.05;
 const LATE_READING_MS_MAX = 500;
 const RECONNECT_MS = 100;
+/** The pipelines that have a timeout, after which the client ends its output. */
+const IMPATIENT_SHARE = 0.3;
+const TIMEOUTS_MS = [100, 500, 1_500];
+/** After this share of its pipelines, a connection stays in a pool, and may never be used again. */
+const POOLING_SHARE = 0.02;
+const POOLED_MEAN_MS = 10_000;
 
 export class Applications {
   readonly ledger = new Ledger();
@@ -89,14 +95,18 @@ export class Applications {
     const program = new Program(connection, this.#random, this.#world, this.ledger);
     this.#programs.push(program);
     const drawn: Request[] = [];
+    const step = (): void => this.#step(connection, program, drawn);
+    let isReplaced = false;
     connection.onIdle = () => {
-      if (connection.isClosed) this.#after(RECONNECT_MS, () => this.#startProgram());
-      else
-        this.#after(this.#random.exponential(this.#world.options.thinkMeanMs), () =>
-          this.#step(connection, program, drawn),
-        );
+      const isPooled = this.#random.chance(POOLING_SHARE);
+      if (!isReplaced && (connection.isClosed || isPooled)) {
+        isReplaced = true;
+        this.#after(RECONNECT_MS, () => this.#startProgram());
+      }
+      const meanMs = isReplaced ? POOLED_MEAN_MS : this.#world.options.thinkMeanMs;
+      if (!connection.isClosed) this.#after(this.#random.exponential(meanMs), step);
     };
-    this.#step(connection, program, drawn);
+    step();
   }
 
   #step(connection: ApplicationConnection, program: Program, drawn: Request[]): void {
@@ -106,10 +116,18 @@ export class Applications {
     if (drawn.length === 0 && random.chance(LEAVING_SHARE)) return this.#leave(connection, program);
     const length = random.pick(PIPELINE_LENGTHS);
     while (drawn.length < length) drawn.push(...program.draw());
-    connection.send(drawn.splice(0, length));
+    const pipeline = drawn.splice(0, length);
+    connection.send(pipeline);
+    if (random.chance(IMPATIENT_SHARE)) this.#limitWait(connection, pipeline.at(-1) as Request);
     if (!random.chance(LATE_READING_SHARE)) return;
     wire.pauseInput();
     wire.process.after(random.between(0, LATE_READING_MS_MAX), () => wire.resumeInput());
+  }
+
+  #limitWait(connection: ApplicationConnection, last: Request): void {
+    this.#after(this.#random.pick(TIMEOUTS_MS), () => {
+      if (!connection.record.wire.isClosed && connection.unanswered.includes(last)) connection.giveUp();
+    });
   }
 
   #leave(connection: ApplicationConnection, program: Program): void {

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import type { CloseReason, GatewayEvent } from '../../gateway/core/gateway-io.ts';
 import { Gateway } from '../../gateway/core/gateway.ts';
-import { TICK_MS } from '../../gateway/core/limits.ts';
+import { ELECTION_MS_MAX, TICK_MS } from '../../gateway/core/limits.ts';
 import type { LinkRequest } from '../../src/gateway-protocol/handshake.ts';
 import type { Machine } from '../cluster/machine.ts';
 import { Process } from '../cluster/process.ts';
@@ -20,6 +20,8 @@ const LOOPBACK_DELAY_MEAN_MS = 0.3;
 export interface ConnectionRecord {
   readonly wire: WireEnd;
   moves: number;
+  /** Set if the input ended at the gateway during an outage of a cluster without shards. */
+  endedInOutage?: { readonly sinceMs: number; readonly isLong: boolean };
   end?: { readonly reason: CloseReason | 'killed'; readonly detail: string };
 }
 
@@ -32,6 +34,7 @@ export class SimulatedGateway {
   readonly #world: GatewayWorld;
   readonly #random: Random;
   readonly #records = new Map<string, ConnectionRecord>();
+  #outageSinceMs: number | undefined;
 
   constructor(name: string, random: Random, world: GatewayWorld) {
     const { quorumTimeoutMs, bufferBytes } = world.options;
@@ -84,10 +87,20 @@ export class SimulatedGateway {
     });
     wire.start({
       received: (chunk) => connection.receive(chunk.latin1Slice()),
-      inputEnded: () => connection.finish(),
+      inputEnded: () => {
+        this.#noteInputEnded(remoteAddress);
+        connection.finish();
+      },
       drained: () => connection.writable(),
       closed: () => connection.closed(),
     });
+  }
+
+  #noteInputEnded(name: string): void {
+    const sinceMs = this.#outageSinceMs;
+    if (sinceMs === undefined) return;
+    const isLong = this.core.shards.outageMs >= ELECTION_MS_MAX;
+    (this.#records.get(name) as ConnectionRecord).endedInOutage = { sinceMs, isLong };
   }
 
   #tick(): void {
@@ -125,6 +138,8 @@ export class SimulatedGateway {
 
   #observe(event: GatewayEvent): void {
     this.#world.trace.event(`${this.request.name}: ${Object.values(event).join(', ')}`);
+    if (event.kind === 'preferred')
+      this.#outageSinceMs = (event.address ?? event.shard) === undefined ? this.#world.time.now : undefined;
     if (event.kind !== 'moved' && event.kind !== 'closed') return;
     this.#world.count(`connection ${event.kind} (${event.reason})`);
     const record = this.#records.get(event.client) as ConnectionRecord;

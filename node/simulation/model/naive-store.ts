@@ -240,7 +240,7 @@ export class NaiveStore {
         this.execute(...whole, nowMs, tag),
       );
     if (tag !== undefined)
-      return this.#gateways.request(tag, this.scripts.budgetBytes, {
+      return this.#gateways.request(tag, this.scripts.budgetBytes, this.agreedVersion, {
         isRead: knownCommand(code).access === 'read',
         argumentCount: args.length,
         execute: () => this.execute(code, args, nowMs),

@@ -32,6 +32,47 @@ const CORE: readonly Mutant[] = [
   },
 ];
 
+const GIVING_UP: readonly Mutant[] = [
+  {
+    name: 'held requests run for a client that has left',
+    file: 'gateway/core/connection.ts',
+    replace: "waitedMs >= ELECTION_MS_MAX ? 'unsent' : 'pops'",
+    by: "'pops'",
+    why: 'a write runs beside the retry of its client',
+  },
+  {
+    name: 'held pop runs for a client that has left',
+    file: 'gateway/core/ended-input.ts',
+    replace: "if (isPop || (!wasSent && forbidden === 'unsent'))",
+    by: "if (!wasSent && forbidden === 'unsent')",
+    why: 'a job is taken for a closed socket',
+  },
+  {
+    name: 'request refused although it was sent',
+    file: 'gateway/core/ended-input.ts',
+    replace: 'const wasSent = end <= input.sentEnd;',
+    by: 'const wasSent = start < answered;',
+    why: 'a write that has run is reported as not executed',
+  },
+];
+
+const IDLE_CONNECTIONS: readonly Mutant[] = [
+  {
+    name: 'session of a waiting connection not attached',
+    file: 'gateway/core/connection.ts',
+    replace: 'this.#buffers.input.sentEnd <= answered && ',
+    by: '',
+    why: 'a repeated read sees a later write, and kept replies are dropped',
+  },
+  {
+    name: 'replies of idle connections stay kept',
+    file: 'gateway/core/gateway.ts',
+    replace: 'link.socket.frames.answers(answers);',
+    by: 'void answers;',
+    why: 'idle connections use up the room for the replies of their gateway',
+  },
+];
+
 const SERVER: readonly Mutant[] = [
   {
     name: 'lost link ends its sessions',
@@ -127,7 +168,13 @@ const SESSIONS: readonly Mutant[] = [
   },
 ];
 
-export const GATEWAY_MUTANTS: readonly Mutant[] = [...CORE, ...SERVER, ...SESSIONS].map(withGateways);
+export const GATEWAY_MUTANTS: readonly Mutant[] = [
+  ...CORE,
+  ...GIVING_UP,
+  ...IDLE_CONNECTIONS,
+  ...SERVER,
+  ...SESSIONS,
+].map(withGateways);
 
 function withGateways(mutant: Mutant): Mutant {
   return { ...mutant, name: `gateway: ${mutant.name}`, subject: 'gateways' };

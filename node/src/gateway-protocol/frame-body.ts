@@ -18,6 +18,10 @@ export class FrameBody {
     this.#end = end;
   }
 
+  get isAtEnd(): boolean {
+    return this.#offset === this.#end;
+  }
+
   byte(): number {
     return this.#buffer[this.#skip(1)] as number;
   }

@@ -4,6 +4,7 @@ import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
 import { ALL_SLOTS } from '../../lib/sharding/ownership.ts';
 import { FrameBody, MalformedFrame, NO_BYTES } from './frame-body.ts';
 import {
+  type Answer,
   type Checkpoint,
   type ConnectionRange,
   type CommonFrames,
@@ -125,6 +126,8 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         const highestConnection = body.number();
         return handler.renew(highestConnection, body.last(readRanges(body, highestConnection)));
       }
+      case FRAME_TYPE.answers:
+        return handler.answers(body.last(body.list((): Answer => [body.number(), body.number()])));
       case FRAME_TYPE.locate:
         return handler.locate(body.last(readLocation(body)));
       case FRAME_TYPE.ping:
@@ -206,6 +209,7 @@ function readOpening(body: FrameBody): Opening {
     remoteAddress: readName(body, 'remote address'),
     localAddress: readName(body, 'local address'),
     state: body.text('state', STATE_BYTES_MAX),
+    ...(!body.isAtEnd && { isSettled: body.byte() !== 0 }),
   };
   if (opening.attempt === 0) throw new MalformedFrame('the attempt of a stream is 0, but must be at least 1');
   checkOffsets(opening.replayFrom, opening.answered);
@@ -276,6 +280,7 @@ function readStatus(body: FrameBody): LinkStatus {
     isServing: (flags & STATUS_FLAG.isServing) !== 0,
     hasQuorum: (flags & STATUS_FLAG.hasQuorum) !== 0,
     ...((flags & STATUS_FLAG.canLocate) !== 0 && { canLocate: true }),
+    ...((flags & STATUS_FLAG.isNearlyFull) !== 0 && { isNearlyFull: true }),
     busyPeers: body.list(() => body.number()),
     ...((flags & STATUS_FLAG.hasShard) !== 0 && { shard: readShard(body) }),
     members: (flags & STATUS_FLAG.hasMembers) === 0 ? undefined : body.list(() => readMember(body)),

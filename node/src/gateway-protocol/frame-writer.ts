@@ -1,5 +1,6 @@
 /** Encodes frames. A writer collects the frames of one turn, so that they go out in one write. */
 import {
+  type Answer,
   type Checkpoint,
   type ConnectionRange,
   FRAME_TYPE,
@@ -67,7 +68,8 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
     const { connection, attempt, replayFrom, answered, blockedMs, remoteAddress, localAddress, state } =
       opening;
     const numbers = [stream, connection, attempt, replayFrom, answered, blockedMs].map(number).join('');
-    this.frame(FRAME_TYPE.open, numbers + text(remoteAddress) + text(localAddress) + text(state));
+    const texts = text(remoteAddress) + text(localAddress) + text(state);
+    this.frame(FRAME_TYPE.open, numbers + texts + (opening.isSettled === true ? '\u0001' : ''));
   }
 
   data(stream: number, confirmed: number, bytes: string): void {
@@ -119,6 +121,13 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void {
     const ranges = list(liveRanges, ([first, last]) => number(first) + number(last));
     this.frame(FRAME_TYPE.renew, number(highestConnection) + ranges);
+  }
+
+  answers(answers: readonly Answer[]): void {
+    this.frame(
+      FRAME_TYPE.answers,
+      list(answers, ([connection, answered]) => number(connection) + number(answered)),
+    );
   }
 
   locate(dialed: MemberLocation): void {
@@ -174,6 +183,7 @@ export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
       (status.isServing ? STATUS_FLAG.isServing : 0) |
       (status.hasQuorum ? STATUS_FLAG.hasQuorum : 0) |
       (status.canLocate === true ? STATUS_FLAG.canLocate : 0) |
+      (status.isNearlyFull === true ? STATUS_FLAG.isNearlyFull : 0) |
       (leader === undefined ? 0 : STATUS_FLAG.hasLeader) |
       (shard === undefined ? 0 : STATUS_FLAG.hasShard) |
       (members === undefined ? 0 : STATUS_FLAG.hasMembers);

@@ -21,6 +21,8 @@ export interface Opening {
   readonly state: string;
   /** How long the first unanswered request has been blocked. */
   readonly blockedMs: number;
+  /** Set if no earlier stream has received an unanswered request. It needs cluster version 6. */
+  readonly isSettled?: boolean;
 }
 
 /** Continues a parked stream, after other shards have answered requests. `state` is '' if it is unchanged. */
@@ -49,6 +51,9 @@ export interface Checkpoint {
 
 /** The first and the last of consecutive connection numbers. */
 export type ConnectionRange = readonly [first: number, last: number];
+
+/** The gateway has the replies of this connection up to this position. */
+export type Answer = readonly [connection: number, answered: number];
 
 export interface MemberAddress {
   /** It is 0 for a member of another shard. */
@@ -90,6 +95,8 @@ export interface LinkStatus {
   readonly hasQuorum: boolean;
   /** Whether the replica understands `locate`. Release 0.4.0 does not, and its gateways ignore this flag. */
   readonly canLocate?: boolean;
+  /** Set near the limit on clients. The remaining room is meant for direct clients and for links. */
+  readonly isNearlyFull?: boolean;
   /** The members that are known to be alive although they do not answer. */
   readonly busyPeers: readonly number[];
   /** Absent unless the cluster is sharded. */
@@ -136,6 +143,8 @@ export interface GatewayFrames<Bytes = string> extends CommonFrames {
   listen(stream: number): void;
   /** Keeps the listed sessions alive and ends the others up to `highestConnection`. The ranges ascend. */
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
+  /** Confirms the replies that were delivered on streams which are lost. It needs cluster version 6. */
+  answers(answers: readonly Answer[]): void;
   /** Asks for `locations`. `dialed` is the address that the gateway has connected to. */
   locate(dialed: MemberLocation): void;
   ping(): void;
@@ -198,6 +207,7 @@ export const FRAME_TYPE = {
   invalidate: 25,
   locate: 26,
   locations: 27,
+  answers: 28,
 } as const;
 
 export const OUTPUT_FLAG = {
@@ -216,4 +226,5 @@ export const STATUS_FLAG = {
   hasMembers: 8,
   hasShard: 16,
   canLocate: 32,
+  isNearlyFull: 64,
 } as const;

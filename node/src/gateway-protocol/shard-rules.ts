@@ -46,6 +46,9 @@ export interface StateFields {
   readonly password: string | null;
   readonly protocol: 2 | 3;
   readonly database: number;
+  readonly name: string;
+  readonly replyMode: 'on' | 'off' | 'skipNext';
+  readonly readOnly: boolean;
   readonly tracking: readonly string[] | null;
   readonly isWatching: boolean;
   readonly sessionId: number | null;

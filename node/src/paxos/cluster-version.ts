@@ -85,6 +85,8 @@ export const SINCE = {
   /** The log holds the steps of replication to a standby cluster, and snapshots hold its state. */
   replication: 5,
 
+  /** A gateway may leave idle connections without a stream, and confirms their replies with its renewals. */
+  dormantConnections: 6,
   /** `dump-format` can name older releases of Redis and Valkey. */
   olderDumpTargets: 6,
   /** A shard logs `fence` if another one serves its hash slots, and `join` records the origin of a copy. */

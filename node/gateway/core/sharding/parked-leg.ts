@@ -1,7 +1,7 @@
 /**
  * Keeps a connection's stream at a shard that has answered all its requests, and passes its pushes on. A lost
- * stream is replaced at once only if the client expects pushes from the shard, or at shard 0, which
- * answers `CLIENT LIST`.
+ * stream is replaced at once only if the client expects pushes from the shard, or if it has a name and
+ * this is shard 0, which answers `CLIENT LIST`.
  */
 import { backoffMs } from '../../../lib/retry/backoff.ts';
 import type { Checkpoint } from '../../../src/gateway-protocol/frames.ts';
@@ -134,7 +134,7 @@ export class ParkedLeg implements StreamOwner {
 
   #reopen(): void {
     const { leg } = this;
-    const isNeeded = leg.state.expectsPushes || (leg.shard.number === 0 && leg.state.isAuthenticated);
+    const isNeeded = leg.state.expectsPushes || (leg.shard.number === 0 && leg.state.isNamed);
     if (!isNeeded || this.#ageMs < backoffMs(this.#shortStreams, RESUME_BACKOFF)) return;
     const link = leg.shard.replicas.choose(leg.link);
     if (link === undefined) return;

@@ -23,7 +23,7 @@ export interface RoutedConnection extends StreamOwner {
   end(reason: CloseReason, detail: string): void;
 }
 
-export type StreamStart = Pick<Opening, 'replayFrom' | 'answered' | 'blockedMs'>;
+export type StreamStart = Pick<Opening, 'replayFrom' | 'answered' | 'blockedMs' | 'isSettled'>;
 
 export interface RoutingParts {
   readonly connection: RoutedConnection;

@@ -59,9 +59,14 @@ export class Router {
     return this.#held.length > 0;
   }
 
+  /** Whether all earlier requests are answered, but no available shard takes the next one. */
+  get holdsNextRequest(): boolean {
+    return this.#held[0]?.start === this.#parts.connection.checkpoint.answered;
+  }
+
   /** Whether the next request, or a push, needs a shard that is unavailable. */
   get isWaiting(): boolean {
-    return this.#held[0]?.start === this.#parts.connection.checkpoint.answered || this.legs.isWaiting;
+    return this.holdsNextRequest || this.legs.isWaiting;
   }
 
   add(bytes: string): void {
@@ -100,9 +105,18 @@ export class Router {
     // Like any other move, this ends all watches.
     this.legs.watching = connection.leg.shard;
     this.legs.leave(after);
+    buffers.input.released = buffers.input.sentEnd = after;
+    this.rescan();
+  }
+
+  /** Forgets the requests that are held back, and finds them in the input again. */
+  rescan(): void {
+    const { input } = this.#parts.buffers;
     this.#held.length = 0;
     this.#scanner = this.#scanUnanswered();
-    buffers.input.released = after;
+    input.released = Math.min(input.released, input.end);
+    // In a tour, `advance` would not pass the request that has been released.
+    if (this.tour !== undefined) this.#scanner.next();
   }
 
   /**

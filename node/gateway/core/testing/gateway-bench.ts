@@ -1,6 +1,7 @@
 /** The core of a gateway in virtual time. A test plays its applications and its three replicas. */
 import assert from 'node:assert/strict';
 import type {
+  Answer,
   Checkpoint,
   ConnectionRange,
   GatewayFrames,
@@ -90,6 +91,7 @@ export class PlayedReplica implements LinkSocket {
   readonly link: Link;
   readonly streams = new Map<number, SeenStream>();
   readonly renewals: [number, readonly ConnectionRange[]][] = [];
+  readonly answers: (readonly Answer[])[] = [];
   isCongested = false;
   isSilent = false;
   closeReason: string | undefined;
@@ -99,7 +101,7 @@ export class PlayedReplica implements LinkSocket {
     role: 'primary',
     lineage: 'ours',
     term: { promotions: 0, handover: 0 },
-    version: 5,
+    version: 6,
     leader: 1,
     ballot: { round: 1, replica: 1 },
     isServing: true,
@@ -136,6 +138,7 @@ export class PlayedReplica implements LinkSocket {
     listen: (number) => this.stream(number).signals.push('listen'),
     invalidate: (number, keys) => this.stream(number).signals.push(`invalidate ${keys?.join(' ') ?? 'all'}`),
     renew: (highest, ranges) => this.renewals.push([highest, ranges]),
+    answers: (answers) => this.answers.push(answers),
     ping: () => undefined,
     goodbye: () => undefined,
   };

@@ -106,7 +106,8 @@ export class SessionRequest {
     this.#revision = store.state.revision;
     this.#effectsMark = store.effects.mark();
     this.#replyBytesMax = keptReplyBytesMax(budgetBytes);
-    this.#roomBytes = Math.min(this.#replyBytesMax, store.state.gateways.roomFor(session, budgetBytes));
+    const roomBytes = store.state.gateways.roomFor(session, budgetBytes, store.rules.gatewayFairShare);
+    this.#roomBytes = Math.min(this.#replyBytesMax, roomBytes);
   }
 
   /** Returns the outcome if the command must not be executed. `finish` must follow in either case. */

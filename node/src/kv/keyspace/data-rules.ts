@@ -35,6 +35,8 @@ export interface DataRules<Keyspace> {
   /** The shares of the memory budget that all blocked clients, and all sessions, may take. */
   readonly waitsBudgetShare: number;
   readonly sessionsBudgetShare: number;
+  /** See `GATEWAY_FAIR_SHARE`. */
+  readonly gatewayFairShare: number;
 
   // Work and memory.
 

@@ -47,6 +47,7 @@ import { executeInScript, isAllowedWhenFull } from '../scripts/script-client.ts'
 import { createScriptGlobals, serverVariables } from '../scripts/script-globals.ts';
 import { loadedScriptsLimits } from '../scripts/stored-scripts.ts';
 import { CEILING_MARGINS } from '../state/data-ceilings.ts';
+import { GATEWAY_FAIR_SHARE } from '../state/gateway-limits.ts';
 import { agreedScriptMemory } from '../state/script-memory.ts';
 import { freeBytes } from '../work/budgets.ts';
 import { STEPS_PER_COST } from '../work/long-work.ts';
@@ -71,6 +72,7 @@ export const CURRENT_RULES: StoreRules = {
   ceilingMargins: CEILING_MARGINS,
   waitsBudgetShare: 1 / 2,
   sessionsBudgetShare: 1 / 4,
+  gatewayFairShare: GATEWAY_FAIR_SHARE,
 
   // Work and memory.
   chargesBytes: true,

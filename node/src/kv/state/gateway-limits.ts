@@ -14,6 +14,13 @@ export const KEPT_READ_BYTES_MAX = 256 * 1024;
  */
 export const SESSION_HEADROOM_FACTOR = 8;
 
+/**
+ * A gateway that keeps more than this part of what the others leave gets room only for short replies. Each
+ * dead gateway thus takes only a part of the remaining room, however many of its workers were waiting.
+ */
+export const GATEWAY_FAIR_SHARE = 1 / 8;
+export const SHORT_KEPT_REPLY_BYTES = 1024;
+
 /** What all gateways together may keep beyond their reserves. */
 export function sharedBytesMax(budgetBytes: number): number {
   return Math.floor((budgetBytes * 3) / 4);

@@ -10,6 +10,7 @@ import {
   RESUMABLE_SESSION_BYTES,
   SESSION_HEADROOM_FACTOR,
   sharedBytesMax,
+  SHORT_KEPT_REPLY_BYTES,
 } from './gateway-limits.ts';
 import type { Waits } from './waits.ts';
 
@@ -176,12 +177,16 @@ export class Gateways {
   }
 
   /** Returns the length of the longest reply that the session has room for now, which may be negative. */
-  roomFor({ gateway, keptBytes }: ResumableSession, budgetBytes: number): number {
-    const leftByOthers = sharedBytesMax(budgetBytes) - this.#sharedBytes + beyondReserve(gateway);
-    const limitBytes =
-      GATEWAY_RESERVE_BYTES + Math.max(0, Math.min(gatewayBytesMax(budgetBytes), leftByOthers));
-    const freeBytes = Math.min(this.#bytesMax, limitBytes) - gateway.keptBytes;
-    return freeBytes - SESSION_HEADROOM_FACTOR * keptBytes - KEPT_REPLY_BYTES;
+  roomFor({ gateway, keptBytes }: ResumableSession, budgetBytes: number, fairShare: number): number {
+    const leftByOthers = Math.max(
+      0,
+      sharedBytesMax(budgetBytes) - this.#sharedBytes + beyondReserve(gateway),
+    );
+    const limitBytes = GATEWAY_RESERVE_BYTES + Math.min(gatewayBytesMax(budgetBytes), leftByOthers);
+    const claimedBytes = gateway.keptBytes + SESSION_HEADROOM_FACTOR * keptBytes;
+    const roomBytes = Math.min(this.#bytesMax, limitBytes) - claimedBytes - KEPT_REPLY_BYTES;
+    const isWithinShare = claimedBytes <= GATEWAY_RESERVE_BYTES + fairShare * leftByOthers;
+    return isWithinShare ? roomBytes : Math.min(roomBytes, SHORT_KEPT_REPLY_BYTES);
   }
 
   /** Records that the request at `position` has been executed. */

@@ -9,7 +9,7 @@ const DELAY_MS = 250;
 /** Confirmations are not delayed while all gateways keep this much, because one of them may need the room. */
 const URGENT_BYTES = 32 * GATEWAY_RESERVE_BYTES;
 /** This keeps the command far below the size of a batch. */
-const SESSIONS_MAX = 8192;
+export const CONFIRMED_SESSIONS_MAX = 8192;
 
 export class Confirmations {
   readonly #host: SessionHost;
@@ -38,7 +38,7 @@ export class Confirmations {
     if (!isPrompt && this.#host.nowMs() < this.#dueAtMs) return;
     const sessions: LocalSession[] = [];
     for (const session of this.#sessions) {
-      if (sessions.length === SESSIONS_MAX) break;
+      if (sessions.length === CONFIRMED_SESSIONS_MAX) break;
       this.#sessions.delete(session);
       if ((session.stored?.oldest?.position ?? Infinity) <= session.confirmed) sessions.push(session);
     }

@@ -155,10 +155,13 @@ export class LocalSession implements AttachedSession, RequestOwner {
 
   /** A lower budget may have made the reply too large, which the next attempt reports. */
   #hasRoom(bytes: number): boolean {
-    const { state, units } = this.#host.store;
+    const { state, units, rules } = this.#host.store;
     const { stored } = this;
     const neededBytes = Math.min(bytes, keptReplyBytesMax(units.memoryBudgetBytes));
-    return stored === undefined || state.gateways.roomFor(stored, units.memoryBudgetBytes) >= neededBytes;
+    return (
+      stored === undefined ||
+      state.gateways.roomFor(stored, units.memoryBudgetBytes, rules.gatewayFairShare) >= neededBytes
+    );
   }
 
   #send(request: QueuedRequest): void {

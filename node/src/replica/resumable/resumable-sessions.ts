@@ -1,10 +1,11 @@
 /** The sessions that are attached to this process. `kv/state/gateways.ts` has their replicated state. */
 import { SESSION_MOVED } from '../../kv/commands/internal/gateways.ts';
+import { NO_HANDLE } from '../../kv/state/gateways.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { Failure, type Outcome, type ReplicaApi } from '../replica-api.ts';
-import { Confirmations } from './confirmations.ts';
+import { Confirmations, CONFIRMED_SESSIONS_MAX } from './confirmations.ts';
 import { LocalSession, lossOf, type SessionHost } from './local-session.ts';
 import type {
   AttachedSession,
@@ -12,6 +13,7 @@ import type {
   ConnectionRange,
   SessionLoss,
   SessionsApi,
+  StoredSession,
 } from './sessions-api.ts';
 
 export interface ResumableSessionsOptions {
@@ -63,20 +65,38 @@ export class ResumableSessions implements SessionsApi, SessionHost {
     });
   }
 
+  find(gateway: string, connection: number): StoredSession | undefined {
+    const session = this.store.state.gateways.sessionOf(gateway, connection);
+    if (session === undefined) return undefined;
+    const { id, user, clientId, handle } = session;
+    return { id, user, clientId, isKilled: handle === NO_HANDLE };
+  }
+
+  confirm(gateway: string, answers: Parameters<SessionsApi['confirm']>[1]): void {
+    const confirmations = answers.flatMap(([connection, answered]) => {
+      const session = this.store.state.gateways.sessionOf(gateway, connection);
+      return session?.oldest !== undefined && session.oldest.position <= answered
+        ? [[session.handle, answered]]
+        : [];
+    });
+    if (confirmations.length > 0)
+      this.#logFor(gateway, INTERNAL.confirmReplies, confirmations.slice(0, CONFIRMED_SESSIONS_MAX).flat());
+  }
+
   renew(gateway: string, highestConnection: number, liveRanges: readonly ConnectionRange[]): void {
-    this.#logFor(gateway, INTERNAL.renewGateway, [highestConnection, ...liveRanges.flat()]);
+    this.#logFor(gateway, INTERNAL.renewGateway, [gateway, highestConnection, ...liveRanges.flat()]);
   }
 
   endGateway(gateway: string): void {
-    this.#logFor(gateway, INTERNAL.dropGateway, [0]);
+    this.#logFor(gateway, INTERNAL.dropGateway, [gateway, 0]);
   }
 
   /** If the command is lost, the next renewal or the expiry of the gateway makes up for it. */
-  #logFor(gateway: string, code: number, args: readonly number[]): void {
+  #logFor(gateway: string, code: number, args: readonly (string | number)[]): void {
     const key = `${code} ${gateway}`;
     if (this.store.state.gateways.get(gateway) === undefined || this.#inFlight.has(key)) return;
     this.#inFlight.add(key);
-    this.log(code, [gateway, ...args], () => this.#inFlight.delete(key));
+    this.log(code, args, () => this.#inFlight.delete(key));
   }
 
   // --- Called by the loop -----------------------------------------------------------------------

@@ -76,7 +76,19 @@ export interface AttachedSession {
 /** The first and the last number of consecutive connections. */
 export type ConnectionRange = readonly [first: number, last: number];
 
+/** What the log says about the session of a connection. */
+export interface StoredSession {
+  readonly id: number;
+  readonly user: string;
+  readonly clientId: number;
+  readonly isKilled: boolean;
+}
+
 export interface SessionsApi {
+  /** Looks at this replica's copy of a session, without attaching it. */
+  find(gateway: string, connection: number): StoredSession | undefined;
+  /** Frees the replies that a gateway has, up to a position for each connection. */
+  confirm(gateway: string, answers: readonly (readonly [connection: number, answered: number])[]): void;
   attach(attachment: Attachment, done: (outcome: AttachedSession | SessionLoss | Failure) => void): void;
   /**
    * Keeps a gateway's sessions alive, and ends those up to `highestConnection` that are not in `liveRanges`,

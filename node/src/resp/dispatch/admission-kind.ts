@@ -2,6 +2,7 @@
  * Decides in which queue of the replica a request waits for admission. Requests that need no peer, such as
  * `PING`, `INFO` and stale reads, never wait there, so they are answered even when the cluster is stalled.
  */
+import type { Caller } from '../commands/connection-command.ts';
 import type { ReplyQueue } from '../connection/reply-queue.ts';
 import type { CommandEntry } from './command-entry.ts';
 import type { Transaction } from './transaction.ts';
@@ -28,7 +29,11 @@ export function mayUseLog(
   entry: CommandEntry,
   replies: Pick<ReplyQueue, 'writes'>,
   transaction: Pick<Transaction, 'open'>,
+  caller: Caller,
+  args: readonly string[],
 ): boolean {
   if (transaction.open) return false;
-  return entry.delegate !== undefined || (entry.transaction === 'select' && replies.writes > 0);
+  return (
+    entry.delegate?.(caller, args) !== undefined || (entry.transaction === 'select' && replies.writes > 0)
+  );
 }

@@ -192,8 +192,11 @@ export class Dispatcher implements Caller {
       this.resumable !== undefined,
     );
     if (
-      this.resumable?.admits(entry, args, kind === 'write' || mayUseLog(entry, replies, transaction)) ===
-      false
+      this.resumable?.admits(
+        entry,
+        args,
+        kind === 'write' || mayUseLog(entry, replies, transaction, this, args),
+      ) === false
     )
       return false;
     const isRead = entry.data?.access === 'read' && !entry.isPubSub && !transaction.open;

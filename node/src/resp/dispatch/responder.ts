@@ -202,9 +202,14 @@ export class Responder implements ReplySink {
     this.#hasLeft = true;
     const blocked = this.#blocked;
     if (blocked === undefined) return;
+    const { connection, replies } = this.#parts;
     this.#endBlock();
     blocked.leave();
-    this.#parts.connection.kill();
+    if (this.#resumable === undefined || this.#resumable.holder.isOver) return connection.kill();
+    // A gateway's client that only half-closed still gets the replies to its earlier requests.
+    connection.endAfterReplies();
+    replies.at(blocked.token).silent = true;
+    this.settle(blocked.token, NULL_ARRAY);
   }
 
   /** See `ClientHandle`. */

@@ -6,6 +6,7 @@ import { hash } from 'node:crypto';
 import { MalformedFrame } from '../../gateway-protocol/frame-body.ts';
 import { GatewayFrameReader } from '../../gateway-protocol/frame-reader.ts';
 import type {
+  Answer,
   ConnectionRange,
   GatewayFrames,
   LinkStatus,
@@ -37,6 +38,8 @@ export interface LinkOwner {
   readonly memory: LinkMemory;
   readonly sessions: SessionsApi;
   readonly acceptsStreams: boolean;
+  /** The number of members of this replica's group. */
+  readonly memberCount: number;
   /** Called when the links buffer too much. */
   freeMemory(): void;
   remove(link: GatewayLink): void;
@@ -64,6 +67,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   #sentLocations: readonly MemberLocation[] | undefined;
   /** A renewal is written to the log, so only the last one of each tick counts. */
   #renewal: readonly [highestConnection: number, liveRanges: readonly ConnectionRange[]] | undefined;
+  #answers: readonly Answer[] | undefined;
   /** Time is counted in ticks, because after a stall of this process, frames may wait in the socket. */
   #ageMs = 0;
   #heardAtMs = 0;
@@ -113,7 +117,8 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   /** Called every `STATUS_INTERVAL_MS`. */
   tick(): void {
     if (this.#renewal !== undefined) this.#owner.sessions.renew(this.#gateway, ...this.#renewal);
-    this.#renewal = undefined;
+    if (this.#answers !== undefined) this.#owner.sessions.confirm(this.#gateway, this.#answers);
+    this.#renewal = this.#answers = undefined;
     this.#ageMs += STATUS_INTERVAL_MS;
     if (this.#ageMs - this.#heardAtMs > GATEWAY_SILENCE_MS_MAX)
       this.cut(`it has sent nothing for ${GATEWAY_SILENCE_MS_MAX} ms`);
@@ -189,7 +194,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     );
     this.#streams.set(id, stream);
     const connection = host.acceptStream(stream, sessions);
-    if (connection === undefined) refuse(stream);
+    if (connection === undefined) refuse(stream, this.#owner.memberCount);
     else this.#connections.set(id, connection);
   }
 
@@ -266,6 +271,10 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     this.#renewal = [highestConnection, liveRanges];
   }
 
+  answers(answers: readonly Answer[]): void {
+    this.#answers = answers;
+  }
+
   locate(dialed: MemberLocation): void {
     this.#dialed ??= dialed;
   }
@@ -290,10 +299,14 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   }
 }
 
-/** A new connection gets Redis's error. One that has been served waits for room, here or elsewhere. */
-function refuse(stream: LinkStream): void {
-  const { answered, state } = stream.opening;
-  if (answered > 0 || state !== '') return stream.detach('this replica has too many clients');
+/**
+ * A new connection gets Redis's error once it has had an attempt for each member. One that has been served
+ * waits for room, here or elsewhere.
+ */
+function refuse(stream: LinkStream, memberCount: number): void {
+  const { answered, state, attempt } = stream.opening;
+  if (answered > 0 || state !== '' || attempt < memberCount)
+    return stream.detach('this replica has too many clients');
   stream.write(TOO_MANY_CLIENTS);
   stream.checkpoint({
     answered,

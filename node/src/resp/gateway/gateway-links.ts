@@ -12,6 +12,7 @@ import { STATUS_INTERVAL_MS } from '../../gateway-protocol/limits.ts';
 import type { RoutingApi } from '../../replica/replica-api.ts';
 import type { ClientTransport, TransportListener } from '../connection/client-transport.ts';
 import { GatewayLink, type LinkOwner } from './gateway-link.ts';
+import { NEARLY_FULL_SHARE } from './limits.ts';
 import type { LinkHost } from './link-host.ts';
 import { LinkMemory } from './link-memory.ts';
 
@@ -45,6 +46,10 @@ export class GatewayLinks implements LinkOwner {
 
   get acceptsStreams(): boolean {
     return this.#isServing() && this.#servedTerm !== undefined;
+  }
+
+  get memberCount(): number {
+    return this.#members.filter(({ id }) => id !== 0).length;
   }
 
   #isServing(): boolean {
@@ -160,6 +165,7 @@ export class GatewayLinks implements LinkOwner {
       isServing: this.#isServing(),
       hasQuorum: this.#routing.hasQuorum,
       canLocate: true,
+      isNearlyFull: this.host.clients.size >= NEARLY_FULL_SHARE * this.host.clientsMax,
       busyPeers: this.#routing.busyPeers,
       shard,
       members: this.#members,

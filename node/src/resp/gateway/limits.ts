@@ -17,3 +17,8 @@ export const LINK_BUFFERS_BYTES_MIN = 8 * MIB;
 
 /** No valid `PXKV.LINK` request is longer. */
 export const LINK_REQUEST_BYTES_MAX = 512;
+
+/**
+ * At this share of its clients, a replica asks gateways to use the others, so that it can still be reached.
+ */
+export const NEARLY_FULL_SHARE = 0.95;

@@ -18,6 +18,8 @@ export interface LinkHost extends Pick<ServerContext, 'sharding'> {
   readonly loop: EventLoop;
   readonly observer: Observer | undefined;
   readonly memory: { readonly limitBytes: number };
+  readonly clients: { readonly size: number };
+  readonly clientsMax: number;
   readonly unauthenticated: { readonly max: number };
   /** Whether a new client has to authenticate. */
   readonly needsPassword: boolean;

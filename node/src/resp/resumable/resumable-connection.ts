@@ -137,7 +137,9 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   /** Called after the connection has sent its replies. */
   flush(): void {
     if (this.#parts.wait.reason === 'resumption') return;
-    if (this.#latest.state.user !== this.holder.user) this.#openSession();
+    const needsSession =
+      this.#parts.wait.reason === 'checkpoint' && this.#latest.state.user !== this.holder.user;
+    if (needsSession) this.#acquireSession();
     this.#writer.flush();
   }
 
@@ -292,7 +294,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   }
 
   sessionIdOf(user: string | null): number | null {
-    return user === this.holder.user ? (this.holder.session?.id ?? null) : null;
+    return this.holder.sessionIdOf(user);
   }
 
   isBlockedAfter(answered: number): boolean {
@@ -356,12 +358,11 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   }
 
   #restore(saved: SavedState): void {
-    this.#executed = this.holder.session?.executed ?? 0;
+    this.#executed = this.holder.session?.executed ?? this.#start.answered;
     this.#latest = { ...this.#latest, state: saved };
     this.#writer.addChange(this.#latest);
     this.#writer.addChoices(saved.choices);
     this.#writer.passBookmark({ number: 0, isResumable: true, saved: saved.subscriptions ?? undefined });
-    if (saved.sessionId === null) this.#writer.announce();
     if (this.#stream.opening.blockedMs > 0) this.#blockedAfter = this.#stream.opening.answered;
     const problem = restoreState(this.#caller, this.#parts.transaction, saved);
     if (problem === undefined) this.#accept();
@@ -431,14 +432,11 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   }
 
   /** The session of an earlier user is replaced only when no resumption can ask for it any more. */
-  #openSession(): void {
+  #acquireSession(): void {
     const { user } = this.#latest.state;
     const { confirmedPosition } = this.#writer;
-    if (user === null || this.#position === 0) return;
-    // The login of a new connection may rest on outdated users, so the gateway must not save it yet.
-    if (this.#opened === 0 && this.#parts.wait.reason === 'users') return;
-    if (this.holder.session !== undefined && confirmedPosition < this.#barrier) return;
-    this.holder.attach(null, user, confirmedPosition, () => {
+    if (user === null || ((this.holder.owner ?? user) !== user && confirmedPosition < this.#barrier)) return;
+    this.holder.acquire(user, confirmedPosition, () => {
       this.#writer.announce();
       this.#parts.connection.replied();
     });
@@ -447,7 +445,6 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   #confirmed(number: number): void {
     this.#writer.noteConfirmed(number);
     this.holder.session?.confirm(this.#writer.confirmedPosition);
-    if (this.#latest.state.user !== this.holder.user) this.#parts.connection.replied();
     this.#shardGuard?.redirectIfDue();
     this.#parts.wait.resume('checkpoint');
   }

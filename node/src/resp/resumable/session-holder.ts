@@ -1,6 +1,10 @@
-/** Attaches the session of a resumable connection, and leaves or ends it when the stream is over. */
+/**
+ * Attaches the session of a resumable connection when a request needs it, and leaves or ends it when the
+ * stream is over.
+ */
 import { authenticate } from '../../auth/passwords.ts';
 import { catchUp } from '../../auth/replica-as-user.ts';
+import { SESSION_GONE } from '../../kv/commands/internal/gateways.ts';
 import { usersOf } from '../../kv/acl/users.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import { Failure, failureReply } from '../../replica/replica-api.ts';
@@ -9,6 +13,7 @@ import {
   type Attachment,
   SessionLoss,
   type SessionsApi,
+  type StoredSession,
 } from '../../replica/resumable/sessions-api.ts';
 import { isSpaceFailure } from '../../replica/space-failures.ts';
 import type { ClientHandle } from '../client/client.ts';
@@ -26,7 +31,7 @@ const REOPEN_DELAY_MS = 1000;
 /** What a connection through a gateway needs beyond a direct one. */
 export interface StreamSetup {
   readonly stream: GatewayStream;
-  readonly sessions: Pick<SessionsApi, 'attach'>;
+  readonly sessions: Pick<SessionsApi, 'attach' | 'find'>;
   /** Gives a resumed connection its earlier id, unless another client has it. */
   renumber(connection: ClientHandle, id: number): void;
 }
@@ -40,6 +45,8 @@ export class SessionHolder {
   readonly #setup: StreamSetup;
   readonly #stream: GatewayStream;
   readonly #caller: Caller;
+  /** The session that the connection had at an earlier replica, until a request needs it here. */
+  #unattached: StoredSession | undefined;
   #isAttaching = false;
   #isKilled = false;
   /** Set once the stream is over, and called when its session has been left or ended. */
@@ -55,9 +62,18 @@ export class SessionHolder {
     return this.#stream.ending !== undefined;
   }
 
+  /** The user of the connection's session, whether or not it is attached. */
+  get owner(): string | undefined {
+    return this.user ?? this.#unattached?.user;
+  }
+
+  sessionIdOf(user: string | null): number | null {
+    return user === this.owner ? ((this.session ?? this.#unattached)?.id ?? null) : null;
+  }
+
   /**
-   * Authenticates a connection that has moved here, and attaches its session if it has one. `done` is called
-   * only on success, and only once this replica has caught up with the cluster.
+   * Authenticates a connection that has moved here. Its session is attached at once only if it may have run
+   * unanswered requests. `done` is called only on success, once this replica has caught up with the cluster.
    */
   resume({ user, password, sessionId }: SavedState, done: () => void): void {
     if (user === null) return this.catchUp(done);
@@ -69,9 +85,10 @@ export class SessionHolder {
     };
     const attach = (): void => {
       if (!this.#logIn(user, given)) return;
-      this.attach(sessionId, user, this.#stream.opening.answered, () => {
-        if (this.session === undefined) return this.catchUp(finish);
-        this.#setup.renumber(this.#caller.connection, this.session.clientId);
+      const { answered, isSettled = false } = this.#stream.opening;
+      if (sessionId === null || isSettled) return this.catchUp(() => this.#recall(sessionId, user, finish));
+      this.#attach(sessionId, user, answered, () => {
+        this.#setup.renumber(this.#caller.connection, (this.session as AttachedSession).clientId);
         finish();
       });
     };
@@ -80,11 +97,28 @@ export class SessionHolder {
   }
 
   /**
-   * Attaches this session, or a new one if the id is null. It does nothing during another attachment.
-   * `done` is called when there is a session or a `refusal`.
+   * Attaches the session of this user, or opens one. It does nothing during another attachment. `done` is
+   * called when there is a session or a `refusal`.
    */
-  attach(sessionId: number | null, user: string, answered: number, done: () => void): void {
+  acquire(user: string, answered: number, done: () => void): void {
     if (this.#isAttaching || this.isOver || this.refusal !== undefined) return;
+    if (this.#unattached?.user !== user) this.#unattached = undefined;
+    this.#attach(this.#unattached?.id ?? null, user, answered, done);
+  }
+
+  /** Checks the session as an attachment would, but without a write to the log. */
+  #recall(sessionId: number | null, user: string, done: () => void): void {
+    const { gateway, connection } = this.#stream.opening;
+    const stored = this.#setup.sessions.find(gateway, connection);
+    const isOwn = stored?.id === sessionId && stored.user === user;
+    if (stored?.isKilled === true || (sessionId !== null && !isOwn)) return this.end(SESSION_GONE.message);
+    if (stored !== undefined) this.#setup.renumber(this.#caller.connection, stored.clientId);
+    if (isOwn) this.#unattached = stored;
+    done();
+  }
+
+  #attach(sessionId: number | null, user: string, answered: number, done: () => void): void {
+    const isSettled = sessionId === null || this.#unattached !== undefined;
     this.#isAttaching = true;
     this.session?.detach();
     this.session = this.user = undefined;
@@ -102,11 +136,12 @@ export class SessionHolder {
     };
     this.#setup.sessions.attach(attachment, (outcome) => {
       this.#isAttaching = false;
-      if (sessionId === null && outcome instanceof Failure && isSpaceFailure(outcome)) this.#refuse(outcome);
+      if (isSettled && outcome instanceof Failure && isSpaceFailure(outcome)) this.#refuse(outcome);
       else if (outcome instanceof Failure || outcome instanceof SessionLoss) this.#lose(outcome);
       else {
         this.session = outcome;
         this.user = user;
+        this.#unattached = undefined;
         outcome.onLost = (loss) => this.#lose(loss);
       }
       if (this.#released !== undefined) this.#letGo(this.#released);

@@ -1,0 +1,86 @@
+/**
+ * Decides which unanswered requests of a connection must not run once its application has ended its input.
+ * TCP cannot tell a close from a half-close, so the application may have given up and retried elsewhere.
+ */
+import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
+import type { KeptInput } from './kept-input.ts';
+import { REFUSALS_MAX } from './limits.ts';
+import { describeRequest } from './sharding/request-keys.ts';
+import { RequestScanner } from './sharding/request-scanner.ts';
+
+const NOT_EXECUTED =
+  '-CLUSTERDOWN the client ended its input while no replica was serving it; this request was not executed and can be retried\r\n';
+
+/** A test compares this list with the command table, which the gateway does not load. */
+export const BLOCKING_POPS: ReadonlySet<string> = new Set([
+  'blmove',
+  'blmpop',
+  'blpop',
+  'brpop',
+  'brpoplpush',
+  'bzmpop',
+  'bzpopmax',
+  'bzpopmin',
+  'xreadgroup',
+]);
+
+const ENDS_TRANSACTION: ReadonlySet<string> = new Set(['exec', 'discard', 'reset']);
+
+/**
+ * The first blocking pop ends the input in both cases. With `unsent`, so does a request that was never sent.
+ */
+export type Forbidden = 'pops' | 'unsent';
+
+export class EndedInput {
+  #forbidden: Forbidden | undefined;
+  /**
+   * The number of dropped requests. It is 0 if the first of them was sent, so that its outcome is unknown.
+   */
+  #refused = 0;
+
+  /** The replies that follow those to the remaining requests. */
+  get refusals(): string {
+    return NOT_EXECUTED.repeat(this.#refused);
+  }
+
+  /** Whether the input has already been cut for this reason. */
+  excludes(forbidden: Forbidden): boolean {
+    return this.#forbidden === forbidden || this.#forbidden === 'unsent';
+  }
+
+  /**
+   * Returns the offset from which the caller must drop the input, or undefined if all requests may run. The
+   * input must be kept from `replayFrom` on.
+   */
+  cut(input: KeptInput, { replayFrom, answered }: Checkpoint, forbidden: Forbidden): number | undefined {
+    this.#forbidden = forbidden;
+    let isQueued = false;
+    const requests = requestsOf(input, replayFrom);
+    for (const { name, start, end } of requests) {
+      const wasSent = end <= input.sentEnd;
+      const isPop = !isQueued && start >= answered && BLOCKING_POPS.has(name);
+      if (isPop || (!wasSent && forbidden === 'unsent')) {
+        this.#refused = wasSent ? 0 : this.#refused + 1 + requests.take(REFUSALS_MAX - 1).toArray().length;
+        return start;
+      }
+      isQueued = name === 'multi' || (isQueued && !ENDS_TRANSACTION.has(name));
+    }
+    return undefined;
+  }
+}
+
+/** Leaves out empty lines and malformed input, which execute nothing. */
+function* requestsOf(
+  input: KeptInput,
+  from: number,
+): Generator<{ name: string; start: number; end: number }> {
+  const scanner = new RequestScanner(from);
+  for (const bytes of input.from(from)) scanner.add(bytes);
+  let head = scanner.next();
+  while (head !== undefined) {
+    const { start, words } = head;
+    head = scanner.next();
+    if (words.length > 0)
+      yield { name: describeRequest(words).name, start, end: head?.start ?? scanner.passed };
+  }
+}
