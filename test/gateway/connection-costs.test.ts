@@ -29,6 +29,7 @@ test('connections that only read have no session, also after a failover', async 
     'CLIENT SETINFO LIB-NAME a',
     'SELECT 1',
     'CONFIG GET timeout',
+    'SCRIPT EXISTS 0',
     'GET k',
     'PING',
   ];

@@ -36,6 +36,15 @@ test('a connection closes when resuming it would hide something', async (t) => {
     );
   }
 
+  await scene.test('CLIENT KILL is final for a connection that has only read', async () => {
+    const reader = await scene.connect();
+    await reader.ask(lines('SELECT 7'), lines('+OK'));
+    const [, id] = /^id=(\d+) .* db=7 /m.exec(String(await scene.direct('CLIENT LIST'))) ?? [];
+    await scene.loseReplies(reader, lines('ECHO lost'), 'lost');
+    assert.equal(await scene.direct(`CLIENT KILL ID ${id}`), 1);
+    await assertIsNotResumed(reader);
+  });
+
   await scene.test('CLIENT KILL is not repeated', async (client) => {
     // The first frame announces the command, and the second has the reply.
     links.framesUntilCut = 2;

@@ -152,3 +152,12 @@ test('a fixed id may name the lineage or any cluster of it', () => {
     assert.equal(gateway.shards.first.replicas.preferred, id === 'unrelated' ? undefined : links[1]);
   }
 });
+
+test('the id of a cluster selects it, although a recovered copy of the same lineage answers first', () => {
+  const bench = new GatewayBench({ awaitsEndpoints: () => true, clusterId: 'lineage' });
+  const [copy, original] = ['recovered', 'lineage'].map(
+    (cluster) => new PlayedReplica(bench.gateway, { id: 1, cluster, lineage: 'lineage' }),
+  );
+  copy?.report({});
+  assert.equal(bench.gateway.shards.first.replicas.preferred, original?.link);
+});

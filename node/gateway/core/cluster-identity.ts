@@ -63,10 +63,9 @@ export class ClusterIdentity {
   learnLineage(status: LinkStatus, isEarly: boolean): void {
     const { lineage, role, term } = status;
     if (this.#lineage !== undefined) return;
-    if (this.#fixedId === undefined) this.#candidates.set(status.cluster, status);
-    const mayChoose =
-      this.#fixedId === undefined ? !isEarly && this.rivals === undefined : lineage === this.#fixedId;
-    if (role !== 'primary' || !mayChoose) return;
+    if (this.#matches(status)) this.#candidates.set(status.cluster, status);
+    if (role !== 'primary' || lineage !== (this.#fixedId ?? lineage) || isEarly || this.rivals !== undefined)
+      return;
     this.#lineage = lineage;
     this.#term = term;
   }
@@ -109,9 +108,11 @@ export class ClusterIdentity {
     const isFirst = this.#lineage === undefined;
     if (!isFirst && (this.#unavailableMs === 0 || encounter.isLineageAlive))
       this.#foreign.add(status.cluster);
-    const isCandidate = isFirst || (encounter.isEndpoint && !this.#foreign.has(status.cluster));
-    if (isCandidate && this.#fixedId === undefined) this.#candidates.set(status.cluster, status);
-    if (!isCandidate || !this.#mayAdopt(status, encounter)) return false;
+    const mayReplace =
+      this.#fixedId === undefined && encounter.isEndpoint && !this.#foreign.has(status.cluster);
+    if (isFirst ? !this.#matches(status) : !mayReplace) return false;
+    this.#candidates.set(status.cluster, status);
+    if (!this.#mayAdopt(status, encounter)) return false;
     this.#candidates.clear();
     this.#lineage = status.lineage;
     this.#term = status.term;
@@ -120,12 +121,20 @@ export class ClusterIdentity {
     return true;
   }
 
-  #mayAdopt({ cluster, lineage, role }: LinkStatus, { isEarly }: Encounter): boolean {
-    const isFirst = this.#lineage === undefined;
-    if (this.#fixedId !== undefined) return isFirst && [cluster, lineage].includes(this.#fixedId);
-    // A standby may be left over from a primary that has since been restored.
-    if (role !== 'primary' || this.rivals !== undefined) return false;
-    return isFirst ? !isEarly : this.#unavailableMs >= this.#timeoutMs;
+  /** Whether the gateway may yet use this cluster, although it has not chosen a lineage. */
+  awaits(status: LinkStatus): boolean {
+    return this.#lineage === undefined && this.#matches(status);
+  }
+
+  #matches({ cluster, lineage }: LinkStatus): boolean {
+    return this.#fixedId === undefined || this.#fixedId === cluster || this.#fixedId === lineage;
+  }
+
+  #mayAdopt({ cluster, role }: LinkStatus, { isEarly }: Encounter): boolean {
+    if (cluster === this.#fixedId) return true;
+    // Unless its lineage is given, a standby may be left over from a primary that has since been restored.
+    if ((role !== 'primary' && this.#fixedId === undefined) || this.rivals !== undefined) return false;
+    return this.#lineage === undefined ? !isEarly : this.#unavailableMs >= this.#timeoutMs;
   }
 
   #claimsTerm({ role, term }: LinkStatus): boolean {

@@ -273,7 +273,11 @@ export class Connection implements RoutedConnection, BufferUser {
     const router = this.#router;
     router?.advance();
     if (this.hasInputEnded && this.isHeld) {
-      const waitedMs = Math.max(this.#waitedMs, this.#context.shards.outageMs);
+      const outageMs =
+        router?.holdsNextRequest === true
+          ? this.#context.shards.outageMs
+          : this.leg.shard.identity.unavailableMs;
+      const waitedMs = Math.max(this.#waitedMs, outageMs);
       this.#dropInput(waitedMs >= ELECTION_MS_MAX ? 'unsent' : 'pops');
     }
     // The replica cannot see the end of the input behind a request that is held back.
@@ -357,8 +361,9 @@ export class Connection implements RoutedConnection, BufferUser {
     this.#buffers.tick(elapsedMs);
     this.#router?.tick(elapsedMs);
     this.#leaveUnusableReplica(elapsedMs);
-    // A client that expects pushes is resumed only now, after the requests that were waiting.
-    this.#wantsStream ||= this.leg.stream === undefined && this.#checkpoint.isPinned;
+    // A client that expects pushes or is in a transaction is resumed now, after the waiting requests.
+    const { isPinned, replayFrom, answered } = this.#checkpoint;
+    this.#wantsStream ||= this.leg.stream === undefined && (isPinned || replayFrom < answered);
     this.place();
   }
 
@@ -371,7 +376,7 @@ export class Connection implements RoutedConnection, BufferUser {
   /** Closes the connection once the application has all complete replies. */
   end(reason: CloseReason, detail: string): void {
     if (!this.isOpen) return;
-    const refusals = this.hasUnanswered || !this.#checkpoint.isResumable ? '' : (this.#ended?.refusals ?? '');
+    const refusals = this.hasUnanswered ? '' : (this.#ended?.refusals ?? '');
     this.#stopServing(reason, detail);
     if (refusals !== '' && (this.leg.state.fields.replyMode ?? 'on') === 'on')
       this.#buffers.output.insert(refusals);

@@ -51,7 +51,7 @@ test('requests that were sent get their replies before those that are refused', 
   assert.deepEqual(leader.stream(1).signals, ['abandon']);
   follower.report({ hasQuorum: true });
   assert.partialDeepStrictEqual(follower.stream(1), { input: INCR, signals: ['finish'] });
-  follower.send(1, ':1\r\n', INCR.length);
+  follower.send(1, ':1\r\n', INCR.length, { isResumable: false });
   follower.link.end(1, 'the input has ended');
   assert.deepEqual([application.output.replaceAll(REFUSAL, '-'), application.isClosed], [':1\r\n--', true]);
 });

@@ -24,6 +24,8 @@ export const BLOCKING_POPS: ReadonlySet<string> = new Set([
   'xreadgroup',
 ]);
 
+/** After the end of the input, an `XREAD` that blocks ends its connection without a reply. */
+const MAY_END_CONNECTION: ReadonlySet<string> = new Set(['quit', 'xread']);
 const ENDS_TRANSACTION: ReadonlySet<string> = new Set(['exec', 'discard', 'reset']);
 
 /**
@@ -55,14 +57,17 @@ export class EndedInput {
   cut(input: KeptInput, { replayFrom, answered }: Checkpoint, forbidden: Forbidden): number | undefined {
     this.#forbidden = forbidden;
     let isQueued = false;
+    let mayEndEarlier = false;
     const requests = requestsOf(input, replayFrom);
     for (const { name, start, end } of requests) {
       const wasSent = end <= input.sentEnd;
       const isPop = !isQueued && start >= answered && BLOCKING_POPS.has(name);
       if (isPop || (!wasSent && forbidden === 'unsent')) {
-        this.#refused = wasSent ? 0 : this.#refused + 1 + requests.take(REFUSALS_MAX - 1).toArray().length;
+        this.#refused =
+          wasSent || mayEndEarlier ? 0 : this.#refused + 1 + requests.take(REFUSALS_MAX - 1).toArray().length;
         return start;
       }
+      mayEndEarlier ||= start >= answered && MAY_END_CONNECTION.has(name);
       isQueued = name === 'multi' || (isQueued && !ENDS_TRANSACTION.has(name));
     }
     return undefined;

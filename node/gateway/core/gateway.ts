@@ -42,7 +42,7 @@ export class Gateway implements LinkListener {
 
   /** True while the gateway has no lineage, and gives its other endpoints time to reveal a second one. */
   get isStarting(): boolean {
-    if (this.shards.first.identity.id !== undefined || this.#sinceAnswerMs >= START_MS_MAX) return false;
+    if (this.shards.first.identity.lineage !== undefined || this.#sinceAnswerMs >= START_MS_MAX) return false;
     return this.#context.options.awaitsEndpoints?.() === true;
   }
 
@@ -53,9 +53,12 @@ export class Gateway implements LinkListener {
     const [one, other] = rivals.map(
       ({ cluster, lineage, role }) => `the ${role} ${cluster} of the lineage ${lineage}`,
     );
+    const ids = rivals.map(({ cluster, lineage }) =>
+      rivals[0].lineage === rivals[1].lineage ? cluster : lineage,
+    );
     return (
       `the endpoints lead to ${one} and to ${other}, which do not share their data, so the gateway uses neither. ` +
-      'Find the cluster that has your data with paxosctl status, and restart the gateway with its id as --cluster-id'
+      `Find the one that has your data with paxosctl status. Then stop the other, or set --cluster-id to ${ids.join(' or ')}, and restart the gateway`
     );
   }
 
@@ -187,7 +190,7 @@ export class Gateway implements LinkListener {
         status.lineage !== lineage && this.links.keys().some((each) => each.hasQuorumIn(lineage)),
     };
     if (!identity.adopts(status, encounter)) {
-      if (identity.id !== undefined)
+      if (!identity.awaits(status))
         link.close(
           `it belongs to the cluster ${cluster}, but this gateway uses the cluster ${identity.id}. ` +
             `Correct the endpoints, or restart the gateway with --cluster-id ${cluster} to change clusters`,

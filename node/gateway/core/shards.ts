@@ -51,9 +51,12 @@ export class Shards {
     return this.all.slice(0, Math.max(1, this.count));
   }
 
-  /** How long the longest present outage of a shard has lasted. */
+  /** How long a request without an available shard has certainly lacked one: the shortest present outage. */
   get outageMs(): number {
-    return Math.max(...this.needed.map(({ identity }) => identity.unavailableMs));
+    const outages = this.needed.flatMap(({ isAvailable, identity }) =>
+      isAvailable ? [] : identity.unavailableMs,
+    );
+    return outages.length === 0 ? 0 : Math.min(...outages);
   }
 
   get(number: number): Shard {

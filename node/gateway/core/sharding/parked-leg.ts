@@ -134,7 +134,9 @@ export class ParkedLeg implements StreamOwner {
 
   #reopen(): void {
     const { leg } = this;
-    const isNeeded = leg.state.expectsPushes || (leg.shard.number === 0 && leg.state.isNamed);
+    const mayBeDormant = !leg.state.isNamed && leg.shard.replicas.preferred?.allowsDormancy === true;
+    const isNeeded =
+      leg.state.expectsPushes || (leg.shard.number === 0 && leg.state.isAuthenticated && !mayBeDormant);
     if (!isNeeded || this.#ageMs < backoffMs(this.#shortStreams, RESUME_BACKOFF)) return;
     const link = leg.shard.replicas.choose(leg.link);
     if (link === undefined) return;

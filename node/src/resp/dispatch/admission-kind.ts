@@ -34,6 +34,7 @@ export function mayUseLog(
 ): boolean {
   if (transaction.open) return false;
   return (
-    entry.delegate?.(caller, args) !== undefined || (entry.transaction === 'select' && replies.writes > 0)
+    entry.delegate?.(caller, args)?.access === 'write' ||
+    (entry.transaction === 'select' && replies.writes > 0)
   );
 }

@@ -192,6 +192,15 @@ export class SessionHolder {
     };
     const cancel = this.#caller.server.loop.after(KILL_WAIT_MS, finish);
     this.#isKilled = true;
+    // Only a session can record that the connection must not resume.
+    const { authenticated, login } = this.#caller.client;
+    if (authenticated && this.session === undefined && !this.#isAttaching && this.#released === undefined)
+      this.#attach(
+        this.#unattached?.id ?? null,
+        this.owner ?? login.user,
+        this.#stream.opening.answered,
+        ignore,
+      );
     this.release(finish);
   }
 
@@ -221,3 +230,5 @@ export class SessionHolder {
     else this.detach(reason);
   }
 }
+
+function ignore(): void {}
