@@ -156,3 +156,18 @@ test('neither an earlier target nor a second one stands in for the target that m
     assert.equal(absentTarget([recovered(GIVING), target]), undefined);
   assert.equal(absentTarget([group({ handover: OPEN })]), undefined);
 });
+
+test('a fenced shard gets its range back only on request, also from a shard that was recovered again', () => {
+  const fenced = group(
+    { cluster: 'T' },
+    { shard: 1, slots: UPPER, shards: BOTH, needsJoin: true, isFenced: true },
+  );
+  for (const needsJoin of [false, true]) {
+    const all = [group({}, { needsJoin }), fenced].map((status, index) => ({
+      endpoints: [`${index}`],
+      status,
+    }));
+    assert.match(JSON.stringify(planJoin(all)), /"blocked".*shard 1 is fenced/);
+    assert.equal(planJoin(all, true).kind, 'steps');
+  }
+});

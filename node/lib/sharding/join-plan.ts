@@ -116,11 +116,13 @@ function rangeProblem(owners: readonly Group[], reinstates: boolean): string | u
     const held = handover?.phase === 'given' ? (handover.split?.slots ?? owner.slots) : owner.slots;
     if (slots.last > held.last)
       return `no group has the hash slots ${rangeText({ first: held.last + 1, last: slots.last })}`;
-    if (slots.last >= owner.slots.last || ownership.needsJoin) continue;
+    if (slots.last >= owner.slots.last) continue;
     const rival = owners.find((other) => other.firstSlot === slots.last + 1);
-    if (rival?.ownership.isFenced !== true)
+    // A shard that has been recovered again may still hold writes to the range of the fenced one.
+    if (rival?.ownership.isFenced === true) {
+      if (!reinstates) return fencedText(rival.shard);
+    } else if (!ownership.needsJoin)
       return `shard ${shard} serves hash slot ${slots.last + 1}, which another group claims too`;
-    if (!reinstates) return fencedText(rival.shard);
   }
   return undefined;
 }
