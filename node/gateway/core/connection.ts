@@ -282,6 +282,9 @@ export class Connection implements RoutedConnection, BufferUser {
     }
     // The replica cannot see the end of the input behind a request that is held back.
     if (router?.holdsRequest === true && this.#hasGivenUp()) this.end('application', CLOSED_BY_APPLICATION);
+    // The replica that gave the last reply may have failed before it could end the connection.
+    if (this.hasInputEnded && !this.hasUnanswered && this.leg.stream === undefined)
+      this.end('application', CLOSED_BY_APPLICATION);
     if (!this.isOpen) return;
     const needsStream = this.leg.stream === undefined && (this.#wantsStream || this.hasUnanswered);
     if (needsStream && (router === undefined || router.legs.current !== undefined)) {

@@ -80,3 +80,13 @@ test('after the end of the input, a pop is not sent again, unless it is part of 
     assert.equal(application.output, '', 'the pop may have run, so it is not refused');
   }
 });
+
+test('a connection whose input has ended closes if its replica fails after the last reply', () => {
+  const bench = new GatewayBench();
+  const [leader] = bench.replicas;
+  const application = bench.connect(INCR);
+  application.connection.finish();
+  leader.send(1, ':1\r\n', INCR.length);
+  leader.link.closed();
+  assert.deepEqual([application.output, application.isClosed], [':1\r\n', true]);
+});
