@@ -247,10 +247,9 @@ export class Connection implements RoutedConnection, BufferUser {
     if (reason === 'detached' && wasRunning && this.#sinceChangeMs >= SETTLE_MS) this.#failedAttempts += 1;
     if (this.#failedAttempts >= FAILED_ATTEMPTS_MAX)
       return this.end('replica', `a request failed ${FAILED_ATTEMPTS_MAX} times in a row (${detail})`);
-    if (!this.#abandonStream(detail)) return;
+    if (!this.#abandonStream(reason, detail)) return;
     this.#shortStreams = this.#sinceChangeMs < SETTLE_MS ? this.#shortStreams + 1 : 0;
     this.#sinceChangeMs = 0;
-    this.#context.options.observe({ kind: 'moved', client: this.#socket.remoteAddress, reason, detail });
     this.#dropInput('pops');
     this.place();
   }
@@ -432,7 +431,10 @@ export class Connection implements RoutedConnection, BufferUser {
       return;
     }
     const end = this.#ended.cut(input, this.#checkpoint, forbidden);
-    if (end === undefined || (this.leg.stream !== undefined && !this.#abandonStream('it has no quorum')))
+    if (
+      end === undefined ||
+      (this.leg.stream !== undefined && !this.#abandonStream('failure', 'it has no quorum'))
+    )
       return;
     input.truncate(end);
     this.#router?.rescan();
@@ -440,7 +442,7 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   /** Returns to the last checkpoint. If that is impossible, it ends the connection and returns false. */
-  #abandonStream(detail: string): boolean {
+  #abandonStream(reason: MoveReason, detail: string): boolean {
     const obstacle = this.obstacleToMoving();
     if (obstacle !== undefined) {
       this.end('not_resumable', `it lost its replica (${detail}) while ${obstacle}`);
@@ -449,6 +451,7 @@ export class Connection implements RoutedConnection, BufferUser {
     leaveStream(this.leg, 'abandon');
     this.#buffers.input.rewind(this.#checkpoint.replayFrom);
     this.#buffers.output.rewind();
+    this.#context.options.observe({ kind: 'moved', client: this.#socket.remoteAddress, reason, detail });
     return true;
   }
 
