@@ -142,6 +142,20 @@ export class ClusterIdentity {
   }
 }
 
+/** Explains why neither of two rivals is used, and how to decide between them. */
+export function describeRivals(rivals: readonly [LinkStatus, LinkStatus]): string {
+  const [one, other] = rivals.map(
+    ({ cluster, lineage, role }) => `the ${role} ${cluster} of the lineage ${lineage}`,
+  );
+  const ids = rivals.map(({ cluster, lineage }) =>
+    rivals[0].lineage === rivals[1].lineage ? cluster : lineage,
+  );
+  return (
+    `the endpoints lead to ${one} and to ${other}, which do not share their data, so the gateway uses neither. ` +
+    `Find the one that has your data with paxosctl status. Then stop the other, or set --cluster-id to ${ids.join(' or ')}, and restart the gateway`
+  );
+}
+
 /** A forced recovery creates a second primary of the same lineage and term. */
 function areRivals(one: LinkStatus, other: LinkStatus): boolean {
   if (one.lineage !== other.lineage) return true;

@@ -3,7 +3,14 @@ import type { BufferBudget, Holder } from './buffer-budget.ts';
 import type { ApplicationSocket } from './gateway-io.ts';
 import { HeldOutput } from './held-output.ts';
 import { KeptInput } from './kept-input.ts';
-import { ALLOWANCE_BYTES, HELD_BYTES_MAX, UNSENT_BYTES_MAX, UNUSED_WINDOW_MS_MAX } from './limits.ts';
+import {
+  ALLOWANCE_BYTES,
+  EXHAUSTED_UNREAD_MS_MAX,
+  HELD_BYTES_MAX,
+  UNREAD_MS_MAX,
+  UNSENT_BYTES_MAX,
+  UNUSED_WINDOW_MS_MAX,
+} from './limits.ts';
 import type { Stream } from './stream.ts';
 
 export interface BufferUser {
@@ -22,6 +29,8 @@ export class ConnectionBuffers implements Holder {
   readonly #budget: BufferBudget;
   #heldBytes = 0;
   #sinceGrantMs = 0;
+  /** How long the application has read nothing while its replies took memory that others need. */
+  #unreadMs = 0;
   #isReading = true;
   /** The end of the input when reading was last allowed. A permission lasts until it has been used. */
   #permittedAt = 0;
@@ -36,6 +45,15 @@ export class ConnectionBuffers implements Holder {
 
   get heldBytes(): number {
     return this.#heldBytes;
+  }
+
+  get isUnreadTooLong(): boolean {
+    return this.#unreadMs >= (this.#budget.isExhausted ? EXHAUSTED_UNREAD_MS_MAX : UNREAD_MS_MAX);
+  }
+
+  writable(): void {
+    this.#unreadMs = 0;
+    this.output.writable();
   }
 
   /** Call this after every change. */
@@ -62,11 +80,11 @@ export class ConnectionBuffers implements Holder {
     budget.notify();
   }
 
-  tick(elapsedMs: number): void {
+  tick(elapsedMs: number, hasEnded: boolean): void {
+    if (this.output.unreadBytes > 0 && (hasEnded || this.#budget.isScarce)) this.#unreadMs += elapsedMs;
     this.#sinceGrantMs += elapsedMs;
     if (this.#sinceGrantMs >= UNUSED_WINDOW_MS_MAX && this.#budget.forgetLongReplies(this))
       this.#user.stream?.reclaimOutputCredit();
-    this.regulate();
   }
 
   release(): void {

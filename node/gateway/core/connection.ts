@@ -3,7 +3,6 @@
  * after it, from which any replica can continue.
  */
 import assert from 'node:assert/strict';
-import { backoffMs } from '../../lib/retry/backoff.ts';
 import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
 import type { BufferBudget } from './buffer-budget.ts';
 import { CarriedState } from './carried-state.ts';
@@ -11,23 +10,14 @@ import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import { EndedInput, type Forbidden } from './ended-input.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
 import { isCutOff, isServed, isStranded, leaveStream, type Leg, newLeg } from './leg.ts';
-import {
-  DRAIN_QUIET_MS,
-  ELECTION_MS_MAX,
-  EXHAUSTED_UNREAD_MS_MAX,
-  FAILED_ATTEMPTS_MAX,
-  ORPHANS_MAX,
-  RESUME_BACKOFF,
-  SETTLE_MS,
-  STAY_BACKOFF,
-  STRANDED_MS_MAX,
-  UNREAD_MS_MAX,
-} from './limits.ts';
+import { DRAIN_QUIET_MS, ELECTION_MS_MAX, FAILED_ATTEMPTS_MAX, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
 import type { Link } from './link.ts';
+import { MovePace } from './move-pace.ts';
 import type { RoutedConnection, StreamStart } from './sharding/routed-connection.ts';
 import { Router } from './sharding/router.ts';
 import type { Shard, Shards } from './shards.ts';
 import type { Stream, StreamOwner } from './stream.ts';
+import { WaitTimes } from './wait-times.ts';
 
 /** What the connections of a gateway share. */
 export interface ConnectionContext {
@@ -68,23 +58,8 @@ export class Connection implements RoutedConnection, BufferUser {
   /** One bit for each shard at which a stream has been opened. */
   #reachedShards = 0;
   #attempt = 0;
-  /** The streams in a row that ended before `SETTLE_MS`. */
-  #shortStreams = 0;
-  /** The longer streams that replicas have detached since the last reply, for example for lack of memory. */
-  #failedAttempts = 0;
-  /** The time since a stream was opened or lost. */
-  #sinceChangeMs = 0;
-  /** The attempts in a row to follow the leader, which may be refusing connections. */
-  #pursuits = 0;
-  /** How long the replica has been unusable while another was usable. */
-  #strandedMs = 0;
-  /** The time since the last reply. */
-  #quietMs = 0;
-  #waitedMs = 0;
-  #unreadMs = 0;
-  /** The first tick at which the first unanswered request was blocked, and the real time since then. */
-  #blockedAtMs: number | undefined;
-  #blockedMs = 0;
+  readonly #pace = new MovePace();
+  readonly #waits = new WaitTimes();
   #ended: EndedInput | undefined;
   /** A connection without a stream is *dormant* until it has a request, or until this is set. */
   #wantsStream = true;
@@ -111,7 +86,7 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   get blockedMs(): number {
-    return this.#blockedMs;
+    return this.#waits.blockedMs;
   }
 
   get hasInputEnded(): boolean {
@@ -178,8 +153,7 @@ export class Connection implements RoutedConnection, BufferUser {
 
   writable(): void {
     if (this.#phase === 'closed') return;
-    this.#unreadMs = 0;
-    this.#buffers.output.writable();
+    this.#buffers.writable();
     this.#settle();
   }
 
@@ -244,12 +218,11 @@ export class Connection implements RoutedConnection, BufferUser {
   move(reason: MoveReason, detail: string): void {
     if (this.#hasGivenUp()) return this.end('application', CLOSED_BY_APPLICATION);
     const wasRunning = this.hasUnanswered && !this.isWaiting && !this.#checkpoint.isBlocked;
-    if (reason === 'detached' && wasRunning && this.#sinceChangeMs >= SETTLE_MS) this.#failedAttempts += 1;
-    if (this.#failedAttempts >= FAILED_ATTEMPTS_MAX)
+    if (reason === 'detached' && wasRunning) this.#pace.attemptFailed();
+    if (this.#pace.isHopeless)
       return this.end('replica', `a request failed ${FAILED_ATTEMPTS_MAX} times in a row (${detail})`);
     if (!this.#abandonStream(reason, detail)) return;
-    this.#shortStreams = this.#sinceChangeMs < SETTLE_MS ? this.#shortStreams + 1 : 0;
-    this.#sinceChangeMs = 0;
+    this.#pace.streamLost();
     this.#dropInput('pops');
     this.place();
   }
@@ -271,25 +244,12 @@ export class Connection implements RoutedConnection, BufferUser {
     if (this.#context.shards.count > 0) this.#startRouting();
     const router = this.#router;
     router?.advance();
-    if (this.hasInputEnded && this.isHeld) {
-      const outageMs =
-        router?.holdsNextRequest === true
-          ? this.#context.shards.outageMs
-          : this.leg.shard.identity.unavailableMs;
-      const waitedMs = Math.max(this.#waitedMs, outageMs);
-      this.#dropInput(waitedMs >= ELECTION_MS_MAX ? 'unsent' : 'pops');
-    }
-    // The replica cannot see the end of the input behind a request that is held back.
-    if (router?.holdsRequest === true && this.#hasGivenUp()) this.end('application', CLOSED_BY_APPLICATION);
-    // The replica that gave the last reply may have failed before it could end the connection.
-    if (this.hasInputEnded && !this.hasUnanswered && this.leg.stream === undefined)
-      this.end('application', CLOSED_BY_APPLICATION);
+    if (this.hasInputEnded) this.#reviewEndedInput();
     if (!this.isOpen) return;
     const needsStream = this.leg.stream === undefined && (this.#wantsStream || this.hasUnanswered);
-    if (needsStream && (router === undefined || router.legs.current !== undefined)) {
-      const delayMs = this.#shortStreams < 2 ? 0 : backoffMs(this.#shortStreams - 2, RESUME_BACKOFF);
+    if (needsStream && this.#pace.mayResume && (router === undefined || router.legs.current !== undefined)) {
       const link = this.leg.shard.replicas.choose(this.leg.link);
-      if (link !== undefined && this.#sinceChangeMs >= delayMs) this.#resumeAt(link);
+      if (link !== undefined) this.#resumeAt(link);
     }
     this.#send();
     this.#buffers.regulate();
@@ -297,7 +257,7 @@ export class Connection implements RoutedConnection, BufferUser {
 
   /** Makes a move that no request waits for, if one is due. Returns whether it has. */
   relocate(): boolean {
-    if (!this.isOpen || this.#sinceChangeMs < SETTLE_MS) return false;
+    if (!this.isOpen || !this.#pace.isSettled) return false;
     return this.leg.stream === undefined ? this.#resumeInBackground() : this.#followLeader();
   }
 
@@ -314,16 +274,15 @@ export class Connection implements RoutedConnection, BufferUser {
 
   /** Moves a connection that is in use to a better replica, if the application cannot notice it. */
   #followLeader(): boolean {
-    if (this.hasInputEnded || (!this.hasUnanswered && this.#quietMs >= SETTLE_MS)) return false;
+    if (this.hasInputEnded || (!this.hasUnanswered && this.#waits.quietMs >= SETTLE_MS)) return false;
     if (!this.leg.shard.replicas.hasBetterThan(this.leg.link as Link)) {
-      this.#pursuits = 0;
+      this.#pace.leaderReached();
       return false;
     }
-    if (this.#sinceChangeMs < backoffMs(this.#pursuits, STAY_BACKOFF)) return false;
-    if (this.obstacleToMoving() !== undefined) return false;
+    if (!this.#pace.mayFollowLeader || this.obstacleToMoving() !== undefined) return false;
     if (this.leg.stream?.isAttached === true && (this.#checkpoint.isPinned || this.#isDraining()))
       return false;
-    this.#pursuits += 1;
+    this.#pace.leaderFollowed();
     this.#wantsStream = true;
     this.move('leader', 'another replica is preferred');
     return true;
@@ -331,38 +290,30 @@ export class Connection implements RoutedConnection, BufferUser {
 
   /** `elapsedMs` leaves out the pauses of the gateway, and `nowMs` does not. */
   tick(elapsedMs: number, nowMs: number): void {
-    const { budget, options } = this.#context;
-    this.#sinceChangeMs += elapsedMs;
+    this.#buffers.tick(elapsedMs, !this.isOpen);
+    if (this.#buffers.isUnreadTooLong)
+      return this.destroy('memory', 'the buffers are full, and the application does not read its replies');
+    if (!this.isOpen) return this.#buffers.regulate();
+
+    const waits = this.#waits;
+    this.#pace.tick(elapsedMs, isStranded(this.leg));
+    waits.tick(elapsedMs, nowMs, this.#checkpoint.isBlocked);
     if (this.#drainMs !== undefined) this.#drainMs += elapsedMs;
-    if (this.#checkpoint.isBlocked) this.#blockedAtMs ??= nowMs;
-    this.#blockedMs = Math.floor(nowMs - (this.#blockedAtMs ?? nowMs));
-
-    if (this.#buffers.output.unreadBytes > 0 && (budget.isScarce || !this.isOpen)) {
-      this.#unreadMs += elapsedMs;
-      if (this.#unreadMs >= (budget.isExhausted ? EXHAUSTED_UNREAD_MS_MAX : UNREAD_MS_MAX))
-        return this.destroy('memory', 'the buffers are full, and the application does not read its replies');
-    }
-
-    if (this.isWaiting) this.#waitedMs += elapsedMs;
-    else if (this.#sinceChangeMs >= SETTLE_MS) this.#waitedMs = 0;
+    if (this.isWaiting) waits.unservedMs += elapsedMs;
+    else if (this.#pace.isSettled) waits.unservedMs = 0;
     // Replies from one shard must not hide that the pushes of another are missing.
-    const waitedMs = Math.max(this.#waitedMs, this.#router?.legs.waitedMs ?? 0);
-    if (this.isOpen && waitedMs >= options.quorumTimeoutMs)
-      return this.end(
-        'quorum_timeout',
-        `no replica with a quorum served it for ${options.quorumTimeoutMs} ms`,
-      );
+    const { quorumTimeoutMs } = this.#context.options;
+    if (Math.max(waits.unservedMs, this.#router?.legs.waitedMs ?? 0) >= quorumTimeoutMs)
+      return this.end('quorum_timeout', `no replica with a quorum served it for ${quorumTimeoutMs} ms`);
 
     // A worker that is between two requests of a job is resumed, so that a replica can drain it.
-    this.#quietMs += elapsedMs;
     const isUnused =
-      this.leg.stream?.isAttached !== true && !this.hasUnanswered && this.#quietMs >= DRAIN_QUIET_MS;
+      this.leg.stream?.isAttached !== true && !this.hasUnanswered && waits.quietMs >= DRAIN_QUIET_MS;
     if (this.#isDraining() && isUnused) return this.end('shutdown', 'the gateway is stopping');
 
     this.leg.stream?.confirm();
-    this.#buffers.tick(elapsedMs);
     this.#router?.tick(elapsedMs);
-    this.#leaveUnusableReplica(elapsedMs);
+    if (this.#pace.mustLeave) this.move('failure', 'it has no quorum or is not serving');
     // A client that expects pushes or is in a transaction is resumed now, after the waiting requests.
     const { isPinned, replayFrom, answered } = this.#checkpoint;
     this.#wantsStream ||= this.leg.stream === undefined && (isPinned || replayFrom < answered);
@@ -421,6 +372,21 @@ export class Connection implements RoutedConnection, BufferUser {
     return this.hasInputEnded && this.#checkpoint.isBlocked;
   }
 
+  /** Drops the requests that must no longer run, and ends the connection if no replica will do so. */
+  #reviewEndedInput(): void {
+    const router = this.#router;
+    if (this.isHeld) {
+      const { shards } = this.#context;
+      const outageMs =
+        router?.holdsNextRequest === true ? shards.outageMs : this.leg.shard.identity.unavailableMs;
+      this.#dropInput(Math.max(this.#waits.unservedMs, outageMs) >= ELECTION_MS_MAX ? 'unsent' : 'pops');
+    }
+    // A replica cannot see the end of the input behind a request that is held back.
+    const isStuck = router?.holdsRequest === true && this.#hasGivenUp();
+    if (isStuck || (!this.hasUnanswered && this.leg.stream === undefined))
+      this.end('application', CLOSED_BY_APPLICATION);
+  }
+
   /** Keeps requests from running for a client that may have left. It does nothing while the input is open. */
   #dropInput(forbidden: Forbidden): void {
     if (this.#ended?.excludes(forbidden) !== false) return;
@@ -438,7 +404,6 @@ export class Connection implements RoutedConnection, BufferUser {
       return;
     input.truncate(end);
     this.#router?.rescan();
-    if (!this.hasUnanswered) this.end('application', CLOSED_BY_APPLICATION);
   }
 
   /** Returns to the last checkpoint. If that is impossible, it ends the connection and returns false. */
@@ -459,11 +424,6 @@ export class Connection implements RoutedConnection, BufferUser {
     return this.hasUnanswered && !this.#checkpoint.isBlocked && this.#checkpoint.isResumable;
   }
 
-  #leaveUnusableReplica(elapsedMs: number): void {
-    this.#strandedMs = isStranded(this.leg) ? this.#strandedMs + elapsedMs : 0;
-    if (this.#strandedMs >= STRANDED_MS_MAX) this.move('failure', 'it has no quorum or is not serving');
-  }
-
   #complete(bytes: string, checkpoint: Checkpoint): void {
     const { input, output } = this.#buffers;
     const end = Math.min(input.end, input.released);
@@ -481,11 +441,8 @@ export class Connection implements RoutedConnection, BufferUser {
 
   #adopt(checkpoint: Checkpoint): void {
     if (checkpoint.answered > this.#checkpoint.answered) {
-      this.#waitedMs = 0;
-      this.#quietMs = 0;
-      this.#failedAttempts = 0;
-      this.#blockedAtMs = undefined;
-      this.#blockedMs = 0;
+      this.#waits.answered();
+      this.#pace.answered();
       this.#context.stuckMs = 0;
     }
     if (checkpoint.replayFrom === checkpoint.answered) this.#context.budget.endTurn(this.#buffers);
@@ -500,11 +457,10 @@ export class Connection implements RoutedConnection, BufferUser {
 
   #resumeAt(link: Link): void {
     const { replayFrom, answered } = this.#checkpoint;
-    this.#sinceChangeMs = 0;
-    this.#strandedMs = 0;
+    this.#pace.streamOpened();
     this.#wantsStream = false;
     const isSettled = this.#attempt > 0 && this.#buffers.input.sentEnd <= answered && link.allowsDormancy;
-    const start = { replayFrom, answered, blockedMs: this.#blockedMs };
+    const start = { replayFrom, answered, blockedMs: this.blockedMs };
     this.openStream(this.leg, link, this, isSettled ? { ...start, isSettled } : start);
   }
 

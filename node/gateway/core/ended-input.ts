@@ -5,7 +5,7 @@
 import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
 import type { KeptInput } from './kept-input.ts';
 import { REFUSALS_MAX } from './limits.ts';
-import { describeRequest } from './sharding/request-keys.ts';
+import { describeRequest, ENDS_TRANSACTION } from './sharding/request-keys.ts';
 import { RequestScanner } from './sharding/request-scanner.ts';
 
 const NOT_EXECUTED =
@@ -26,7 +26,6 @@ export const BLOCKING_POPS: ReadonlySet<string> = new Set([
 
 /** After the end of the input, an `XREAD` that blocks ends its connection without a reply. */
 const MAY_END_CONNECTION: ReadonlySet<string> = new Set(['quit', 'xread']);
-const ENDS_TRANSACTION: ReadonlySet<string> = new Set(['exec', 'discard', 'reset']);
 
 /**
  * The first blocking pop ends the input in both cases. With `unsent`, so does a request that was never sent.

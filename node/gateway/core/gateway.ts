@@ -6,11 +6,13 @@ import assert from 'node:assert/strict';
 import type { Answer, ConnectionRange, LinkStatus } from '../../src/gateway-protocol/frames.ts';
 import { PING_INTERVAL_MS, RENEW_INTERVAL_MS } from '../../src/gateway-protocol/limits.ts';
 import { BufferBudget, largestOf } from './buffer-budget.ts';
+import { describeRivals } from './cluster-identity.ts';
 import { Connection, type ConnectionContext } from './connection.ts';
 import type { ApplicationSocket, GatewayOptions, LinkSocket } from './gateway-io.ts';
-import { EXHAUSTED_MS_MAX, MOVES_PER_TICK_MAX, START_MS_MAX, TICK_GAP_MS_MAX } from './limits.ts';
+import { EXHAUSTED_MS_MAX, MOVES_PER_TICK_MAX, TICK_GAP_MS_MAX } from './limits.ts';
 import { Link, type LinkListener } from './link.ts';
 import { type Shard, Shards } from './shards.ts';
+import { StartupWait } from './startup-wait.ts';
 
 export class Gateway implements LinkListener {
   readonly shards: Shards;
@@ -19,18 +21,17 @@ export class Gateway implements LinkListener {
   readonly connections = new Set<Connection>();
   readonly budget: BufferBudget;
   readonly #context: ConnectionContext;
+  readonly #startup: StartupWait;
   #lastConnection = 0;
   #nowMs: number | undefined;
   #pingAtMs = 0;
-  /** The time since a serving replica first answered. */
-  #sinceAnswerMs = 0;
-  #hasAnswer = false;
   #reportedAmbiguity = false;
   #isDraining = false;
 
   constructor(options: GatewayOptions) {
     this.shards = new Shards(options);
     this.budget = new BufferBudget(options.bufferBytes);
+    this.#startup = new StartupWait(options.awaitsEndpoints);
     const { shards, connections, budget } = this;
     this.#context = { options, shards, connections, orphans: new Set(), budget, stuckMs: 0 };
   }
@@ -42,24 +43,13 @@ export class Gateway implements LinkListener {
 
   /** True while the gateway has no lineage, and gives its other endpoints time to reveal a second one. */
   get isStarting(): boolean {
-    if (this.shards.first.identity.lineage !== undefined || this.#sinceAnswerMs >= START_MS_MAX) return false;
-    return this.#context.options.awaitsEndpoints?.() === true;
+    return this.shards.first.identity.lineage === undefined && this.#startup.isWaiting;
   }
 
   /** Explains why the gateway uses no cluster although it has found several. */
   get ambiguity(): string | undefined {
     const rivals = this.shards.all.map(({ identity }) => identity.rivals).find((each) => each !== undefined);
-    if (rivals === undefined) return undefined;
-    const [one, other] = rivals.map(
-      ({ cluster, lineage, role }) => `the ${role} ${cluster} of the lineage ${lineage}`,
-    );
-    const ids = rivals.map(({ cluster, lineage }) =>
-      rivals[0].lineage === rivals[1].lineage ? cluster : lineage,
-    );
-    return (
-      `the endpoints lead to ${one} and to ${other}, which do not share their data, so the gateway uses neither. ` +
-      `Find the one that has your data with paxosctl status. Then stop the other, or set --cluster-id to ${ids.join(' or ')}, and restart the gateway`
-    );
+    return rivals && describeRivals(rivals);
   }
 
   /** Whether every shard has a usable replica. */
@@ -96,7 +86,7 @@ export class Gateway implements LinkListener {
       this.#reviewReplicas(shard);
       shard.identity.tick(elapsedMs, shard.isAvailable);
     }
-    if (this.#hasAnswer) this.#sinceAnswerMs += elapsedMs;
+    this.#startup.tick(elapsedMs);
     this.#reportAmbiguity();
     this.budget.tick(elapsedMs);
     let moves = 0;
@@ -131,7 +121,7 @@ export class Gateway implements LinkListener {
       this.#assign(link, shard);
     }
     if (status.isServing) {
-      this.#hasAnswer = true;
+      this.#startup.answered();
       if (shard.identity.includes(status)) this.#learn(shard, status);
       else if (shard.number === 0) this.#meetCluster(shard, link, status);
       else this.#meetShard(shard, link, status);
@@ -187,7 +177,7 @@ export class Gateway implements LinkListener {
       isEndpoint: link.socket.isEndpoint || shard.number > 0,
       isEarly: this.isStarting,
       isLineageAlive:
-        status.lineage !== lineage && this.links.keys().some((each) => each.hasQuorumIn(lineage)),
+        status.lineage !== lineage && this.shards.all.some(({ replicas }) => replicas.hasQuorumIn(lineage)),
     };
     if (!identity.adopts(status, encounter)) {
       if (!identity.awaits(status))

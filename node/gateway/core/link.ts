@@ -9,7 +9,6 @@ import type {
 } from '../../src/gateway-protocol/frames.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import type { LinkSocket } from './gateway-io.ts';
-import { WITNESS_SILENCE_MS_MAX } from './limits.ts';
 import { Stream, type StreamOwner } from './stream.ts';
 
 export interface LinkListener {
@@ -50,13 +49,6 @@ export class Link implements ReplicaFrames {
   /** Whether the replica understands `answers`, and `isSettled` in an opening. */
   get allowsDormancy(): boolean {
     return (this.#lastStatus?.version ?? 0) >= SINCE.dormantConnections;
-  }
-
-  /** Whether the replica has just reported a quorum, in a cluster of this lineage. */
-  hasQuorumIn(lineage: string | undefined): boolean {
-    const status = this.#lastStatus;
-    if (status === undefined || this.silentMs > WITNESS_SILENCE_MS_MAX) return false;
-    return status.lineage === lineage && status.isServing && status.hasQuorum;
   }
 
   noteAlive(): void {

@@ -47,6 +47,13 @@ export class Replicas {
     return others.find(hasRoom) ?? others[0] ?? preferred;
   }
 
+  /** Whether a replica of this lineage has just reported a quorum, in any role. */
+  hasQuorumIn(lineage: string | undefined): boolean {
+    return this.links
+      .values()
+      .some((link) => isTalking(link) && isHealthy(link.lastStatus) && link.lastStatus?.lineage === lineage);
+  }
+
   hasBetterThan(link: Link): boolean {
     return this.#leader !== undefined && hasRoom(this.#leader) && !isSameReplica(link, this.#leader);
   }

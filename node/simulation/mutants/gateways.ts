@@ -36,8 +36,8 @@ const GIVING_UP: readonly Mutant[] = [
   {
     name: 'held requests run for a client that has left',
     file: 'gateway/core/connection.ts',
-    replace: "waitedMs >= ELECTION_MS_MAX ? 'unsent' : 'pops'",
-    by: "'pops'",
+    replace: ">= ELECTION_MS_MAX ? 'unsent' : 'pops'",
+    by: ">= Infinity ? 'unsent' : 'pops'",
     why: 'a write runs beside the retry of its client',
   },
   {

@@ -7,6 +7,8 @@ function names(list: string): ReadonlySet<string> {
   return new Set(list.split(/\s+/));
 }
 
+export const ENDS_TRANSACTION = names('discard exec reset');
+
 const CONTAINERS = names('acl client config function pubsub pxkv.session script');
 
 /** Any shard gives the same reply to these. */

@@ -10,12 +10,11 @@ import { CarriedState } from '../carried-state.ts';
 import { DRAIN_QUIET_MS, RESUME_BACKOFF } from '../limits.ts';
 import type { Shard } from '../shards.ts';
 import { Legs } from './legs.ts';
-import { describeRequest, type NamedRequest } from './request-keys.ts';
+import { describeRequest, ENDS_TRANSACTION, type NamedRequest } from './request-keys.ts';
 import { type RequestHead, RequestScanner } from './request-scanner.ts';
 import type { RoutingParts } from './routed-connection.ts';
 import { Tour } from './tour.ts';
 
-const ENDS_TRANSACTION: ReadonlySet<string> = new Set(['exec', 'discard', 'reset']);
 const USES_WATCHES: ReadonlySet<string> = new Set(['watch', 'unwatch', 'multi', ...ENDS_TRANSACTION]);
 const USES_SUBSCRIPTIONS = /^(?:[ps]?(?:un)?subscribe|reset)$/;
 const NEEDS_FIRST_SHARD: ReadonlySet<string> = new Set(['subscribe', 'psubscribe', 'publish', 'swapdb']);
