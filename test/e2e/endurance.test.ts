@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { OTHER_NODE_IMAGE } from './images.ts';
+import { type CarelessClients, startCarelessClients } from './testing/careless.ts';
+import { FALLIBLE_CLOCK, haveClockAccident } from './testing/clock-accident.ts';
 import { Cluster, inPod } from './testing/cluster.ts';
 import { type Jobs, startBullMqPod, startSidekiqPod } from './testing/jobs.ts';
 import type { Pod } from './testing/kube.ts';
@@ -9,9 +11,10 @@ import { LEADER_FAULTS } from './testing/leader-faults.ts';
 import { Load, OUTAGE_MS } from './testing/load.ts';
 import { ON_CONTROL_PLANE } from './testing/nodes.ts';
 import { installOperator, replicaOn } from './testing/placement.ts';
-import { assertFilled, fill, shardsReady } from './testing/shards.ts';
+import { assertFilled, fill, shardsReady, SPLIT_MS } from './testing/shards.ts';
 import { BOUNDED_CLASS, story, type World } from './testing/story.ts';
 import { assertLevel, type Container, type Usage, usageDuring } from './testing/usage.ts';
+import { untilTrue } from './testing/waiting.ts';
 
 const ROUNDS = 3;
 /** A split and a rolling update precede the rounds. */
@@ -24,11 +27,13 @@ const FILLED = 'before the split';
 const GATEWAY = 'demo-gateway';
 /** The client keeps every key that it writes. At this pace, their size is small enough not to hide a leak. */
 const LOAD_PACE_MS = 100;
+const NO_FAILURES = { notDone: 0, unknown: 0, refusedConnections: 0, broken: 0, reopened: 0 };
 
 interface Scene extends World {
   readonly shards: readonly [Cluster, Cluster];
   readonly queues: readonly Jobs[];
   readonly client: Load;
+  readonly careless: CarelessClients;
   /** This node never fails, because a restart would hide a leak. Its replicas lead between the faults. */
   readonly spared: string;
   /** The planned end of the current event. */
@@ -40,7 +45,7 @@ story(
   async (world) => {
     const scene = await start(world);
     await survive(scene, 'the cluster is split', () => split(scene));
-    assert.deepEqual(await failuresOf(scene), { notDone: 0, unknown: 0, refusedConnections: 0 });
+    assert.deepEqual(await failuresOf(scene), NO_FAILURES);
     await survive(scene, 'the replicas and gateways are updated', () => update(scene));
     // A gateway closes its connections when it is updated.
     const failures = await failuresOf(scene);
@@ -73,29 +78,41 @@ async function start(world: World): Promise<Scene> {
   const cluster = await world.createCluster(3, {
     shards: 1,
     gateway: ON_CONTROL_PLANE,
+    pod: { env: [FALLIBLE_CLOCK] },
     storage: { size: '1Gi', storageClassName: BOUNDED_CLASS },
   });
   await shardsReady(world, cluster, 1);
   await cluster.gatewaysReady(HEALED_MS);
   await fill(cluster, FILLED);
-  const [client, ...queues] = await Promise.all([
+  // It precedes the queues, because it would end the locks of their running jobs, as it would on Redis.
+  await haveClockAccident(cluster);
+  const [client, careless, ...queues] = await Promise.all([
     Load.start(cluster, GATEWAY, { paceMs: LOAD_PACE_MS }),
+    startCarelessClients(namespace),
     startSidekiqPod(namespace),
     startBullMqPod(namespace),
   ]);
   // Their start-up is not a wait for the cluster.
   await Promise.all(queues.map((queue) => queue.mark()));
   const shards = [cluster, new Cluster(namespace, 'demo-s1')] as const;
-  return { ...world, shards, queues, client, spared: world.nodes.workers[0] ?? '', dueMs: performance.now() };
+  const spared = world.nodes.workers[0] ?? '';
+  return { ...world, shards, queues, client, careless, spared, dueMs: performance.now() };
 }
 
-async function failuresOf({ client }: Scene): Promise<object> {
+async function failuresOf({ client, careless }: Scene): Promise<object> {
   const { notDone, unknown, refusedConnections } = await client.measurements();
-  return { notDone, unknown, refusedConnections };
+  const { broken, reopened } = await careless.assertExact();
+  return { notDone, unknown, refusedConnections, broken, reopened };
 }
 
+/** Somebody deletes the operator's pods while the data is being moved. */
 async function split(scene: Scene): Promise<void> {
+  const { namespace, operator } = scene;
   await scene.shards[0].patch({ shards: 2 });
+  await untilTrue('a replicator exists', SPLIT_MS, async () => {
+    return (await namespace.list('pods', 'app.kubernetes.io/component=replicator')).length > 0;
+  });
+  for (const { metadata } of await operator.pods()) await namespace.killPod(metadata.name);
   await shardsReady(scene, scene.shards[0], 2);
 }
 
@@ -115,7 +132,7 @@ async function leadFrom({ shards }: Scene, node: string): Promise<void> {
 
 /** Causes an event, checks the applications once the cluster has recovered, and waits for the next turn. */
 async function survive(scene: Scene, title: string, event: () => Promise<unknown>): Promise<void> {
-  const { shards, queues, client, log } = scene;
+  const { shards, queues, client, careless, log } = scene;
   scene.dueMs += EVENT_EVERY_MS;
   log(title);
   await event();
@@ -128,6 +145,8 @@ async function survive(scene: Scene, title: string, event: () => Promise<unknown
     assert.ok(longestWaitMs < OUTAGE_MS, `${queue.name} waited ${longestWaitMs} ms`);
   }
   await client.assertNoOutage();
+  const { pages, abandonedPops } = await careless.assertExact();
+  log(`  ${pages} pages were served, and ${abandonedPops} abandoned pops took no job`);
   await pause(Math.max(0, scene.dueMs - performance.now()));
 }
 
