@@ -19,6 +19,8 @@ export class GatewayFleet {
   /** The gateways that accept connections. */
   readonly running: SimulatedGateway[];
   readonly all: SimulatedGateway[] = [];
+  /** The `--cluster-id` of the gateways that start from now on. */
+  clusterId: string | undefined;
   readonly #world: GatewayWorld;
   readonly #random: Random;
 
@@ -50,7 +52,9 @@ export class GatewayFleet {
 
   #start(): SimulatedGateway {
     const name = `gateway-${this.all.length}`;
-    const gateway = new SimulatedGateway(name, this.#random.fork(name), this.#world);
+    const gateway = new SimulatedGateway(name, this.#random.fork(name), this.#world, {
+      clusterId: this.clusterId,
+    });
     this.all.push(gateway);
     return gateway;
   }

@@ -1,6 +1,6 @@
 /** One process of a gateway: the production core, with simulated sockets and timers. */
 import { hash } from 'node:crypto';
-import type { CloseReason, GatewayEvent } from '../../gateway/core/gateway-io.ts';
+import type { CloseReason, GatewayEvent, GatewayOptions } from '../../gateway/core/gateway-io.ts';
 import { Gateway } from '../../gateway/core/gateway.ts';
 import { ELECTION_MS_MAX, TICK_MS } from '../../gateway/core/limits.ts';
 import type { LinkRequest } from '../../src/gateway-protocol/handshake.ts';
@@ -8,6 +8,7 @@ import type { Machine } from '../cluster/machine.ts';
 import { Process } from '../cluster/process.ts';
 import type { Random } from '../random.ts';
 import { SimulatedLinkSocket } from './link-socket.ts';
+import type { RedisPorts } from './redis-ports.ts';
 import { WireEnd } from './wire.ts';
 import type { GatewayWorld } from './world.ts';
 
@@ -25,6 +26,8 @@ export interface ConnectionRecord {
   end?: { readonly reason: CloseReason | 'killed'; readonly detail: string };
 }
 
+export type GatewayStart = Pick<GatewayOptions, 'clusterId' | 'awaitsEndpoints'>;
+
 export class SimulatedGateway {
   readonly request: LinkRequest;
   readonly process: Process;
@@ -36,13 +39,18 @@ export class SimulatedGateway {
   readonly #records = new Map<string, ConnectionRecord>();
   #outageSinceMs: number | undefined;
 
-  constructor(name: string, random: Random, world: GatewayWorld) {
+  constructor(name: string, random: Random, world: GatewayWorld, start: GatewayStart = {}) {
     const { quorumTimeoutMs, bufferBytes } = world.options;
     this.#world = world;
     this.#random = random;
     this.request = { key: hash('md5', name), name, timeoutMs: quorumTimeoutMs };
     this.process = new Process(world.time);
-    this.core = new Gateway({ quorumTimeoutMs, bufferBytes, observe: (event) => this.#observe(event) });
+    this.core = new Gateway({
+      ...start,
+      quorumTimeoutMs,
+      bufferBytes,
+      observe: (event) => this.#observe(event),
+    });
     this.#tick();
   }
 
@@ -105,11 +113,9 @@ export class SimulatedGateway {
 
   #tick(): void {
     if (this.isDraining && this.core.connections.size === 0) return this.#exit();
-    for (const machine of this.#world.cluster.machines) {
-      const wire = this.links.get(machine)?.wire;
-      if (wire === undefined || wire.isClosed) this.#dial(machine);
-      else if (wire.peer.process.ended) wire.cut(this.#random.pick(NOTICE_DELAYS_MS), 0);
-    }
+    const { cluster, ports, stranger } = this.#world;
+    for (const machine of cluster.machines) this.#keepLinked(machine, ports);
+    if (stranger !== undefined) this.#keepLinked(stranger.machine, stranger.ports);
     this.core.tick(this.#world.time.now);
     this.process.after(TICK_MS, () => this.#tick());
   }
@@ -122,8 +128,14 @@ export class SimulatedGateway {
     });
   }
 
-  #dial(machine: Machine): void {
-    const { time, trace, ports, options } = this.#world;
+  #keepLinked(machine: Machine, ports: RedisPorts): void {
+    const wire = this.links.get(machine)?.wire;
+    if (wire === undefined || wire.isClosed) this.#dial(machine, ports);
+    else if (wire.peer.process.ended) wire.cut(this.#random.pick(NOTICE_DELAYS_MS), 0);
+  }
+
+  #dial(machine: Machine, ports: RedisPorts): void {
+    const { time, trace, options } = this.#world;
     const port = ports.of(machine);
     const { process, addresses } = machine;
     if (port === undefined || process === undefined || !this.#random.chance(DIAL_SHARE)) return;

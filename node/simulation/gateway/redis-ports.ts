@@ -21,11 +21,13 @@ export class RedisPorts {
   readonly #closingNotices: string[] = [];
   readonly #cluster: PortOwner;
   readonly #clientsBytes: number;
+  readonly #clientsMax: number;
   readonly #ports = new WeakMap<AssembledReplica, RespPort>();
 
-  constructor(cluster: PortOwner, clientsBytes: number) {
+  constructor(cluster: PortOwner, clientsBytes: number, clientsMax = CLIENTS_MAX) {
     this.#cluster = cluster;
     this.#clientsBytes = clientsBytes;
+    this.#clientsMax = clientsMax;
   }
 
   /** Returns undefined while no replica runs on the machine. */
@@ -72,7 +74,7 @@ export class RedisPorts {
         loop,
         atEndOfTurn: (callback) => loop.defer(callback),
         clientIds: new ClientIds(),
-        clientsMax: CLIENTS_MAX,
+        clientsMax: this.#clientsMax,
         usesTls: false,
       },
     );

@@ -14,9 +14,11 @@ import { Random } from '../random.ts';
 import { beginRun, type CountedResult, within } from '../run-context.ts';
 import type { ApplicationConnection } from './application-connection.ts';
 import { Applications } from './applications.ts';
+import { checkCrowd, checkUndecidedGateway, CROWDED_CLIENTS_MAX } from './calm-checks.ts';
 import { GatewayFleet } from './gateway-fleet.ts';
 import { leakAfterStop, leakOfRunning } from './leak-checker.ts';
 import { RedisPorts } from './redis-ports.ts';
+import { Stranger } from './stranger.ts';
 import { drawGatewayRunOptions, type GatewayWorld } from './world.ts';
 
 /** The faults end well within the default quorum timeout. */
@@ -28,6 +30,10 @@ const RECOVERY_MS_MAX = 15_000;
 const ANSWERS_MS_MAX = 60_000;
 /** A dead gateway expires 30 s after its timeout, and the count starts again with each leader. */
 const EXPIRY_MS_MAX = 300_000;
+const STRANGER_SHARE = 0.3;
+const CROWD_SHARE = 0.15;
+/** Every gateway dials a new endpoint many times in this period. */
+const MEETING_MS = 3_000;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runGatewaySeed(seed: number, readable?: (line: string) => void): CountedResult {
@@ -43,12 +49,16 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   trace.event(JSON.stringify(options));
   form(clusterWorld);
 
-  const world = { ...clusterWorld, ports: new RedisPorts(cluster, options.clientsBytes), options };
+  const mistakes = random.fork('mistakes');
+  const [hasStranger, hasCrowd] = [mistakes.chance(STRANGER_SHARE), mistakes.chance(CROWD_SHARE)];
+  const ports = new RedisPorts(cluster, options.clientsBytes, hasCrowd ? CROWDED_CLIENTS_MAX : undefined);
+  const world: GatewayWorld<Cluster> & typeof clusterWorld = { ...clusterWorld, ports, options };
   const fleet = new GatewayFleet(random.fork('fleet'), world);
   const applications = new Applications(random.fork('applications'), world, fleet);
   within(time, RECOVERY_MS_MAX, 50, () => fleet.fault);
   // Lost frames can stall a write for longer than the shortest quorum timeout.
   world.network.withoutLoss(() => complete(time, applications.createUsers()));
+  if (hasStranger) world.network.withoutLoss(() => addStranger(mistakes, world, fleet));
 
   const calmMs = time.now + FAULTS_MS;
   const nemesis = startNemesis(random, world, calmMs);
@@ -63,12 +73,25 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   applications.runUntil(calmMs + CALM_LOAD_MS);
   time.runUntil(calmMs + CALM_LOAD_MS);
   checkRecovery(world, applications);
+  world.stranger?.checkUnused();
+  world.network.withoutLoss(() => {
+    if (hasStranger) checkUndecidedGateway(mistakes.fork('gateway'), world);
+    world.stranger?.stop();
+    if (hasCrowd) checkCrowd(world, applications);
+  });
   checkOutcome(world, fleet, applications);
   return {
     seed,
     hash: trace.hash,
     counts: { ...context.counts, ...nemesis.counts, 'leader change': cluster.leaderChanges },
   };
+}
+
+/** The running gateways meet the stranger while they have their cluster. Later ones are given its id. */
+function addStranger(random: Random, world: GatewayWorld, fleet: GatewayFleet): void {
+  world.stranger = new Stranger(random.fork('stranger'), world, world.options.clientsBytes);
+  world.time.runUntil(world.time.now + MEETING_MS);
+  fleet.clusterId = fleet.running[0]?.core.shards.first.identity.lineage;
 }
 
 function checkRecovery({ time, cluster }: GatewayWorld<Cluster>, applications: Applications): void {

@@ -3,6 +3,7 @@ import type { Machine } from '../cluster/machine.ts';
 import type { Random } from '../random.ts';
 import type { RunContext } from '../run-context.ts';
 import type { RedisPorts } from './redis-ports.ts';
+import type { Stranger } from './stranger.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -61,4 +62,6 @@ export interface GatewayWorld<Cluster extends ServingMachines = ServingMachines>
   readonly cluster: Cluster;
   readonly ports: RedisPorts;
   readonly options: GatewayRunOptions;
+  /** Set once it has started. */
+  stranger?: Stranger;
 }

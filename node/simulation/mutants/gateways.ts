@@ -71,6 +71,37 @@ const IDLE_CONNECTIONS: readonly Mutant[] = [
     by: 'void answers;',
     why: 'idle connections use up the room for the replies of their gateway',
   },
+  {
+    name: 'full replica preferred',
+    file: 'gateway/core/replicas.ts',
+    replace: 'return lastStatus?.isNearlyFull !== true;',
+    by: 'return lastStatus !== undefined;',
+    why: 'the leader refuses new gateways and direct clients, while its followers are empty',
+  },
+];
+
+const LINEAGES: readonly Mutant[] = [
+  {
+    name: 'first answer decides the lineage',
+    file: 'gateway/core/cluster-identity.ts',
+    replace: '? !isEarly :',
+    by: '? true :',
+    why: 'a starting gateway may use an empty cluster',
+  },
+  {
+    name: 'rival lineages ignored',
+    file: 'gateway/core/cluster-identity.ts',
+    replace: 'if (one.lineage !== other.lineage) return true;',
+    by: 'if (one.lineage !== other.lineage) return false;',
+    why: 'a gateway that has waited for two lineages takes either',
+  },
+  {
+    name: 'stranger replaces the cluster in an outage',
+    file: 'gateway/core/cluster-identity.ts',
+    replace: ' && !this.#foreign.has(status.cluster)',
+    by: '',
+    why: 'after a loss of the quorum, applications write to an empty cluster',
+  },
 ];
 
 const SERVER: readonly Mutant[] = [
@@ -172,6 +203,7 @@ export const GATEWAY_MUTANTS: readonly Mutant[] = [
   ...CORE,
   ...GIVING_UP,
   ...IDLE_CONNECTIONS,
+  ...LINEAGES,
   ...SERVER,
   ...SESSIONS,
 ].map(withGateways);
