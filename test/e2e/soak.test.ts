@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { whyNotHealthy } from './testing/cluster.ts';
 import { FaultTimeline } from './testing/fault-timeline.ts';
+import { OUTAGE_MS } from './testing/load.ts';
 import { story } from './testing/story.ts';
 
 const MINUTE_MS = 60_000;
@@ -63,7 +64,10 @@ story('a soak ends with a linearizable history and a healthy cluster', async (wo
   const { longestGapMs, sinceLongestGapMs } = await load.measurements();
   const gapEndMs = performance.now() - sinceLongestGapMs;
   world.log(`the longest time without a write was ${longestGapMs} ms, during these faults:`);
-  for (const line of faults.during(gapEndMs - longestGapMs, gapEndMs)) world.log(`  ${line}`);
+  const causes = faults.during(gapEndMs - longestGapMs, gapEndMs);
+  for (const line of causes) world.log(`  ${line}`);
+  // A kill during a rolling update can stop a second replica of three. Writes then wait for a pod to start.
+  assert.ok(longestGapMs < OUTAGE_MS || causes.length > 1, 'a single fault causes no outage');
   assert.equal(status?.clusterId, clusterId);
   world.log(await load.assertNothingLost());
 });
