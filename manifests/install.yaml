@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 7c3851216e5018922c3caa0e36621d18f16aeb4ad1c53ee4379c8db1a524e045
+# sha256 of the chart's files: dc7d87f308cf6b1efe24139d04ab8e7ba5eec317750bb25c6c10034c6f4e0021
 ---
 apiVersion: v1
 kind: Namespace
@@ -3586,6 +3586,12 @@ spec:
                           type: string
                           format: date-time
                           maxLength: 40
+                        clock:
+                          description: The clock by which time is meant. It is needed only if the cluster's clock differed from the archiver's then. Use archiver for a time from a wall clock, and cluster for one from status.backup.
+                          type: string
+                          enum:
+                            - archiver
+                            - cluster
                         backup:
                           description: The name of the backup to restore, as an alternative to time.
                           type: string
@@ -3603,6 +3609,8 @@ spec:
                       x-kubernetes-validations:
                         - rule: '!has(self.time) || !has(self.backup)'
                           message: 'must not have both time and backup: remove one'
+                        - rule: has(self.time) || !has(self.clock)
+                          message: must not have clock without time
                 standby:
                   description: Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role.
                   type: object

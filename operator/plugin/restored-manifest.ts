@@ -1,4 +1,5 @@
 /** The manifest of a new cluster that gets the data of another one. */
+import { RESTORE_CLOCKS } from '../../node/lib/admin-api/archive-status.ts';
 import { refused } from '../../node/lib/cli/failure.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
 import { AWAIT_RESTORE_ANNOTATION } from '../src/resource/annotations.ts';
@@ -20,6 +21,8 @@ export interface RestoreRequest {
   readonly shards?: number | undefined;
   readonly fromFile: boolean;
   readonly time: string | undefined;
+  /** The clock by which `time` is meant. */
+  readonly clock?: string | undefined;
   /** The name of a backup in the archive. */
   readonly backup: string | undefined;
   /** Selects a cluster in the archive. */
@@ -83,7 +86,10 @@ function tlsOf({ name, origin, tlsSecret }: RestoreRequest): object {
   );
 }
 
-function recoveryOf({ origin, time, backup, clusterId: otherId }: RestoreRequest, nowMs: number): object {
+function recoveryOf(
+  { origin, time, clock, backup, clusterId: otherId }: RestoreRequest,
+  nowMs: number,
+): object {
   const source = origin?.spec?.backup?.destination;
   if (source === undefined)
     throw refused(
@@ -91,6 +97,8 @@ function recoveryOf({ origin, time, backup, clusterId: otherId }: RestoreRequest
       'add --file with a backup',
     );
   const clusterId = otherId ?? origin?.status?.clusterId;
+  if (clock !== undefined && (time === undefined || !RESTORE_CLOCKS.some((each) => each === clock)))
+    throw new InvalidInput('--clock', clock, 'must be archiver or cluster, and needs --time');
   if (time === undefined) return { source, clusterId, backup };
   // Date silently converts February 30 to a day in March.
   if (
@@ -102,9 +110,12 @@ function recoveryOf({ origin, time, backup, clusterId: otherId }: RestoreRequest
       time,
       'must be a timestamp with a time zone, such as 2026-03-01T14:30:00Z',
     );
-  if (Date.parse(time) > nowMs) throw new InvalidInput('--time', time, 'must be in the past');
+  // The cluster's clock, which the status uses, can be ahead of a wall clock.
+  if (clock !== 'cluster' && Date.parse(time) > nowMs)
+    throw new InvalidInput('--time', time, 'must be in the past');
   const { restorableFrom: from, gaps = 0 } = ownBackupOf(origin?.status ?? {}) ?? {};
-  if (otherId === undefined && gaps === 0 && from !== undefined && Date.parse(time) < Date.parse(from))
+  const isComparable = otherId === undefined && gaps === 0 && clock !== 'archiver';
+  if (isComparable && from !== undefined && Date.parse(time) < Date.parse(from))
     throw new InvalidInput('--time', time, `must not be before ${from}, where the archive begins`);
-  return { source, clusterId, time };
+  return { source, clusterId, time, ...(clock !== undefined && { clock }) };
 }

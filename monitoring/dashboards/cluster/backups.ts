@@ -9,10 +9,14 @@ import { warnAbove, warnIfAny } from '../panels/thresholds.ts';
 const legend = `{{${CLUSTER_LABEL}}}`;
 const ofArchive = (metric: string): string => max(ofClusters(`paxoskv_archive_${metric}`), PER_CLUSTER);
 /** A timestamp of 0 means that the event has not happened. */
-const ageOf = (moment: string): Query => ({
-  expression: `time() - (${ofArchive(`${moment}_timestamp_seconds`)} > 0)`,
+const timeOf = (moment: string): string => `(${ofArchive(`${moment}_timestamp_seconds`)} > 0)`;
+const ageOf = (moment: string): Query => ({ expression: `time() - ${timeOf(moment)}`, legend });
+const ARCHIVED_TO = timeOf('restorable_to');
+/** The end of the archive is a log time, which can be ahead. Older archivers do not report by how much. */
+const ARCHIVE_LAG: Query = {
+  expression: `time() - (${ARCHIVED_TO} - ${ofArchive('log_time_lead_seconds')} or ${ARCHIVED_TO})`,
   legend,
-});
+};
 
 export const backups: PanelRow = {
   title: 'Backups',
@@ -32,7 +36,7 @@ export const backups: PanelRow = {
       shows: 'Age of the latest point in time that can be restored. A restore would lack any newer writes.',
       normal: 'A few seconds, plus the scrape interval.',
       ifNot: 'The archiver cannot reach the cluster or the destination, or is too slow. Read its log.',
-      queries: [ageOf('restorable_to')],
+      queries: [ARCHIVE_LAG],
       unit: units.seconds,
       thresholds: warnAbove(120, 300),
       width: 8,

@@ -132,14 +132,10 @@ export class Archiver {
       running: this.#running,
       nextBackupAt: Number.isFinite(dueMs) ? timeText(dueMs) : null,
       log: end === undefined ? null : { slot: end.last, time: timeText(end.timeMs) },
+      logTimeLeadMs: Math.max(0, this.#follower?.leadMs ?? 0),
       windows: windowsOf(catalog),
       errors: { ...this.#errors },
     };
-  }
-
-  /** See `LogFollower.leadMs`. */
-  get leadMs(): number {
-    return this.#follower?.leadMs ?? 0;
   }
 
   get #catalog(): Catalog {

@@ -24,6 +24,8 @@ export interface LogNotes {
   readonly digest?: string | undefined;
   /** How far the file's time was ahead of the archiver's clock. Releases up to 0.4.0 do not write it. */
   readonly leadMs?: number | undefined;
+  /** True if the file ends before the end of the log, so that `leadMs` is that of a later moment. */
+  readonly isBacklog?: boolean | undefined;
 }
 
 export interface LogFile extends LogNotes {
@@ -97,13 +99,14 @@ export function decodeLog(cluster: string, span: LogSpan, file: Buffer): LogFile
     throw new Corruption((cause as Error).message, { cause });
   }
   const headerBytes = bytes.indexOf('\n') + 1;
-  const { digest, leadMs } = checkedHeader(cluster, logName(span), bytes.subarray(0, headerBytes));
+  const { digest, leadMs, isBacklog } = checkedHeader(cluster, logName(span), bytes.subarray(0, headerBytes));
   const entries = decodeEntries(bytes.subarray(headerBytes), span.first);
   if (span.first + entries.length !== span.last + 1) throw new Corruption(`it has ${entries.length} entries`);
   return {
     entries,
     digest: typeof digest === 'string' ? digest : undefined,
     leadMs: typeof leadMs === 'number' ? leadMs : undefined,
+    isBacklog: isBacklog === true,
   };
 }
 

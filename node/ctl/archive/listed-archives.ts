@@ -1,4 +1,5 @@
 /** Lists the archives at a destination, and describes the times that each of them can restore. */
+import { ArchiverClock } from './archiver-clock.ts';
 import { type Catalog, windowsOf } from './catalog.ts';
 import { ClusterArchive, clustersAt, type Warn } from './cluster-archive.ts';
 import type { Destination } from './destination.ts';
@@ -6,6 +7,7 @@ import type { Destination } from './destination.ts';
 export interface ListedArchive {
   readonly archive: ClusterArchive;
   readonly catalog: Catalog;
+  readonly clock: ArchiverClock;
 }
 
 /** Lists the clusters that have a backup or a log, and whose ID begins with `cluster`. */
@@ -19,7 +21,8 @@ export async function listArchives(
     if (!id.startsWith(cluster)) continue;
     const archive = new ClusterArchive(destination, id, warn);
     const catalog = await archive.list();
-    if (catalog.backups.length + catalog.log.length > 0) listed.push({ archive, catalog });
+    const clock = new ArchiverClock(archive, catalog.log);
+    if (catalog.backups.length + catalog.log.length > 0) listed.push({ archive, catalog, clock });
   }
   return listed;
 }

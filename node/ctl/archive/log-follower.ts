@@ -55,6 +55,7 @@ export class LogFollower {
   /** How far the cluster's log time was ahead of this machine's clock at the last read. */
   #leadMs: number | undefined;
   #writtenLeadMs = 0;
+  #isAtEnd = false;
   #hasNews = false;
   #written: LogSpan | undefined;
   #hasReadBack = false;
@@ -76,7 +77,7 @@ export class LogFollower {
     return this.#hasReadBack;
   }
 
-  /** How far the time of the last file that this process wrote was ahead of this machine's clock. */
+  /** How far the time of the last file was ahead of the clock of its archiver. */
   get leadMs(): number {
     return this.#writtenLeadMs;
   }
@@ -118,6 +119,7 @@ export class LogFollower {
     const bytes = await this.archive.writeLog(span, this.#records, {
       digest: this.#digest,
       leadMs: this.#leadMs,
+      ...(!this.#isAtEnd && { isBacklog: true }),
     });
     this.#writtenLeadMs = this.#leadMs ?? 0;
     this.#written = span;
@@ -159,6 +161,7 @@ export class LogFollower {
     this.#span = { first: span.first, last, timeMs };
     this.#records.push(records);
     this.#digest = digest;
+    this.#isAtEnd = isAtEnd;
     this.#bytes += records.length;
     this.#hasNews ||= last > span.last || timeMs > span.timeMs;
     this.#newest = entries.at(-1) ?? this.#newest;
@@ -177,7 +180,12 @@ export class LogFollower {
   async #resume(): Promise<void> {
     const { backups, log } = await this.archive.list();
     const file = log.findLast((span) => !isEmpty(span));
-    this.#newest = file && (await this.archive.readLog(file))?.at(-1);
+    const content = file && (await this.archive.readLogFile(file));
+    this.#newest = content?.entries.at(-1);
+    // The alerts need the lead even if this process never manages to write a file.
+    const end = log.at(-1);
+    const newest = end === undefined || end === file ? content : await this.archive.readLogFile(end);
+    this.#writtenLeadMs = newest?.leadMs ?? 0;
     const isDamaged = file !== undefined && this.#newest === undefined;
     if (isDamaged) this.#events.damaged(file.first);
     const last = isDamaged ? file.first - 1 : (this.archive.known.log.at(-1)?.last ?? backups.at(-1)?.slot);

@@ -5,7 +5,7 @@ import type { Archiver } from './archiver.ts';
 
 const PREFIX = 'paxoskv_archive_';
 
-export function metricsOf(status: ArchiveStatus, totals: Archiver['totals'], leadMs = 0): Registry {
+export function metricsOf(status: ArchiveStatus, totals: Archiver['totals']): Registry {
   const { backups, running, nextBackupAt, log, windows } = status;
   const [last, window] = [backups.at(-1), windows.at(-1)];
   const registry = new Registry();
@@ -51,7 +51,7 @@ export function metricsOf(status: ArchiveStatus, totals: Archiver['totals'], lea
   gauge(
     'log_time_lead_seconds',
     "How far the cluster's clock was ahead of the archiver's in the last log file, or 0.",
-    Math.max(0, leadMs) / 1_000,
+    (status.logTimeLeadMs ?? 0) / 1_000,
   );
   gauge('log_slot', 'Highest archived slot.', log?.slot);
   const { logBytes, gaps, failures } = totals;

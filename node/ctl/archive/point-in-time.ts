@@ -17,9 +17,12 @@ import { inOrder } from './in-order.ts';
 import { hasBackup, listArchives, type ListedArchive, windowsText } from './listed-archives.ts';
 import { stampOf } from '../../src/codec/entry-records.ts';
 import type { RestoreTarget } from './restore-target.ts';
+import { inLogTime } from './target-time.ts';
 
-/** A smaller difference between the clocks may be only the delay of the archiver's request. */
-const LEAD_MS_NOTABLE = 5_000;
+export interface ChosenArchive extends ListedArchive {
+  /** Its time is a log time of this archive. */
+  readonly target: RestoreTarget;
+}
 
 export interface PastState {
   readonly state: ReplicaState;
@@ -46,13 +49,13 @@ export async function stateAt(
 
 async function readState(
   destination: Destination,
-  target: RestoreTarget,
+  wanted: RestoreTarget,
   warn: Warn,
   progress: (text: string) => void,
   omissions: Omissions,
 ): Promise<PastState> {
-  const listed = await archiveFor(destination, target, warn);
-  const { archive, catalog } = listed;
+  const listed = await archiveFor(destination, wanted, warn);
+  const { archive, catalog, target } = listed;
   if (isNewest(target)) requireWholeLog(catalog);
   for (const backup of startsFor(catalog, target)) {
     progress(`reading backup ${backup.name}`);
@@ -64,7 +67,6 @@ async function readState(
     if (target.backup !== undefined) return { ...past, time: backup.time };
     await replay(listed, backup, past, target.timeMs ?? Infinity, progress);
     if (omissions.hasStopped) return { ...past, time: timeText(state.applier.stampMs) };
-    if (target.timeMs !== undefined) await warnOfWrongClock(listed, target.timeMs, warn);
     return { ...past, time: timeText(target.timeMs ?? reachOf(catalog, backup).timeMs) };
   }
   throw new CommandFailure(
@@ -74,29 +76,13 @@ async function readState(
   );
 }
 
-/** People take the time of an incident from a wall clock, but the archive is ordered by log time. */
-async function warnOfWrongClock(
-  { archive, catalog }: ListedArchive,
-  timeMs: number,
-  warn: Warn,
-): Promise<void> {
-  const span = catalog.log.find((each) => each.timeMs >= timeMs);
-  const { leadMs = 0 } = (span && (await archive.readLogFile(span))) ?? {};
-  if (Math.abs(leadMs) <= LEAD_MS_NOTABLE) return;
-  const [direction, effect] = leadMs > 0 ? ['ahead of', 'lack earlier'] : ['behind', 'contain later'];
-  warn(
-    `at ${timeText(timeMs)}, the cluster's clock was ${Math.round(Math.abs(leadMs) / 1_000)} s ${direction} the archiver's, so the result may ${effect} writes. ` +
-      `If you mean that time by the archiver's clock, pass --time ${timeText(timeMs + leadMs)}`,
-  );
-}
-
 /** Returns the archive of the one cluster that fits the target. Throws `CommandFailure`. */
 export async function archiveFor(
   destination: Destination,
   target: RestoreTarget,
   warn: Warn,
   option = 'from',
-): Promise<ListedArchive> {
+): Promise<ChosenArchive> {
   const all = await listArchives(destination, warn, target.cluster);
   if (!all.some(hasBackup)) {
     const of = target.cluster === undefined ? '' : ` of cluster ${target.cluster}`;
@@ -105,9 +91,13 @@ export async function archiveFor(
       `set --${option} to the --to value of paxosctl archive`,
     );
   }
+  const candidates: ChosenArchive[] = [];
+  for (const listed of all) candidates.push({ ...listed, target: await inLogTime(listed, target) });
   // The latest state may belong to a cluster that has no backup yet. Its predecessor must not be restored in
   // its place.
-  const fitting = isNewest(target) ? all : all.filter(({ catalog }) => startsFor(catalog, target).length > 0);
+  const fitting = candidates.filter(
+    (each) => isNewest(target) || startsFor(each.catalog, each.target).length > 0,
+  );
   if (fitting.length > 1)
     throw refused(
       `${destination.url} has several clusters: ${fitting.map(windowsText).join('; ')}`,
@@ -119,9 +109,10 @@ export async function archiveFor(
       `${destination.url} has no backup ${target.backup}`,
       'paxosctl archive list shows the names',
     );
+  const clock = target.clock === 'archiver' ? ' with --clock cluster' : '';
   throw refused(
     `${timeText(target.timeMs)} is not in the archive: ${all.map(windowsText).join('; ')}`,
-    'choose a --time in that range, or omit it to restore the latest state',
+    `choose a --time in that range${clock}, or omit it to restore the latest state`,
   );
 }
 

@@ -1,4 +1,5 @@
 /** The point in time to restore from an archive, and the options that select it. */
+import { RESTORE_CLOCKS, type RestoreClock } from '../../lib/admin-api/archive-status.ts';
 import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 
@@ -8,12 +9,19 @@ export const TARGET_OPTIONS: readonly OptionSpec[] = [
     value: 'TIME',
     help: 'point in time, such as 2030-01-31T14:05:00Z (default: the latest)',
   },
+  {
+    name: 'clock',
+    value: 'NAME',
+    help: 'clock of --time: archiver (a wall clock) or cluster; needed only if they differed',
+  },
   { name: 'backup', value: 'NAME', help: 'restore this backup of the archive, without the log' },
   { name: 'cluster', value: 'ID', help: 'cluster to restore, if the archive contains several' },
 ];
 
 export interface RestoreTarget {
   readonly timeMs?: number | undefined;
+  /** The clock by which `timeMs` is meant. If it is undefined, both must agree. */
+  readonly clock?: RestoreClock | undefined;
   readonly backup?: string | undefined;
   /** A prefix of the cluster ID. */
   readonly cluster?: string | undefined;
@@ -24,6 +32,9 @@ const RFC_3339 = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d
 /** Throws `InvalidInput`. */
 export function targetOf(line: CommandLine): RestoreTarget {
   const [time, backup, cluster] = [line.text('time'), line.text('backup'), line.text('cluster')];
+  const clock = RESTORE_CLOCKS.find((each) => each === line.text('clock'));
+  if (line.has('clock') && (clock === undefined || time === undefined))
+    throw new InvalidInput('--clock', line.text('clock'), 'must be archiver or cluster, and needs --time');
   if (time === undefined) return { backup, cluster };
   if (backup !== undefined) throw new InvalidInput('--backup', backup, 'must not be given with --time');
   const [, day] = RFC_3339.exec(time) ?? [];
@@ -36,5 +47,5 @@ export function targetOf(line: CommandLine): RestoreTarget {
       'must be a date and time with a time zone, such as 2030-01-31T14:05:00Z or 2030-01-31T15:05:00+01:00',
     );
   }
-  return { timeMs, cluster };
+  return { timeMs, clock, cluster };
 }

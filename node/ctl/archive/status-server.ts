@@ -36,7 +36,7 @@ export function statusServer(archiver: Archiver, host: string, tokens: SecretFil
       });
       routes.get('/v1/status', (_request, response) => sendJson(response, 200, archiver.status()));
       routes.get('/metrics', (_request, response, next) => {
-        const registry = metricsOf(archiver.status(), archiver.totals, archiver.leadMs);
+        const registry = metricsOf(archiver.status(), archiver.totals);
         registry
           .metrics()
           .then((text) => response.setHeader('Content-Type', registry.contentType).end(text), next);

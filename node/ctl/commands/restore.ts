@@ -12,7 +12,7 @@ import type { Member } from '../../src/paxos/configuration.ts';
 import { DiskFiles } from '../../src/storage/files/disk-files.ts';
 import { timeText } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
-import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
+import { type RestoreTarget, TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
@@ -149,15 +149,18 @@ type Reader = () => Promise<{
 
 function archiveReader({ line, operands: [file], output, signal }: Invocation, progress: Progress): Reader {
   if (file !== undefined) throw new InvalidInput('FILE', file, 'must not be given with --from');
-  const [destination, target] = [destinationOf(line, 'from', signal), targetOf(line)];
+  const destination = destinationOf(line, 'from', signal);
   const rules = skipRulesOf(line);
   const shard = chosenShard(line) ?? 0;
+  const isWhole = line.has('shard') && !line.has('alone');
+  const given = targetOf(line);
+  // The other shards get the log time that the restore of shard 0 has printed.
+  const target: RestoreTarget = isWhole && shard > 0 ? { ...given, clock: given.clock ?? 'cluster' } : given;
   const warn = (message: string): void => output.warn(message);
   return async () => {
     const { stateAt } = await import('../archive/point-in-time.ts');
     const { loneSource, requireAllShards, shardSources } =
       await import('../archive/shards/archived-shards.ts');
-    const isWhole = line.has('shard') && !line.has('alone');
     const sources = isWhole ? await shardSources(destination, target, warn) : undefined;
     const source =
       sources === undefined ? await loneSource(destination, shard, target, warn) : sources[shard];
@@ -176,7 +179,7 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
     // A replay that stops at a failed command ends earlier, but the other shards need not.
     const whole = sources && {
       count: sources.length,
-      time: timeText(source.target.timeMs ?? Date.parse(time)),
+      time: timeText(sources[0]?.target.timeMs ?? source.target.timeMs ?? Date.parse(time)),
     };
     if (whole !== undefined) requireAllShards(state.applier.replication, whole.count, time, warn);
     const origin = `cluster ${cluster} as it was at ${time} (backup ${backup})`;

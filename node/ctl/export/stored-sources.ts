@@ -93,7 +93,7 @@ export async function archiveSource(
       '--skip names a position in one log, but the cluster has several shards',
       'use --on-failure',
     );
-  const time = timeText(second.target.timeMs ?? 0);
+  const time = timeText(first?.target.timeMs ?? second.target.timeMs ?? 0);
   // All shards together may not fit into memory.
   const chunks = rdbOfArchives(
     sources.map((source) => () => load(source)),

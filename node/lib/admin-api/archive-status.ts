@@ -39,6 +39,10 @@ export interface RestorableWindow {
   readonly to: string;
 }
 
+/** The clocks by which the time of a restore can be meant. That of the cluster is its log time. */
+export const RESTORE_CLOCKS = ['archiver', 'cluster'] as const;
+export type RestoreClock = (typeof RESTORE_CLOCKS)[number];
+
 export type ArchiveTask = 'backup' | 'log' | 'retention';
 
 export interface ArchiveStatus {
@@ -54,6 +58,8 @@ export interface ArchiveStatus {
   readonly nextBackupAt: string | null;
   /** The position up to which the log is archived. */
   readonly log: { readonly slot: number; readonly time: string } | null;
+  /** How far that time was ahead of the archiver's clock, or 0. Releases up to 0.4.0 do not report it. */
+  readonly logTimeLeadMs?: number;
   /** The windows, oldest first. There are several if the archived log has gaps. */
   readonly windows: readonly RestorableWindow[];
   /** The error of the last attempt at each task, or null if it succeeded. */
@@ -75,6 +81,7 @@ export function parseArchiveStatus(response: unknown): ArchiveStatus {
     running: fields.has('running') ? parseRunning(fields.object('running')) : null,
     nextBackupAt: fields.textOrNull('nextBackupAt', TIME) ?? null,
     log: log && { slot: log.number('slot'), time: log.text('time', TIME) },
+    ...(fields.has('logTimeLeadMs') && { logTimeLeadMs: fields.number('logTimeLeadMs') }),
     windows: fields
       .objects('windows')
       .map((each) => ({ from: each.text('from', TIME), to: each.text('to', TIME) })),

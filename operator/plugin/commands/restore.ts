@@ -48,6 +48,11 @@ export const RESTORE: Command = {
       value: 'TIME',
       help: 'point in time to restore, in RFC 3339 format (default: the end of the archive)',
     },
+    {
+      name: 'clock',
+      value: 'NAME',
+      help: 'clock of --time: archiver (a wall clock) or cluster; needed only if they differed',
+    },
     { name: 'backup', value: 'NAME', help: 'restore this backup from the archive, without later writes' },
     {
       name: 'cluster-id',
@@ -62,9 +67,10 @@ export const RESTORE: Command = {
   async run(invocation) {
     const { kubectl, name, line, output } = invocation;
     const wait = waiterOf(invocation);
-    const [file, time, backup, clusterId, tlsSecret] = [
+    const [file, time, clock, backup, clusterId, tlsSecret] = [
       'file',
       'time',
+      'clock',
       'backup',
       'cluster-id',
       'tls-secret',
@@ -76,7 +82,7 @@ export const RESTORE: Command = {
     const wanted = origin?.spec?.shards;
     const shards = counts.find((count) => count === wanted) ?? counts[0] ?? wanted;
     const manifest = restoredManifest(
-      { name, origin, shards, fromFile: file !== undefined, time, backup, clusterId, tlsSecret },
+      { name, origin, shards, fromFile: file !== undefined, time, clock, backup, clusterId, tlsSecret },
       Date.now(),
     );
     if ((file ?? time ?? backup ?? clusterId) === undefined) noteStaleArchive(invocation, origin);

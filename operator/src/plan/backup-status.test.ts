@@ -108,6 +108,11 @@ test('the log is behind after two minutes, and a gap moves the start of the wind
   assert.deepEqual(history.events, ['BackupCompleted', 'LogArchiveBehind', 'ArchiveGap']);
 });
 
+test('a log time that is ahead does not hide that the log is behind', () => {
+  const stuck = { windows: [{ from: BACKUP.time, to: at(600) }], logTimeLeadMs: 600_000 };
+  assert.equal(new History().see(121, stuck).condition, 'False LogArchiveBehind');
+});
+
 test('the status remembers the archive without an archiver, but not for another destination', () => {
   const history = new History().see(0).see(9, {}, { archiver: { report: undefined, trouble: 'no image' } });
   assert.deepEqual(

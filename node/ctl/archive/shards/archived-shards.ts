@@ -7,13 +7,8 @@ import type { Destination } from '../destination.ts';
 import { listArchives, type ListedArchive } from '../listed-archives.ts';
 import { archiveFor, requireWholeLog, startsFor } from '../point-in-time.ts';
 import type { RestoreTarget } from '../restore-target.ts';
-import {
-  archivesAt,
-  commonTimeMs,
-  currentArchives,
-  missingFromArchive,
-  type ShardArchive,
-} from './common-time.ts';
+import { archivesAt, currentArchives, missingFromArchive, type ShardArchive } from './common-time.ts';
+import { type ClockedArchive, endInTimeOf, shiftedTimes } from './shard-clocks.ts';
 import { shardFolder, shardsAt } from './shard-folder.ts';
 
 /** The arguments of `stateAt` for one shard. */
@@ -32,21 +27,31 @@ export async function shardSources(
   warn: Warn,
 ): Promise<ShardSource[]> {
   const folders = await shardsAt(destination);
-  const first =
-    folders.length === 0 ? undefined : await withRecord(await archiveFor(destination, target, warn));
+  const chosen = folders.length === 0 ? undefined : await archiveFor(destination, target, warn);
+  const first = chosen && (await withRecord(chosen));
   if (first === undefined) return [{ destination, target }];
-  const others: ShardArchive[] = [];
+  const others: ClockedArchive[] = [];
   for (const shard of folders) {
     for (const listed of await listArchives(shardFolder(destination, shard), warn)) {
       const other = await withRecord(listed);
       if (other?.record.lineage === first.record.lineage) others.push(other);
     }
   }
-  const timeMs = target.timeMs ?? defaultTimeMs(first, others, target, warn);
-  return archivesAt(first, others, timeMs).map(({ cluster }, shard) => ({
-    destination: shardFolder(destination, shard),
-    target: shard === 0 && target.backup !== undefined ? target : { cluster, timeMs },
-  }));
+  const timeMs = chosen?.target.timeMs ?? (await defaultTimeMs(first, others, target, warn));
+  const shifted = await shiftedTimes(first, others, timeMs);
+  const timeIn = (archive: ShardArchive): number => shifted.get(archive) ?? timeMs;
+  return archivesAt(first, others, timeMs, timeIn).map((archive, shard) => {
+    if (shifted.has(archive))
+      warn(
+        `the clock of shard ${shard} differed from that of shard 0. It is restored to ${timeText(timeIn(archive))}, ` +
+          "which is the same moment by the archivers' clocks",
+      );
+    const atTime = { cluster: archive.cluster, timeMs: timeIn(archive), clock: 'cluster' } as const;
+    return {
+      destination: shardFolder(destination, shard),
+      target: shard === 0 && target.backup !== undefined ? target : atTime,
+    };
+  });
 }
 
 /** Returns the source of one shard, regardless of the others. It skips the targets of failed splits. */
@@ -84,26 +89,26 @@ export function requireAllShards(
 /** Archivers write a log file every few seconds, so a longer delay means that one of them had stopped. */
 const USUAL_LAG_MS = 60_000;
 
-function defaultTimeMs(
-  first: ShardArchive,
-  others: readonly ShardArchive[],
+async function defaultTimeMs(
+  first: ClockedArchive,
+  others: readonly ClockedArchive[],
   target: RestoreTarget,
   warn: Warn,
-): number {
+): Promise<number> {
   if (target.backup !== undefined) return Date.parse(startsFor(first.catalog, target)[0]?.time ?? '');
   const current = currentArchives(first, others);
   for (const { catalog } of current) requireWholeLog(catalog);
-  const timeMs = commonTimeMs(current);
-  const slowest = current.find((archive) => commonTimeMs([archive]) === timeMs);
-  if (current.some((archive) => commonTimeMs([archive]) > timeMs + USUAL_LAG_MS))
+  const ends = await Promise.all(current.map((archive) => endInTimeOf(first, archive)));
+  const timeMs = Math.min(...ends);
+  if (ends.some((endMs) => endMs > timeMs + USUAL_LAG_MS))
     warn(
-      `the archive of shard ${slowest?.record.shard} ends at ${timeText(timeMs)}, so the later writes of the ` +
+      `the archive of shard ${current[ends.indexOf(timeMs)]?.record.shard} ends at ${timeText(timeMs)}, so the later writes of the ` +
         'other shards are left out. To keep them, restore each shard with --alone',
     );
   return timeMs;
 }
 
-async function withRecord({ archive, catalog }: ListedArchive): Promise<ShardArchive | undefined> {
+async function withRecord({ archive, catalog, clock }: ListedArchive): Promise<ClockedArchive | undefined> {
   const record = await archive.readShardRecord();
-  return record && { cluster: archive.cluster, catalog, record };
+  return record && { cluster: archive.cluster, catalog, record, clock };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { timeText } from '../catalog.ts';
-import { archivesAt, commonTimeMs, currentArchives, type ShardArchive } from './common-time.ts';
+import { archivesAt, currentArchives, reachMs, type ShardArchive } from './common-time.ts';
 import type { ShardRecord } from './shard-record.ts';
 
 function archive(cluster: string, fromMs: number, toMs: number, record: Partial<ShardRecord>): ShardArchive {
@@ -30,6 +30,8 @@ const OTHERS = [
   archive('recovered', 600, 950, { takenAtMs: 400, shards: [{ shard: 2 }] }),
   archive('U', 650, 800, { shard: 2, takenAtMs: 700 }),
 ];
+
+const commonTimeMs = (current: readonly ShardArchive[]): number => Math.min(...current.map(reachMs));
 
 function clustersAt(timeMs: number): string {
   return archivesAt(FIRST, OTHERS, timeMs)

@@ -14,7 +14,10 @@ export interface ShardArchive {
 }
 
 /** Returns the newest archive of each shard that may own hash slots. `first` is that of shard 0. */
-export function currentArchives(first: ShardArchive, others: readonly ShardArchive[]): ShardArchive[] {
+export function currentArchives<Archive extends ShardArchive>(
+  first: Archive,
+  others: readonly Archive[],
+): Archive[] {
   const current = new Map([[0, first]]);
   for (const { record } of current.values()) {
     for (const { shard } of record.shards) {
@@ -27,23 +30,24 @@ export function currentArchives(first: ShardArchive, others: readonly ShardArchi
   return [...current.values()];
 }
 
-/** The newest time that all of these archives have reached. */
-export function commonTimeMs(current: readonly ShardArchive[]): number {
-  return Math.min(...current.map(reachMs));
-}
-
-/** Returns an archive for each shard that existed at that time, by number. Throws `CommandFailure`. */
+/**
+ * Returns an archive for each shard that existed at that time, by number. `timeIn` returns the same moment in
+ * the log time of an archive. Throws `CommandFailure`.
+ */
 export function archivesAt(
   first: ShardArchive,
   others: readonly ShardArchive[],
   timeMs: number,
+  timeIn: (archive: ShardArchive) => number = () => timeMs,
 ): ShardArchive[] {
   const ownersOf = (shard: number): ShardArchive[] =>
-    shard === 0 ? [first] : archivesOf(shard, others).filter((archive) => ownerSinceMs(archive) <= timeMs);
+    shard === 0
+      ? [first]
+      : archivesOf(shard, others).filter((archive) => ownerSinceMs(archive) <= timeIn(archive));
   const shards = currentArchives(first, others).map(({ record }) => record.shard);
   const highest = Math.max(...shards.filter((shard) => ownersOf(shard).length > 0));
   return Array.from({ length: highest + 1 }, (_, shard) => {
-    const archive = ownersOf(shard).find(({ catalog }) => backupsFor(catalog, timeMs).length > 0);
+    const archive = ownersOf(shard).find((each) => backupsFor(each.catalog, timeIn(each)).length > 0);
     if (archive !== undefined) return archive;
     throw missingFromArchive(shard, timeText(timeMs));
   });
@@ -57,7 +61,7 @@ export function missingFromArchive(shard: number, time: string): Error {
 }
 
 /** Owners come first, and the newest of them before the others. */
-function archivesOf(shard: number, all: readonly ShardArchive[]): ShardArchive[] {
+function archivesOf<Archive extends ShardArchive>(shard: number, all: readonly Archive[]): Archive[] {
   return all
     .filter(({ record }) => record.shard === shard)
     .toSorted((a, b) => Number(b.record.isOwner) - Number(a.record.isOwner) || reachMs(b) - reachMs(a));
@@ -70,7 +74,7 @@ function ownerSinceMs({ record, catalog }: ShardArchive): number {
 }
 
 /** An archive without a backup counts as far as its log goes, so that a restore reports what it lacks. */
-function reachMs({ catalog }: ShardArchive): number {
+export function reachMs({ catalog }: ShardArchive): number {
   const end = windowsOf(catalog).at(-1)?.to;
   return end === undefined ? (catalog.log.at(-1)?.timeMs ?? 0) : Date.parse(end);
 }

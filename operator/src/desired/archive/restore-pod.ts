@@ -40,13 +40,14 @@ sync .
 
 export function restorePod(
   input: DesiredStateInput,
-  { source, time, backup, clusterId }: NonNullable<PaxosClusterSpec['bootstrap']>['recovery'],
+  { source, time, clock, backup, clusterId }: NonNullable<PaxosClusterSpec['bootstrap']>['recovery'],
   generation: number,
 ): Owned<V1Pod> {
   return fillingPod(input, generation, {
     command: 'restore',
     options: {
       time,
+      clock,
       backup,
       cluster: clusterId,
       shard: isSharded(input) ? (input.spec.shardOf?.shard ?? 0) : undefined,

@@ -78,7 +78,8 @@ function restoreAt(
   time: string | undefined,
 ): Pick<PaxosClusterSpec, 'bootstrap'> {
   if (bootstrap === undefined || time === undefined) return {};
-  const { backup: _, ...recovery } = bootstrap.recovery;
+  // Shard 0 reports its log time, which is what the restore of another shard expects.
+  const { backup: _, clock: __, ...recovery } = bootstrap.recovery;
   return { bootstrap: { recovery: { ...recovery, time } } };
 }
 

@@ -72,7 +72,7 @@ function hasServedAWhile({ status, nowMs }: Observed): boolean {
 }
 
 function reported(report: ArchiverReport, nowMs: number): Finding {
-  const { errors, untilMs } = report;
+  const { errors, untilMs, logTimeLeadMs = 0 } = report;
   const failure = backupFailure(report);
   if (failure !== null) return { status: 'False', reason: 'BackupFailed', message: failure };
   if (untilMs === undefined)
@@ -81,7 +81,7 @@ function reported(report: ArchiverReport, nowMs: number): Finding {
       reason: 'NoBackupYet',
       message: 'the first backup is not complete yet',
     };
-  if (nowMs - untilMs > LOG_PATIENCE_MS)
+  if (nowMs - (untilMs - logTimeLeadMs) > LOG_PATIENCE_MS)
     return {
       status: 'False',
       reason: 'LogArchiveBehind',

@@ -1,5 +1,6 @@
 /** Scheduled backups, and the creation of a cluster from them. */
 import {
+  choice,
   defaulted,
   integer,
   matching,
@@ -91,6 +92,12 @@ export const BOOTSTRAP = record(
               'The point in time to restore, such as 2026-11-21T16:53:00Z. Defaults to the end of the archive.',
             ),
           ),
+          clock: optional(
+            choice(
+              "The clock by which time is meant. It is needed only if the cluster's clock differed from the archiver's then. Use archiver for a time from a wall clock, and cluster for one from status.backup.",
+              ['archiver', 'cluster'],
+            ),
+          ),
           backup: optional(
             text('The name of the backup to restore, as an alternative to time.', {
               charactersMax: 128,
@@ -111,6 +118,11 @@ export const BOOTSTRAP = record(
               cel: '!has(self.time) || !has(self.backup)',
               holds: (target) => target.time === undefined || target.backup === undefined,
               must: 'must not have both time and backup: remove one',
+            },
+            {
+              cel: 'has(self.time) || !has(self.clock)',
+              holds: (target) => target.time !== undefined || target.clock === undefined,
+              must: 'must not have clock without time',
             },
           ],
         },
