@@ -440,6 +440,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/replication-plan': [
+    'node/src/paxos/cluster-version.ts',
     'node/src/replication/problems.ts',
     'node/src/replication/step-command.ts',
     'node/lib/sharding/',

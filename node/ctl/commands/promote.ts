@@ -4,7 +4,9 @@ import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import type { Output } from '../../lib/cli/output.ts';
 import { InvalidInput } from '../../lib/errors.ts';
+import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
+import { isNotable } from '../archive/archiver-clock.ts';
 import { timeText } from '../archive/catalog.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { isRefusal } from '../client/problem.ts';
@@ -88,6 +90,8 @@ export const PROMOTE: Command = {
       const { problem } = standby.latest ?? status;
       if (isPermanent(problem))
         output.warn(`the data may differ from that of the old primary: ${problem?.detail}`);
+      if (status.role === 'fenced')
+        output.warn('this cluster is fenced, so it lacks all writes of the cluster that has replaced it');
       return report(output, await promote(standby, status, signal), true);
     } finally {
       peer.close();
@@ -145,15 +149,25 @@ async function promote(
   );
 }
 
-function report(output: Output, { cluster, promotion }: ReplicationStatus, promoted: boolean): ExitCode {
+function report(output: Output, status: ReplicationStatus, promoted: boolean): ExitCode {
+  const { cluster, promotion, version, timeMs } = status;
+  const leadMs = timeMs - Date.now();
+  if (promotion !== null && version < SINCE.standbyTimes && leadMs > 0 && isNotable(leadMs))
+    output.warn(
+      `the cluster's clock is ${Math.round(leadMs / 1_000)} s ahead of this machine's. At cluster version ${version}, the following time is by the cluster's clock, so it may be too late by at least that much`,
+    );
   const completeThrough = promotion === null ? null : timeText(promotion.completeThroughMs);
-  const kept =
-    promotion === null
-      ? ''
-      : ` Its promotion at ${timeText(promotion.atMs)} kept every write that was acknowledged before ${completeThrough}.`;
   output.result(
     { cluster, promoted, completeThrough },
-    `Cluster ${cluster} is ${promoted ? 'now' : 'already'} the primary.${kept}`,
+    `Cluster ${cluster} is ${promoted ? 'now' : 'already'} the primary.${keptText(promotion)}`,
   );
   return EXIT.ok;
+}
+
+function keptText(promotion: ReplicationStatus['promotion']): string {
+  if (promotion === null) return '';
+  const { atMs, completeThroughMs } = promotion;
+  return completeThroughMs === 0
+    ? ` It was fenced before its promotion at ${timeText(atMs)}, and does not know since when it lacks writes.`
+    : ` Its promotion at ${timeText(atMs)} kept every write that was acknowledged before ${timeText(completeThroughMs)}.`;
 }

@@ -17,7 +17,7 @@ export const SWITCHOVER: Command = {
   operands: [],
   summary: 'Make a standby the primary, and the primary at --endpoints its standby',
   notes:
-    "Loses no write. It begins only if the standby is current and has all its voters, and its clock is not ahead of the primary's. Repeat the command to continue an interrupted switchover. The credentials of --endpoints are never sent to --to. Exits with 4 if the roles are unchanged, and with 5 if the switchover is still in progress.",
+    "Loses no write. It begins only if the standby is current and has all its voters. If any key has a TTL, the standby's clock must not be ahead of the primary's. Repeat the command to continue an interrupted switchover. The credentials of --endpoints are never sent to --to. Exits with 4 if the roles are unchanged, and with 5 if the switchover is still in progress.",
   options: [
     ...peerAccessOptions('to', 'standby', 'cluster secret'),
     { name: 'cancel', help: 'undo an unfinished switchover, unless the standby has already taken over' },

@@ -19,12 +19,13 @@ export async function observe(
   { countsVoters, ...wanted }: StatusWanted & { readonly countsVoters: boolean },
 ): Promise<Observed> {
   const beganMs = performance.now();
-  const [own, status, hasAllVoters] = await Promise.all([
-    attempt(ownClient.status()),
-    attempt(peerClient.status(wanted)),
-    countsVoters ? attempt(peerClient.hasAllVoters(wanted)) : Promise.resolve(false),
+  const voters = countsVoters ? attempt(peerClient.hasAllVoters(wanted)) : Promise.resolve(false);
+  const statuses = Promise.all([attempt(ownClient.status()), attempt(peerClient.status(wanted))]);
+  const [[own, status], uncertaintyMs, hasAllVoters] = await Promise.all([
+    statuses,
+    statuses.then(() => performance.now() - beganMs),
+    voters,
   ]);
-  const uncertaintyMs = performance.now() - beganMs;
   return {
     own,
     peer: status instanceof Error ? status : { status, hasAllVoters: hasAllVoters === true, uncertaintyMs },

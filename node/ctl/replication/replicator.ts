@@ -3,6 +3,7 @@
  * to its own cluster. It has no persistent state. Each task is independent, and is retried after a failure.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { handoverAgeMsOf } from '../../lib/admin-api/handover-age.ts';
 import { isInProgress, type ReplicationStatus, type RosterStep } from '../../lib/admin-api/replication.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
 import { enlistingStep } from '../../src/replication-plan/enlisting-step.ts';
@@ -224,6 +225,5 @@ function supersedes(peer: ReplicationStatus, own: ReplicationStatus): boolean {
 
 /** A switchover that has waited for a long time no longer justifies frequent requests. */
 function isUrgent(status: ReplicationStatus | undefined): boolean {
-  if (status === undefined || status.handover === null) return false;
-  return isInProgress(status.handover) && status.timeMs - status.handover.openedAtMs < 2 * OPEN_MS_MAX;
+  return status !== undefined && isInProgress(status.handover) && handoverAgeMsOf(status) < 2 * OPEN_MS_MAX;
 }

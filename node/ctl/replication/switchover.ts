@@ -12,7 +12,7 @@ import {
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { nextStep, openingStep } from '../../src/replication-plan/next-step.ts';
-import { obstacleToGiving } from '../../src/replication-plan/readiness.ts';
+import { isSlow, obstacleToGiving } from '../../src/replication-plan/readiness.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
 import { attempt, throughElection } from './attempt.ts';
 import { failureText } from './cannot-follow.ts';
@@ -74,7 +74,8 @@ export class Switchover {
       else if (own.handover?.number === primary.handover?.number) obstacle = obstacleToGiving(own, peer);
       if (obstacle === undefined) return openingStep(primary, standby.cluster, target.link.endpoints);
       const problem = target.latest?.problem ?? null;
-      if (isPermanent(problem) || performance.now() > deadlineMs)
+      const isInconclusive = !(peer instanceof Error) && isSlow(peer);
+      if (isPermanent(problem) || performance.now() > (isInconclusive ? this.#deadlineMs : deadlineMs))
         throw refused(
           `the switchover has not begun, because ${obstacle}`,
           problem?.detail ?? 'nothing was changed; correct this and repeat the command',

@@ -14,7 +14,9 @@ import { readBackupHeader } from '../backup/backup-stream.ts';
 import { stepsOf } from '../offline/logged-steps.ts';
 import { requirePrimary } from './require-primary.ts';
 import { requireMemory } from './room.ts';
-import { type Seeded, type SeedTarget, writeStandby } from './write-standby.ts';
+import { type Seeded, type SeedSource, type SeedTarget, writeStandby } from './write-standby.ts';
+
+type Moment = Pick<SeedSource, 'completeThroughMs' | 'clockMs'>;
 
 /** `cluster` is a prefix of the primary's ID. Throws `CommandFailure`. */
 export async function copyFromArchive(
@@ -37,12 +39,12 @@ export async function copyFromArchive(
     const role = header.applier.replication?.role ?? 'primary';
     if (role !== 'primary' || (await becomesPrimaryAfter(backup, listed, show))) {
       const past = await stateAt(destination, { cluster }, warn, show);
-      return await copyState(past, peerEndpoints, target);
+      return await copyState(past, await momentOf(listed, past.time), peerEndpoints, target);
     }
     const source = {
       name: `backup ${backup.name}`,
       estimatedBytes: backup.bytes,
-      completeThroughMs: Date.parse(backup.time),
+      ...(await momentOf(listed, backup.time)),
       peerEndpoints,
     };
     const seeded = await archive.readBackup(backup.name, (chunks) =>
@@ -55,6 +57,12 @@ export async function copyFromArchive(
     `every backup from which the log of ${destination.url} continues is damaged or missing`,
     'let the archiver take a new backup, or copy from the primary with --primary',
   );
+}
+
+async function momentOf({ clock }: ListedArchive, logTime: string): Promise<Moment> {
+  const completeThroughMs = Date.parse(logTime);
+  const leadMs = await clock.leadAtLogTime(completeThroughMs);
+  return { completeThroughMs, clockMs: leadMs === undefined ? undefined : completeThroughMs - leadMs };
 }
 
 /** Reads only the beginning of the backup. Throws `Corruption`. */
@@ -90,7 +98,8 @@ async function becomesPrimaryAfter(
  * backup is from that time or before it, the data must be loaded and brought up to date here.
  */
 async function copyState(
-  { state: { applier, active }, cluster, backup, time }: PastState,
+  { state: { applier, active }, cluster, backup }: PastState,
+  moment: Moment,
   peerEndpoints: readonly string[],
   target: SeedTarget,
 ): Promise<Seeded> {
@@ -109,7 +118,7 @@ async function copyState(
     name: `backup ${backup} and the log after it`,
     chunks: chunks(),
     estimatedBytes: applier.store.quota.usedBytes,
-    completeThroughMs: Date.parse(time),
+    ...moment,
     peerEndpoints,
   };
   return await writeStandby(source, target);

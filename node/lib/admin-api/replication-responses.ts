@@ -47,6 +47,8 @@ export function readReplicationStatus(fields: ResponseFields): ReplicationStatus
     ...(fields.has('standbys') && { standbys: fields.texts('standbys', CLUSTER_ID) }),
     ...(fields.has('awaitedStandbys') && { awaitedStandbys: fields.texts('awaitedStandbys', CLUSTER_ID) }),
     declined: fields.number('declined'),
+    ...(fields.has('hasTtls') && { hasTtls: fields.boolean('hasTtls') }),
+    ...(fields.has('handoverAgeMs') && { handoverAgeMs: fields.number('handoverAgeMs') }),
     taken: fields.objectOrNull('taken', (taken) => ({
       number: taken.number('number'),
       receipt: taken.text('receipt'),

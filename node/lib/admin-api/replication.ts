@@ -127,6 +127,10 @@ export interface ReplicationStatus {
   readonly standbys?: readonly string[];
   /** Present while this replica holds writes after a restart, with the standbys of which it has no news. */
   readonly awaitedStandbys?: readonly string[];
+  /** Whether any key or hash field has an expiry time. Releases up to 0.4.0 do not report it. */
+  readonly hasTtls?: boolean;
+  /** On a standby, the age of a handover in progress, whose `openedAtMs` is a log time of the primary. */
+  readonly handoverAgeMs?: number;
 }
 
 /** Adds a standby to those that a primary has recorded, or removes it. Neither changes a role. */
@@ -162,9 +166,19 @@ export type ReplicationStep =
       readonly number: number;
       readonly to: string;
       readonly endpoints: readonly string[];
+      /** The wall clock of the replica that receives the step, which sets this field itself. */
+      readonly clockMs?: number | undefined;
     }
   | { readonly step: 'abort'; readonly number: number; readonly reason: string }
-  | { readonly step: 'give'; readonly number: number; readonly to: string }
+  | {
+      readonly step: 'give';
+      readonly number: number;
+      readonly to: string;
+      /** If it is true, the step is refused while any key or hash field has an expiry time. */
+      readonly withoutTtls?: boolean | undefined;
+      /** As in `open`. */
+      readonly clockMs?: number | undefined;
+    }
   | {
       readonly step: 'take';
       readonly number: number;
@@ -175,7 +189,13 @@ export type ReplicationStep =
   | { readonly step: 'drop'; readonly number: number; readonly to: string; readonly receipt: string }
   | { readonly step: 'reclaim'; readonly number: number; readonly to: string; readonly reason: string }
   | { readonly step: 'promote'; readonly term: Term }
-  | { readonly step: 'fence'; readonly lineage: string; readonly promotions: number }
+  | {
+      readonly step: 'fence';
+      readonly lineage: string;
+      readonly promotions: number;
+      /** The promoted cluster acknowledged no write before this time. It is 0 if that is unknown. */
+      readonly completeThroughMs?: number | undefined;
+    }
   | { readonly step: 'report'; readonly term: Term; readonly problem: ReplicationProblem | null };
 
 /** A moment at which a standby had every acknowledged write, without reference to the primary's clock. */

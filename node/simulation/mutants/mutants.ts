@@ -1,4 +1,5 @@
 /** All known-bad changes. A bug that the simulator missed is added here before it is fixed. */
+import { CLOCK_MUTANTS } from './clocks.ts';
 import { CONSENSUS_MUTANTS } from './consensus.ts';
 import { DATABASE_MUTANTS } from './databases.ts';
 import { DISK_MUTANTS } from './disks.ts';
@@ -40,4 +41,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...GATEWAY_MUTANTS,
   ...STANDBY_MUTANTS,
   ...SHARD_MUTANTS,
+  ...CLOCK_MUTANTS,
 ];

@@ -231,14 +231,14 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
   {
     name: 'give ignores the clocks',
     file: 'src/replication-plan/readiness.ts',
-    replace: '  const differenceMs =',
-    by: '  if (following.verifiedSlot === following.slot) return undefined;\n  const differenceMs =',
+    replace: 'return peer.status.timeMs - primary.timeMs + doubtMs > CLOCK_DIFFERENCE_MS_MAX;',
+    by: 'return false;',
     why: 'a primary whose clock is ahead ends locks early',
   },
   {
     name: 'give refuses a standby that is behind',
     file: 'src/replication-plan/readiness.ts',
-    replace: 'status.target !== null && -differenceMs',
+    replace: '!isCurrent && status.target !== null && -differenceMs',
     by: '-differenceMs',
     why: 'no switchover succeeds for hours after the clocks of the primary were ahead',
   },
@@ -259,7 +259,7 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
   {
     name: 'promotion reports its own time',
     file: TRANSITIONS,
-    replace: 'state.following === null ? end.frozenAtMs : completeThroughMsOf(state, state.following)',
+    replace: 'completeThroughMsOf(state, copy)',
     by: 'end.position.stampMs',
     why: 'writes before the reported time are lost',
   },
@@ -284,7 +284,7 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
   {
     name: 'old primary is not fenced',
     file: PLAN,
-    replace: "return { step: 'fence', lineage: own.lineage, promotions: peer.term.promotions };",
+    replace: 'return fencingStep(own, peer);',
     by: 'return undefined;',
     why: 'two clusters keep serving after a forced promotion',
   },

@@ -5,6 +5,7 @@
 import { isInProgress } from '../../lib/admin-api/replication.ts';
 import { Violation } from '../checkers/violation.ts';
 import { AdminLink } from '../groups/admin-link.ts';
+import { ACCIDENT_STAGE_MS, haveClockAccident } from '../groups/clock-accident.ts';
 import { Faults } from '../groups/faults.ts';
 import type { Group } from '../groups/group.ts';
 import { Workload } from '../groups/workload.ts';
@@ -12,16 +13,14 @@ import { eventually, runInWorld } from '../groups/world.ts';
 import { Random } from '../random.ts';
 import type { CountedResult } from '../run-context.ts';
 import { Administrator } from './administrator.ts';
+import { BriefTtls } from './brief-ttls.ts';
 import { Lineage } from './lineage.ts';
 import { restartOldPrimary } from './returning-primary.ts';
 import { SwitchoverMover } from './switchover-mover.ts';
 import { drawStandbyRunOptions, type StandbyWorld } from './world.ts';
 
 const FAULTS_MS = 400;
-const CLOCK_ACCIDENT_SHARE = 0.15;
-const ACCIDENT_AHEAD_MS = 600_000;
-/** Long enough for a leader to learn the clocks of its peers, and for the movers' requests to arrive. */
-const ACCIDENT_STAGE_MS = 100;
+const CLOCK_ACCIDENT_SHARE = 0.25;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runStandbySeed(seed: number, readable?: (line: string) => void): CountedResult {
@@ -45,6 +44,7 @@ class StandbyRun {
   readonly #faults: Faults;
   readonly #administrator: Administrator;
   readonly #movers: SwitchoverMover[] = [];
+  #briefTtls: BriefTtls | undefined;
 
   constructor(random: Random, world: StandbyWorld) {
     const groups = new Lineage(random.fork('groups'), world);
@@ -106,21 +106,13 @@ class StandbyRun {
         if (replica !== undefined) groups.checker.checkContents(group, replica, 'the end');
   }
 
-  /** The primary's clocks are far ahead for a moment, and its log time stays ahead from then on. */
+  /** After an accident of any group, the lag must show, and switchovers must succeed without ending a TTL. */
   surviveClockAccident(): void {
-    const { time, trace, count } = this.#world;
+    const { time } = this.#world;
     const groups = this.#groups;
-    const wait = (): void => time.runUntil(time.now + ACCIDENT_STAGE_MS);
-    const machines = groups.primary?.machines ?? [];
-    count('clock accident');
-    trace.event('the clocks of the primary are ahead for a moment');
-    for (const byMs of [ACCIDENT_AHEAD_MS, -ACCIDENT_AHEAD_MS]) {
-      for (const { clock } of machines) clock.jump(byMs);
-      wait();
-    }
+    haveClockAccident(this.#world, this.#random.fork('victim').pick(groups.running));
     for (const mover of this.#movers.splice(0)) mover.stop();
-    wait();
-    wait();
+    time.runUntil(time.now + 2 * ACCIDENT_STAGE_MS);
     for (const group of groups.running) {
       for (const { replica } of group.machines) {
         const lagMs = replica?.replication.status()?.following?.lagMs ?? Infinity;
@@ -131,6 +123,8 @@ class StandbyRun {
       }
       this.#startMovers(group);
     }
+    this.#briefTtls = new BriefTtls(this.#random.fork('brief TTLs'), this.#world, groups);
+    this.#briefTtls.start();
     this.#switchOver(2);
   }
 
@@ -148,6 +142,7 @@ class StandbyRun {
     const random = this.#random;
     if (random.chance(0.5)) this.#workload.burst(group);
     this.#restartOldPrimary(group);
+    this.#briefTtls?.check(group);
     if (isCalm) return;
     this.#administrator.confuseStandbys(group);
     this.#faults.followStep(group, random);

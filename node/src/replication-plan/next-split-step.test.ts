@@ -78,6 +78,19 @@ test('the range is given only to a current, archived target of this split whose 
   assert.equal(next('open', target(), { archiveObstacle: 'no backup' }), 'wait');
 });
 
+const stepAt = (version: number, hasTtls: boolean, leadMs: number): string =>
+  next('open', target({ version, timeMs: 900_000 + leadMs }), {
+    source: { ...source('open'), version, hasTtls, timeMs: 900_000 },
+  });
+
+test('a target may be behind at cluster version 6, and a little ahead while no key has a TTL', () => {
+  assert.deepEqual([stepAt(6, true, -600_000), stepAt(5, true, -600_000)], ['give', 'wait']);
+  assert.deepEqual(
+    [stepAt(6, false, 3_000), stepAt(6, true, 3_000), stepAt(6, false, 600_000)],
+    ['give', 'wait', 'wait'],
+  );
+});
+
 test('a split without progress accepts a longer lag, and is finally aborted with its reason', () => {
   assert.equal(next('open', target({}, 300), { stalledMs: 10_000 }), 'give');
   assert.match(

@@ -11,7 +11,7 @@ import type {
 } from '../../lib/admin-api/replication.ts';
 import type { ShardStart } from '../../lib/sharding/ownership.ts';
 import { cancellingStep, closingStep, nextHandoverNumber } from './handover-steps.ts';
-import { obstacleToGiving, type PeerObservation } from './readiness.ts';
+import { givingStep, obstacleToGiving, type PeerObservation } from './readiness.ts';
 
 /** A split is aborted if it makes no progress for this long, which outlasts a large replica's restart. */
 export const STALL_MS_MAX = 300_000;
@@ -21,6 +21,11 @@ const LAG_MS_WANTED = 100;
 const LAG_GROWTH = 0.03;
 /** Requests that wait for this long are still far from their timeout. */
 const LAG_MS_MAX = 1_500;
+/**
+ * How far the target's clock may be ahead if no key has a TTL. The source logs `drop` only once its own log
+ * time has reached that of `take`, and cannot count or list its keys until then.
+ */
+const LEAD_MS_MAX = 5_000;
 
 export interface SplitObservation {
   /** Each of them is undefined if that cluster did not respond. */
@@ -71,7 +76,7 @@ export function obstacleToSplit(
   if (!target.hasAllVoters)
     return 'a voter of the new shard is not connected, or it has fewer voters than its source';
   const lagMsMax = Math.round(Math.min(LAG_MS_MAX, LAG_MS_WANTED + LAG_GROWTH * stalledMs));
-  const terms = { lagMsMax, giver: 'source', taker: 'new shard' };
+  const terms = { lagMsMax, leadMsMax: LEAD_MS_MAX, giver: 'source', taker: 'new shard' };
   return archiveObstacle ?? obstacleToGiving(source, target, terms);
 }
 
@@ -124,7 +129,7 @@ function stepWhileOpen(
   if (status.declined >= number || isStuck(status))
     return { step: 'abort', number, reason: declineReason(status) };
   const obstacle = obstacleToSplit(source, target, observation);
-  if (obstacle === undefined) return { step: 'give', number, to: status.cluster };
+  if (obstacle === undefined) return givingStep(source, target, number);
   if (stalledMs <= STALL_MS_MAX) return undefined;
   return { step: 'abort', number, reason: `it made no progress for ${STALL_MS_MAX / 1_000} s: ${obstacle}` };
 }

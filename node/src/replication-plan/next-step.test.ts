@@ -90,6 +90,26 @@ test('a primary gives its data only to a standby that is ready, and aborts after
   assert.equal(stepOf(PRIMARY, standby({ declined: 3 })), 'abort');
 });
 
+const stepFor = (fields: Fields, timeMs: number, uncertaintyMs: number): unknown => {
+  const own = { ...PRIMARY, version: 6, timeMs: 20_000, ...fields };
+  const status = standby({ version: own.version, timeMs });
+  return nextStep({ own, peer: { status, hasAllVoters: true, uncertaintyMs } });
+};
+
+test('the clocks are an obstacle only while a TTL could end early, and the log checks that again', () => {
+  const give = { step: 'give', number: 3, to: 'T' };
+  for (const [timeMs, uncertaintyMs] of [
+    [620_000, 10],
+    [20_000, 5_000],
+  ] as const) {
+    assert.deepEqual(stepFor({ hasTtls: false }, timeMs, uncertaintyMs), { ...give, withoutTtls: true });
+    for (const fields of [{ hasTtls: true }, {}, { hasTtls: false, version: 5 }])
+      assert.equal(stepFor(fields, timeMs, uncertaintyMs), undefined, JSON.stringify(fields));
+  }
+  assert.deepEqual(stepFor({ hasTtls: false }, 20_000, 10), give);
+  assert.deepEqual(stepFor({ hasTtls: true }, 1_000, 5_000), give);
+});
+
 test('after giving, only the verdict of that standby on that handover counts', () => {
   assert.equal(stepOf(GIVING, standby({ ...took(3), declined: 5 })), 'drop');
   assert.equal(stepOf(GIVING, standby({ ...took(1), declined: 3 })), 'reclaim');
@@ -132,4 +152,20 @@ test('a standby declines a handover that it cannot complete', () => {
 test('only a promotion in its own lineage fences a primary', () => {
   for (const own of [PRIMARY, GIVING]) assert.equal(stepOf(own, standby(PROMOTED)), 'fence');
   assert.equal(stepOf(PRIMARY, standby({ ...PROMOTED, cluster: 'U', lineage: 'U' })), undefined);
+});
+
+test('a fence says since when writes are missing, if the promoted cluster can know that', () => {
+  const promotion = { atMs: 900, completeThroughMs: 700 };
+  const fenceOf = (version: number, promotions: number): unknown => {
+    const status = standby({ role: 'primary', term: { promotions, handover: 2 }, promotion });
+    return nextStep({
+      own: { ...PRIMARY, version },
+      peer: { status, hasAllVoters: true, uncertaintyMs: 10 },
+    });
+  };
+  const fence = { step: 'fence', lineage: 'S', promotions: 1 };
+  assert.deepEqual(
+    [fenceOf(6, 1), fenceOf(5, 1), fenceOf(6, 2)],
+    [{ ...fence, completeThroughMs: 700 }, fence, { ...fence, promotions: 2 }],
+  );
 });

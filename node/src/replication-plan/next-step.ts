@@ -12,7 +12,7 @@ import {
 import { isPermanent } from '../replication/problems.ts';
 import { versionOfStep } from '../replication/step-command.ts';
 import { cancellingStep, closingStep, nextHandoverNumber } from './handover-steps.ts';
-import { obstacleToGiving, type PeerObservation } from './readiness.ts';
+import { givingStep, obstacleToGiving, type PeerObservation } from './readiness.ts';
 
 /** A switchover whose standby is not ready within this time is aborted. The primary serves meanwhile. */
 export const OPEN_MS_MAX = 30_000;
@@ -35,7 +35,7 @@ export function nextStep(observation: Observation): ReplicationStep | undefined 
   if (own.role === 'fenced') return undefined;
   if (peer?.lineage === own.lineage && peer.term.promotions > own.term.promotions) {
     if (own.role === 'standby') return undefined;
-    return { step: 'fence', lineage: own.lineage, promotions: peer.term.promotions };
+    return fencingStep(own, peer);
   }
   if (own.role === 'standby') return stepOfStandby(observation);
   const { handover } = own;
@@ -53,6 +53,16 @@ export function openingStep(
   endpoints: readonly string[],
 ): ReplicationStep {
   return { step: 'open', number: nextHandoverNumber(primary), to, endpoints };
+}
+
+/**
+ * The peer knows when the history forked only if it was the first to be promoted since this cluster's term.
+ */
+function fencingStep(own: ReplicationStatus, { term, promotion }: ReplicationStatus): ReplicationStep {
+  const step = { step: 'fence', lineage: own.lineage, promotions: term.promotions } as const;
+  if (promotion === null || term.promotions !== own.term.promotions + 1) return step;
+  const timed = { ...step, completeThroughMs: promotion.completeThroughMs };
+  return own.version >= versionOfStep(timed) ? timed : step;
 }
 
 function stepWhileOpen(
@@ -74,7 +84,7 @@ function stepWhileOpen(
       number,
       reason: obstacle ?? `it was not carried out within ${OPEN_MS_MAX / 1_000} s`,
     };
-  return obstacle === undefined ? { step: 'give', number, to } : undefined;
+  return peer !== undefined && obstacle === undefined ? givingStep(own, peer, number) : undefined;
 }
 
 function stepOfStandby({ own, peer, isCancelled }: Observation): ReplicationStep | undefined {

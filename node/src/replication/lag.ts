@@ -17,7 +17,10 @@ export function lagMsOf({ currentAt }: Standby, following: Following, timeMs: nu
  * Returns a time before which the standby has every acknowledged write. It holds unless both the primary's
  * log time and the replicator's clock were ahead.
  */
-export function completeThroughMsOf({ currentAt }: Standby, { completeThroughMs }: Following): number {
+export function completeThroughMsOf(
+  { currentAt }: Standby,
+  { completeThroughMs }: Pick<Following, 'completeThroughMs'>,
+): number {
   return Math.min(completeThroughMs, currentAt?.clockMs ?? Infinity);
 }
 

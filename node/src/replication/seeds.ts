@@ -26,7 +26,7 @@ export interface NewStandby {
   readonly peerEndpoints: readonly string[];
   /** The source has every write that was acknowledged before this time. It counts only for a primary. */
   readonly completeThroughMs?: number | undefined;
-  /** The same moment by the clock of the machine that writes the seed, if that is known. */
+  /** The same moment by a wall clock, if that is known. */
   readonly clockMs?: number | undefined;
   /** The shard that it is to become. It must be given exactly if the source is sharded. */
   readonly shard?: number | undefined;
@@ -62,13 +62,13 @@ export function standbyState(source: SeedSource, standby: NewStandby): SavedRepl
           primarySlot: position.applied,
           completeThroughMs: Math.max(data.timeMs, role === 'primary' ? (standby.completeThroughMs ?? 0) : 0),
         };
-  const { clockMs } = standby;
-  const knowsTime = clockMs !== undefined && role === 'primary' && standby.version >= SINCE.standbyTimes;
+  const clockMs = role === 'primary' ? standby.clockMs : state.currentAt?.clockMs;
+  const knowsTime = clockMs !== undefined && standby.version >= SINCE.standbyTimes;
   return {
     ...initialState(cluster),
     ...sharedPart(state),
-    // The standby's log time begins at that of the snapshot, or at its clock if that is later.
-    ...(knowsTime && { currentAt: { logTimeMs: Math.max(position.stampMs, clockMs), clockMs } }),
+    // If the log time of the snapshot is ahead, the lag is too high by that much until the first run.
+    ...(knowsTime && { currentAt: { logTimeMs: clockMs, clockMs } }),
     role: 'standby',
     peerEndpoints: standby.peerEndpoints,
     following,

@@ -51,7 +51,9 @@ export interface ReplicationState
     > {
   /** Null unless the role is `standby`. */
   readonly following: Following | null;
-  /** When this standby last had every write. It is absent before `SINCE.standbyTimes`. */
+  /**
+   * When this cluster last had every write, unless it is a primary. It is absent before `SINCE.standbyTimes`.
+   */
   readonly currentAt?: CurrentAt;
 }
 
@@ -110,10 +112,20 @@ export function stateOfPrimary(standby: ReplicationState): ReplicationState {
 /** The inverse of `stateOfPrimary`. If the primary has become a standby, both follow its successor. */
 export function withStateOfPrimary(standby: ReplicationState, primary: ReplicationState): ReplicationState {
   const { role, peerEndpoints, following, problem } = primary;
-  const state = { ...standby, ...sharedPart(primary) };
+  const state = { ...standby, ...sharedPart(primary), ...currentAtAfterFence(standby, primary) };
   return role === 'standby'
     ? { ...state, peerEndpoints, following, problem }
     : withFollowing(state, { role, peerEndpoints });
+}
+
+/** A standby lacks the same writes as its primary, which was overtaken some time before it was fenced. */
+function currentAtAfterFence(
+  { currentAt: own }: ReplicationState,
+  { role, currentAt }: ReplicationState,
+): Pick<ReplicationState, 'currentAt'> {
+  if (role !== 'fenced' || currentAt === undefined) return {};
+  const { logTimeMs, clockMs } = own ?? currentAt;
+  return { currentAt: { logTimeMs, clockMs: Math.min(clockMs, currentAt.clockMs) } };
 }
 
 export function withFollowing(standby: ReplicationState, changes: Partial<Following>): ReplicationState {

@@ -33,10 +33,13 @@ export interface LoggedRun extends FollowedRun {
   readonly capacity: Capacity;
 }
 
+const TIME_FIELDS = new Set(['primaryTimeMs', 'clockMs', 'withoutTtls', 'completeThroughMs']);
+
 /** Returns the cluster version that a step needs if it or one of its fields was added later, or 0. */
 export function versionOfStep(step: SubmittedStep): number {
   if (isRosterStep(step)) return SINCE.standbyRoster;
-  return step.step === 'take' && step.primaryTimeMs !== undefined ? SINCE.standbyTimes : 0;
+  const hasTimes = Object.entries(step).some(([name, value]) => TIME_FIELDS.has(name) && value !== undefined);
+  return hasTimes ? SINCE.standbyTimes : 0;
 }
 
 export function encodeStep(cluster: string, step: SubmittedStep): string[] {

@@ -31,15 +31,15 @@ type StepParsers = {
 };
 
 const STEPS: StepParsers = {
-  open: { number: positive, to: parseClusterId, endpoints },
+  open: { number: positive, to: parseClusterId, endpoints, clockMs: optionalTime },
   abort: { number: positive, reason: text },
-  give: { number: positive, to: parseClusterId },
+  give: { number: positive, to: parseClusterId, withoutTtls: optionalFlag, clockMs: optionalTime },
   take: { number: positive, primaryTimeMs: optionalTime },
   decline: { number: positive },
   drop: { number: positive, to: parseClusterId, receipt },
   reclaim: { number: positive, to: parseClusterId, reason: text },
   promote: { term },
-  fence: { lineage: parseClusterId, promotions: positive },
+  fence: { lineage: parseClusterId, promotions: positive, completeThroughMs: optionalTime },
   report: { term, problem },
   enlist: { standby: parseClusterId },
   dismiss: { standby: parseClusterId },
@@ -106,6 +106,11 @@ function positive(value: unknown, field: string): number {
 
 function optionalTime(value: unknown, field: string): number | undefined {
   return value === undefined ? undefined : integer(value, field, 0);
+}
+
+function optionalFlag(value: unknown, field: string): boolean | undefined {
+  if (value === undefined || typeof value === 'boolean') return value;
+  throw new InvalidInput(field, value, 'must be true or false');
 }
 
 function text(value: unknown, field: string): string {

@@ -40,16 +40,20 @@ export function afterStep(
         reason: null,
         split: null,
       };
-      return { ...state, handover, peerEndpoints: endpoints };
+      return currentUntil({ ...state, handover, peerEndpoints: endpoints }, stampMs, step.clockMs);
     }
     case 'abort':
       return inPhase(state, 'aborted', step.reason);
     case 'give':
-      return { ...inPhase(state, 'given'), role: 'giving' };
+      return currentUntil({ ...inPhase(state, 'given'), role: 'giving' }, stampMs, step.clockMs);
     case 'decline':
       return { ...state, declined: Math.max(state.declined, step.number) };
     case 'fence':
-      return { ...overtaken(state), role: 'fenced', fencedBy: step.promotions, problem: null };
+      return currentUntil(
+        { ...overtaken(state), role: 'fenced', fencedBy: step.promotions, problem: null },
+        stampMs,
+        step.completeThroughMs && Math.min(step.completeThroughMs, gaveAtMs(state)),
+      );
     case 'report':
       return { ...state, problem: step.problem };
   }
@@ -73,8 +77,8 @@ export function afterResuming(state: ReplicationState, step: ResumingStep, end: 
       return serving(inPhase(state, 'reclaimed', step.reason));
     case 'promote': {
       const promotions = Math.max(state.term.promotions, state.fencedBy) + 1;
-      const completeThroughMs =
-        state.following === null ? end.frozenAtMs : completeThroughMsOf(state, state.following);
+      const copy = state.following ?? { completeThroughMs: end.frozenAtMs };
+      const completeThroughMs = completeThroughMsOf(state, copy);
       const promotion = { atMs: end.position.stampMs, completeThroughMs };
       return { ...serving(overtaken(withoutRoster(state))), term: { ...state.term, promotions }, promotion };
     }
@@ -87,6 +91,22 @@ export function inPhase(
   reason: string | null = null,
 ): ReplicationState {
   return { ...state, handover: { ...(state.handover as Handover), phase, reason } };
+}
+
+/**
+ * Records a time before which no other cluster has acknowledged a write. The log time would not do: it may be
+ * ahead, and a fenced cluster was overtaken before it learned of that. Steps have no such time at version 5.
+ */
+function currentUntil(
+  state: ReplicationState,
+  logTimeMs: number,
+  clockMs: number | undefined,
+): ReplicationState {
+  return clockMs === undefined ? state : { ...state, currentAt: { logTimeMs, clockMs } };
+}
+
+function gaveAtMs({ role, currentAt }: ReplicationState): number {
+  return role === 'giving' ? (currentAt?.clockMs ?? Infinity) : Infinity;
 }
 
 function completed(state: ReplicationState, number: number): ReplicationState {
@@ -112,9 +132,10 @@ function followingFrom(
 ): ReplicationState {
   const { cluster, position, version, checksum } = receipt;
   const differs = isExact && digest !== receipt.digest;
+  const currentAt = { logTimeMs: frozenAtMs, clockMs: Math.min(frozenAtMs, gaveAtMs(state)) };
   return {
     ...state,
-    ...(ownVersion >= SINCE.standbyTimes && { currentAt: { logTimeMs: frozenAtMs, clockMs: frozenAtMs } }),
+    ...(ownVersion >= SINCE.standbyTimes && { currentAt }),
     role: 'standby',
     problem: differs ? digestProblem(position.applied, digest, receipt.digest) : null,
     following: {

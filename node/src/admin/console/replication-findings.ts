@@ -1,4 +1,5 @@
 /** Findings about the role of the cluster, and about how well a standby follows its primary. */
+import { handoverAgeMsOf } from '../../../lib/admin-api/handover-age.ts';
 import {
   type FollowingStatus,
   type Handover,
@@ -64,8 +65,8 @@ function standby({ problem }: ReplicationStatus, { primary, lagMs }: FollowingSt
   };
 }
 
-function switchover({ timeMs }: ReplicationStatus, { to, phase, openedAtMs }: Handover): Finding {
-  const ageMs = Math.max(0, timeMs - openedAtMs);
+function switchover(status: ReplicationStatus, { to, phase }: Handover): Finding {
+  const ageMs = handoverAgeMsOf(status);
   const isFrozen = phase === 'given';
   const sentence = `A switchover to cluster ${to.slice(0, 8)} began ${seconds(ageMs)} ago${isFrozen ? ', and writes are paused' : ''}.`;
   if (ageMs <= SWITCHOVER_MS_NOTABLE)

@@ -42,6 +42,8 @@ import { forgetGateways, forgetProcesses, raiseRevision, skipLostHistory } from 
 import { AppliedLog } from './applied-log.ts';
 import type { BatchExecutor, StepHandler } from './batch-executor.ts';
 
+const HAS_TTLS = 'a key has a TTL, which the clock of the other cluster could end early';
+
 /** Its functions are called while the store holds exactly the replayed entry. */
 export interface ReplayListener {
   readonly onReplayed: ((primary: string, entry: Entry) => void) | undefined;
@@ -67,6 +69,7 @@ export class StepApplier implements StepHandler {
     const before = this.#stateOf(log, step.cluster);
     if (step.step === 'follow') return yield* this.#follow(executor, before, step, log);
     if (isRosterStep(step)) return log.isOwn ? this.#changeRoster(before, step) : undefined;
+    if (step.step === 'give' && step.withoutTtls === true && hasTtls(executor.store)) return HAS_TTLS;
     if (isShardStep(step) || isSharded(before)) return this.#applyInShard(executor, log, before, step);
     const refusal = refuseStep(before, step, {
       version: log.version,
@@ -233,6 +236,10 @@ export class StepApplier implements StepHandler {
 function primaryTimeMs({ following }: ReplicationState, step: LoggedStep, version: number): number {
   const namedMs = step.step === 'take' && version >= SINCE.standbyTimes ? step.primaryTimeMs : undefined;
   return Math.max(following?.position.stampMs ?? 0, namedMs ?? 0);
+}
+
+function hasTtls({ expiry }: Store): boolean {
+  return expiry.earliestDeadlineMs() !== undefined;
 }
 
 /** Whether the step turns the target of a split into a shard. It takes effect at the end of its batch. */

@@ -33,7 +33,7 @@ function serviceOf(cluster: LoggedCluster, applier: Applier = cluster.applier) {
     disk,
     retention,
     restartGuard: { awaited: [], noteNews() {}, noteReplayed() {}, tick() {} },
-    clock: { nowMs: () => cluster.nowMs },
+    clock: { nowMs: () => cluster.nowMs, clockMs: () => cluster.nowMs },
     memoryPressure: { isCritical: false } as MemoryPressure,
     observe: (event) => void notices.push(event.kind === 'notice' ? event.name : event.kind),
   });

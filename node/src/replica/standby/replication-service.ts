@@ -13,7 +13,7 @@ import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { MemoryPressure } from '../../memory/pressure.ts';
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
-import { VERSION_TOO_LOW } from '../../paxos/cluster-version.ts';
+import { SINCE, VERSION_TOO_LOW } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { isPermanent } from '../../replication/problems.ts';
@@ -74,7 +74,7 @@ export interface ReplicationServiceOptions {
   readonly memoryPressure: MemoryPressure;
   readonly retention: Pick<LogRetention, 'hasStandby' | 'isHeldFor'>;
   readonly restartGuard: Pick<RestartGuard, 'awaited' | 'noteNews' | 'noteReplayed' | 'tick'>;
-  readonly clock: Pick<Clock, 'nowMs'>;
+  readonly clock: Clock;
   readonly observe: Observer;
 }
 
@@ -131,7 +131,8 @@ export class ReplicationService implements ReplicationApi {
       timeMs: timeKeeper.nowMs,
     });
     const { awaited } = this.#options.restartGuard;
-    return awaited.length === 0 ? status : { ...status, awaitedStandbys: awaited };
+    const hasTtls = applier.store.expiry.earliestDeadlineMs() !== undefined;
+    return { ...status, hasTtls, ...(awaited.length > 0 && { awaitedStandbys: awaited }) };
   }
 
   noteReader(standby: string, replayed: Slot): void {
@@ -150,7 +151,7 @@ export class ReplicationService implements ReplicationApi {
     const refusal = this.#refuseCluster(cluster) ?? this.#refuseVersion(step) ?? obstacle;
     if (refusal !== undefined) return this.#answer(refusal, done);
     if (step.step === 'enlist') this.#options.restartGuard.noteNews(step.standby);
-    this.#log(encodeStep(cluster, step), done);
+    this.#log(encodeStep(cluster, this.#withClock(step)), done);
   }
 
   follow(cluster: string, run: FollowedRun, done: StepDone): void {
@@ -214,6 +215,15 @@ export class ReplicationService implements ReplicationApi {
   /** Neither an older member nor an older standby could read the step. */
   #refuseVersion(step: SubmittedStep): string | undefined {
     return this.#options.core.configurations.version < versionOfStep(step) ? VERSION_TOO_LOW : undefined;
+  }
+
+  /** A primary that stops serving records up to which time, by a wall clock, it has every write. */
+  #withClock(step: SubmittedStep): SubmittedStep {
+    const { core, clock } = this.#options;
+    if (core.configurations.version < SINCE.standbyTimes || this.ownership !== null) return step;
+    if (step.step === 'fence') return { ...step, completeThroughMs: step.completeThroughMs ?? 0 };
+    if (step.step !== 'open' && step.step !== 'give') return step;
+    return { ...step, clockMs: Math.max(0, Math.floor(clock.clockMs())) };
   }
 
   #lackOfRoom(): ReplicationProblem | undefined {

@@ -215,6 +215,55 @@ test('a fenced primary keeps its data, and outranks its rival if a person promot
   assert.deepEqual(standby.state.term, { promotions: 2, handover: 0 });
 });
 
+test('a give that requires the absence of TTLs is refused while a key or a field has one', () => {
+  const [primary, standby] = primaryAndStandby();
+  const give = { step: 'give', number: 1, to: standby.id, withoutTtls: true } as const;
+  primary.accepts({ step: 'open', number: 1, to: standby.id, endpoints: [] });
+  assert.match(refusalOf(primary.write('SET lock 1 EX 60', give)[1]), /has a TTL/);
+  primary.write('DEL lock', 'HSET locks order 1', 'HEXPIRE locks 60 FIELDS 1 order');
+  primary.refuses(give, /has a TTL/);
+  primary.write('DEL locks');
+  primary.accepts(give);
+  standby.follow(primary);
+  standby.accepts(TAKE);
+});
+
+test('a promotion claims no time at which another cluster may have acknowledged writes', () => {
+  for (const [steps, throughMs] of [
+    [['give'], START_MS + 20],
+    [['give', 'drop'], START_MS + 20],
+    [['fence'], START_MS + 30],
+    [['give', 'fence'], START_MS + 20],
+  ] as const) {
+    const [primary, standby] = primaryAndStandby();
+    const handover = { number: 1, to: standby.id };
+    primary.nowMs += 600_000;
+    primary.accepts({ step: 'open', ...handover, endpoints: [], clockMs: START_MS + 10 });
+    for (const step of steps) {
+      if (step === 'give') primary.accepts({ step, ...handover, clockMs: START_MS + 20 });
+      if (step === 'fence')
+        primary.accepts({ step, lineage: primary.id, promotions: 1, completeThroughMs: START_MS + 30 });
+      if (step !== 'drop') continue;
+      standby.follow(primary);
+      standby.accepts(TAKE);
+      primary.accepts({ step, ...handover, receipt: standby.receipt });
+    }
+    primary.accepts({ step: 'promote', term: primary.state.term });
+    assert.equal(primary.state.promotion?.completeThroughMs, throughMs, steps.join());
+  }
+});
+
+test('the standby of a fenced primary lacks the same writes', () => {
+  const [primary, standby] = primaryAndStandby();
+  primary.nowMs += 5_000;
+  standby.nowMs += 5_000;
+  standby.follow(primary);
+  primary.accepts({ step: 'fence', lineage: primary.id, promotions: 1, completeThroughMs: START_MS + 30 });
+  standby.follow(primary);
+  standby.accepts(PROMOTE);
+  assert.equal(standby.state.promotion?.completeThroughMs, START_MS + 30);
+});
+
 test('a recovery makes neither side of a handover a primary', () => {
   const [primary, standby] = primaryAndStandby();
   primary.giveTo(standby);

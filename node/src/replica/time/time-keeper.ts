@@ -56,6 +56,10 @@ export class TimeKeeper {
   stampMs(leadership: Leader): number {
     const nowMs = this.#options.clock.nowMs();
     this.#time.advanceTo(this.#majorityClockMs(leadership, nowMs), nowMs);
+    const { replication } = this.#applier;
+    // A new shard cannot take its range before the log time of `give`, which may be hours ahead of its
+    // clocks.
+    if (replication?.target) this.#time.advanceTo(replication.givenAt.stampMs, nowMs);
     return Math.max(this.#applier.stampMs, Math.floor(this.#time.at(nowMs)));
   }
 

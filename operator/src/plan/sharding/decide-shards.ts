@@ -71,6 +71,6 @@ function nextShardStep(survey: ShardSurvey, nowMs: number): Step | undefined {
     joinShards(survey) ??
     switchSharding(survey) ??
     supervision ??
-    openSplit(survey, nowMs)
+    openSplit(survey)
   );
 }

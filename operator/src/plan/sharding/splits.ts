@@ -62,9 +62,12 @@ export function superviseSplit(
     conditionOf(target, 'Stalled')?.status === 'True';
   // Seeding may take any time, and the replicas and movers start only afterwards.
   const seeded = target && conditionOf(target, 'Bootstrapped');
-  const startMs = Math.max(handover.openedAtMs, seeded?.status === 'True' ? seeded.sinceMs : 0);
+  const waitedMs = Math.min(
+    source.replication.timeMs - handover.openedAtMs,
+    seeded?.status === 'True' ? nowMs - seeded.sinceMs : Infinity,
+  );
   // The movers abort a split that does not converge, so this covers only the time before they run.
-  if (handover.phase === 'given' || !isStuck || nowMs - startMs < TARGET_START_MS_MAX)
+  if (handover.phase === 'given' || !isStuck || waitedMs < TARGET_START_MS_MAX)
     return splitting(
       `moving the hash slots ${rangeText(split.slots)} from ${source.name} to ${target?.name}: ${message}`,
     );
@@ -96,10 +99,7 @@ export function splitStatus(
   };
 }
 
-export function openSplit(
-  { all, owners, candidates, desired }: ShardSurvey,
-  nowMs: number,
-): Step | undefined {
+export function openSplit({ all, owners, candidates, desired }: ShardSurvey): Step | undefined {
   if (owners.length === 0 || (desired === 0 && owners.length === 1)) return undefined;
   const counts = reachableCounts(owners);
   if (!counts.includes(desired))
@@ -111,11 +111,11 @@ export function openSplit(
   if (planned === undefined || target === undefined) return undefined;
   const busy = owners.find((each) => whyNotReady(each) !== undefined || !isResponding(each)) ?? candidates[0];
   if (busy !== undefined || !isResponding(source)) return splitting(`the next split waits for ${busy?.name}`);
-  const { handover, ownership } = source.replication;
+  const { handover, ownership, timeMs } = source.replication;
   if (ownership?.isSweeping === true)
     return splitting(`the next split waits until ${source.name} has deleted the keys of other shards`);
   const hasFailed = handover?.phase === 'aborted' || handover?.phase === 'reclaimed';
-  if (hasFailed && nowMs - handover.openedAtMs < RETRY_MS_MIN)
+  if (hasFailed && timeMs - handover.openedAtMs < RETRY_MS_MIN)
     return splitting(`waiting to retry the split of ${source.name}, which was aborted: ${handover.reason}`);
   const { shard, firstSlot } = planned;
   const number = (handover?.number ?? 0) + 1;

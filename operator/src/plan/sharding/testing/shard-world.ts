@@ -31,6 +31,8 @@ const HEALTHY = statusAfter(healthy());
 const STARTING = { ...HEALTHY, clusterId: undefined, conditions: [] };
 export const TIME = '2026-11-21T12:00:00.000Z';
 const ROUNDS_MAX = 200;
+/** The operator must not compare a log time with its own clock. */
+const LOG_TIME_LEAD_MS = 3_600_000;
 
 export class ShardWorld {
   desired: number;
@@ -145,7 +147,13 @@ export class ShardWorld {
     const [origin, group] = [this.resources.get(shard), this.groups.get(shard)];
     const status = this.statuses.get(shard) ?? (group === undefined ? STARTING : HEALTHY);
     const replication =
-      group && ({ ...group.state, cluster: group.cluster, version: 5 } as unknown as ReplicationStatus);
+      group &&
+      ({
+        ...group.state,
+        cluster: group.cluster,
+        version: 5,
+        timeMs: this.#logTimeMs,
+      } as unknown as ReplicationStatus);
     return {
       shard,
       name,
@@ -161,8 +169,12 @@ export class ShardWorld {
     return { ...this.group(shard).state, ownVersion: 5, data: { historySlot: 1, version: 5, timeMs: 0 } };
   }
 
+  get #logTimeMs(): number {
+    return this.nowMs + LOG_TIME_LEAD_MS;
+  }
+
   #position(): LogPosition {
-    return { applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: this.nowMs };
+    return { applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: this.#logTimeMs };
   }
 
   #newId(): string {
