@@ -476,11 +476,12 @@ async function disconnectClients(clientServers: readonly Closable[]): Promise<nu
   return closed;
 }
 
-function makeDirectory({ clients, replication }: AssembledReplica): PollingDirectory {
+function makeDirectory({ clients, replication, servingGate }: AssembledReplica): PollingDirectory {
   const directory = new PollingDirectory({
     replica: clients,
     replication,
     routing: clients.availability,
+    gate: servingGate,
     loadBalancer: options.loadBalancer,
     secrets: access.clusterSecrets,
     tls: access.tls,

@@ -2,15 +2,16 @@
 import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { Output } from '../../lib/cli/output.ts';
-import { FENCED_REMEDY, fencedText } from '../../lib/sharding/displacement.ts';
+import { FENCED_REMEDY, fencedText, isFenced } from '../../lib/sharding/displacement.ts';
 import { rangeText, type Split } from '../../lib/sharding/ownership.ts';
 import { replicationOf } from './cluster-shards.ts';
 import type { Survey } from './cluster-status.ts';
 
-export function shardNotes({ ownership, target, handover }: ReplicationStatus): string[] {
+export function shardNotes(status: ReplicationStatus): string[] {
+  const { ownership, target, handover } = status;
   if (ownership === null) return [];
   const { shard, slots } = target ?? ownership;
-  if (ownership.isFenced === true) return [fencedNote(ownership.shard)];
+  if (isFenced(status)) return [fencedNote(ownership.shard)];
   if (ownership.needsJoin)
     return [
       `Shard ${shard} was restored or recovered. It serves database 0 only after paxosctl shards join.`,

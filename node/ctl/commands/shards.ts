@@ -6,6 +6,7 @@ import type { ShardView } from '../../lib/admin-api/shards.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { bytesText, type Column, type Row } from '../../lib/cli/output.ts';
+import { isFenced } from '../../lib/sharding/displacement.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { replicationOf } from '../cluster/cluster-shards.ts';
@@ -48,7 +49,8 @@ export const SHARDS_STATUS: Command = {
     else {
       output.rows(shards.map(rowOf), COLUMNS);
       for (const shard of shards) output.print(await splitText(shard, invocation));
-      for (const { shard } of shards.filter(isFenced)) output.print(`${fencedNote(shard)}\n`);
+      for (const { shard } of shards.filter(({ report }) => isFenced(report?.replication)))
+        output.print(`${fencedNote(shard)}\n`);
       for (const { shard, cluster, host } of fenced)
         output.print(`${fencedNote(shard)} It is cluster ${cluster}, and runs at ${host}.\n`);
     }
@@ -115,15 +117,10 @@ async function fencedCallers(
   return [...new Map(fenced.map((caller) => [caller.cluster, caller])).values()];
 }
 
-function isFenced({ report }: ShardView): boolean {
-  return report?.replication.ownership?.isFenced === true;
-}
-
-function problemOf(view: ShardView): string | undefined {
-  const { report, isReachable } = view;
+function problemOf({ report, isReachable }: ShardView): string | undefined {
   if (report === null || !isReachable) return 'unreachable';
   if (!report.hasQuorum) return 'no quorum';
-  if (isFenced(view)) return 'fenced';
+  if (isFenced(report.replication)) return 'fenced';
   if (report.replication.ownership?.needsJoin === true) return 'needs shards join';
   return report.replication.target === null ? undefined : 'taking over';
 }

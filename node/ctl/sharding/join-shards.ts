@@ -4,8 +4,8 @@ import { CALLERS_ROUTE, parseShardCallers } from '../../lib/admin-api/shard-call
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import { type CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { type AbsentTarget, absentTarget } from '../../lib/sharding/absent-target.ts';
-import { FENCED_REMEDY } from '../../lib/sharding/displacement.ts';
-import { isRestored, type JoinStep, planJoin } from '../../lib/sharding/join-plan.ts';
+import { FENCED_REMEDY, isFenced } from '../../lib/sharding/displacement.ts';
+import { type JoinStep, planJoin } from '../../lib/sharding/join-plan.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
 import { jsonOf } from '../replication/cluster-link.ts';
 import type { ReplicationClient } from '../replication/replication-client.ts';
@@ -51,7 +51,7 @@ export async function advanceJoin(
   );
   const plan = planJoin(groups, reinstates);
   if (plan.kind === 'blocked') {
-    const needsDecision = planJoin(groups, true).kind !== 'blocked';
+    const needsDecision = groups.some(({ status }) => isFenced(status));
     throw refused(`the shards cannot join: ${plan.reason}`, needsDecision ? FENCED_REMEDY : NAME_ALL);
   }
   const statuses = groups.map(({ status }) => status);
@@ -65,7 +65,8 @@ export async function advanceJoin(
   requireShardCount(statuses, count);
   for (const group of groups) {
     const mayGainSlots = group.status.ownership?.needsJoin === true || group.status === absent?.source;
-    const failure = mayGainSlots ? await checkCallers(group, statuses, signal) : undefined;
+    // A shard that has taken the range of a fenced one in a later split polls only the others.
+    const failure = mayGainSlots || reinstates ? await checkCallers(group, statuses, signal) : undefined;
     if (failure !== undefined) return failure;
   }
   const planned = plan.kind === 'steps' ? plan.steps : [];
@@ -111,9 +112,7 @@ async function checkCallers(
       `shard ${unnamed.shard} (cluster ${unnamed.cluster}) is running at ${unnamed.host}, but is not among the groups`,
       'name it with --group. If another group has replaced it, stop it',
     );
-  // A copy of all shards gets a new lineage, so it need not wait for the shards of the original.
-  const isCopy = named.every((each) => isRestored(each) || each.lineage !== status.lineage);
-  if (isCopy || results.some(({ isComplete }) => isComplete)) return undefined;
+  if (results.some(({ isComplete }) => isComplete)) return undefined;
   return refused(
     `shard ${shardOf(status)} has only just started, and may not have heard from all other shards`,
     'repeat the command with a longer --wait',

@@ -10,6 +10,7 @@ export function readOwnership(fields: ResponseFields): Ownership {
     isSweeping: fields.boolean('isSweeping'),
     needsJoin: fields.boolean('needsJoin'),
     ...(fields.has('isFenced') && fields.boolean('isFenced') ? { isFenced: true } : {}),
+    ...(fields.has('fences') ? { fences: fields.number('fences') } : {}),
     ...(fields.has('origin') ? { origin: fields.text('origin') } : {}),
   };
 }

@@ -46,6 +46,7 @@ export function readReplicationStatus(fields: ResponseFields): ReplicationStatus
     target: fields.objectOrNull('target', readSplitTarget),
     ...(fields.has('standbys') && { standbys: fields.texts('standbys', CLUSTER_ID) }),
     ...(fields.has('awaitedStandbys') && { awaitedStandbys: fields.texts('awaitedStandbys', CLUSTER_ID) }),
+    ...(fields.has('isSuspended') && fields.boolean('isSuspended') && { isSuspended: true }),
     declined: fields.number('declined'),
     ...(fields.has('hasTtls') && { hasTtls: fields.boolean('hasTtls') }),
     ...(fields.has('handoverAgeMs') && { handoverAgeMs: fields.number('handoverAgeMs') }),

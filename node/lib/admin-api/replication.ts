@@ -131,6 +131,8 @@ export interface ReplicationStatus {
   readonly hasTtls?: boolean;
   /** On a standby, the age of a handover in progress, whose `openedAtMs` is a log time of the primary. */
   readonly handoverAgeMs?: number;
+  /** Present while this replica refuses its clients, because another group serves the shard's hash slots. */
+  readonly isSuspended?: true;
 }
 
 /** Adds a standby to those that a primary has recorded, or removes it. Neither changes a role. */
@@ -149,6 +151,7 @@ export type ShardStep =
   | { readonly step: 'enable'; readonly endpoints: readonly string[] }
   | { readonly step: 'disable' }
   | { readonly step: 'sweep' }
+  | { readonly step: 'fenceShard'; readonly number: number }
   | ({ readonly step: 'split'; readonly number: number } & KnownShard)
   | { readonly step: 'learn'; readonly shards: readonly KnownShard[] }
   | {

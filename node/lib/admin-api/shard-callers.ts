@@ -2,6 +2,7 @@
  * Shards and the targets of splits identify themselves when they poll each other. A shard that has forgotten
  * a split in a forced recovery thus still hears from its target, which `paxosctl shards join` checks.
  */
+import { isFenced } from '../sharding/displacement.ts';
 import type { ReplicationStatus } from './replication.ts';
 import { ResponseFields } from './response-fields.ts';
 import { shardOf } from './shards.ts';
@@ -31,13 +32,15 @@ export interface ShardCallers {
 
 export function callerHeaders(status: ReplicationStatus): Record<string, string> {
   const caller = { [CALLER_HEADER]: `${status.lineage} ${status.cluster} ${shardOf(status) ?? 0}` };
-  return status.ownership?.isFenced === true ? { ...caller, [FENCED_HEADER]: 'true' } : caller;
+  return isFenced(status) ? { ...caller, [FENCED_HEADER]: 'true' } : caller;
 }
 
 /** Returns undefined if the header is malformed. */
-export function parseCaller(header: string, host: string, isFenced: boolean): ShardCaller | undefined {
+export function parseCaller(header: string, host: string, saysFenced: boolean): ShardCaller | undefined {
   const [, lineage = '', cluster, shard] = /^([0-9a-f]{32}) ([0-9a-f]{32}) (\d\d?)$/.exec(header) ?? [];
-  return cluster === undefined ? undefined : { lineage, cluster, shard: Number(shard), host, isFenced };
+  return cluster === undefined
+    ? undefined
+    : { lineage, cluster, shard: Number(shard), host, isFenced: saysFenced };
 }
 
 /** Throws `MalformedResponse`. */

@@ -171,3 +171,10 @@ test('a fenced shard gets its range back only on request, also from a shard that
     assert.equal(planJoin(all, true).kind, 'steps');
   }
 });
+
+test('a shard that has only suspended itself logs its fence before it is reinstated', () => {
+  const all = [WHOLE, { ...TAKEN, isSuspended: true } as const].map((status) => ({ endpoints: [], status }));
+  assert.match(JSON.stringify(planJoin(all)), /"blocked".*shard 1 is fenced/);
+  const step = { step: 'fenceShard', number: 1 };
+  assert.deepEqual(planJoin(all, true), { kind: 'steps', steps: [{ group: 1, cluster: 'T', step }] });
+});

@@ -3,7 +3,7 @@
  * have forgotten splits, so it gets only the hash slots that no other group owns or can still take.
  */
 import { isInProgress, type ReplicationStatus, type ReplicationStep } from '../admin-api/replication.ts';
-import { fencedText, originOf } from './displacement.ts';
+import { fencedText, isFenced, mayBeCopyOf } from './displacement.ts';
 import { withRanges } from './layout.ts';
 import { type KnownShard, type Ownership, rangeText, type ShardStart, type SlotRange } from './ownership.ts';
 
@@ -39,7 +39,7 @@ const RECLAIM_REASON = 'a restore or a forced recovery interrupted the split';
 
 /**
  * `all` must include every group that has ever run and was not discarded or replaced. `reinstates` is a
- * person's decision to take hash slots away from a shard that serves them, in favour of a fenced one.
+ * person's decision to return hash slots to a fenced shard, although another group has served them.
  */
 export function planJoin(all: readonly JoinGroup[], reinstates = false): JoinPlan {
   const groups: Group[] = [];
@@ -53,10 +53,14 @@ export function planJoin(all: readonly JoinGroup[], reinstates = false): JoinPla
   }
   const owners = ownersAmong(groups);
   const targets = groups.filter((group) => !owners.includes(group));
-  const problem = missingShard(owners) ?? foreignGroup(owners, groups) ?? rangeProblem(owners, reinstates);
+  const fenced = owners.find(isFenced);
+  // The group that has written to its range may have been recovered again since, or may have been left out.
+  if (fenced !== undefined && !reinstates) return blocked(fencedText(fenced.shard));
+  const problem = missingShard(owners) ?? foreignGroup(owners, groups) ?? rangeProblem(owners);
   if (problem !== undefined) return blocked(problem);
   // Each kind of step relies on having seen the effects of the kinds before it.
   const steps = [
+    owners.flatMap(fenceSteps),
     targets.flatMap((target) => declineSteps(target, owners)),
     owners.flatMap((source) => closingSteps(source, groups)),
     shrinkingSteps(owners),
@@ -93,18 +97,19 @@ function foreignGroup(owners: readonly Group[], groups: readonly Group[]): strin
   const first = firstOf(owners);
   const isRelated = ({ lineage, ownership, target }: Group): boolean =>
     lineage === first.lineage ||
-    (ownership.isFenced === true && originOf({ lineage, ownership, target }) === originOf(first)) ||
     (lineage === first.cluster && !ownership.needsJoin) ||
     // A restored target that is not needed keeps the lineage of the original.
     (target !== null && ownership.needsJoin && !owners.some((owner) => owner.target === target));
-  const foreign = groups.find((group) => !isRelated(group));
+  const foreign = groups.find(
+    (group) => !isRelated(group) && !(isFenced(group) && mayBeCopyOf(first, group)),
+  );
   return (
     foreign && `the group at ${foreign.endpoints.join(',')} has the data of another cluster than shard 0`
   );
 }
 
 /** Each owner must hold the keys of its whole range, and one that serves must not claim more. */
-function rangeProblem(owners: readonly Group[], reinstates: boolean): string | undefined {
+function rangeProblem(owners: readonly Group[]): string | undefined {
   const ranges = withRanges(owners.map((owner) => ({ ...owner, owner })));
   for (const { owner, slots } of ranges) {
     const { shard, firstSlot, handover, ownership } = owner;
@@ -118,13 +123,16 @@ function rangeProblem(owners: readonly Group[], reinstates: boolean): string | u
       return `no group has the hash slots ${rangeText({ first: held.last + 1, last: slots.last })}`;
     if (slots.last >= owner.slots.last) continue;
     const rival = owners.find((other) => other.firstSlot === slots.last + 1);
-    // A shard that has been recovered again may still hold writes to the range of the fenced one.
-    if (rival?.ownership.isFenced === true) {
-      if (!reinstates) return fencedText(rival.shard);
-    } else if (!ownership.needsJoin)
+    if (!isFenced(rival) && !ownership.needsJoin)
       return `shard ${shard} serves hash slot ${slots.last + 1}, which another group claims too`;
   }
   return undefined;
+}
+
+/** Only a shard that has logged its fence can change its lineage, and is safe from a late fence. */
+function fenceSteps(group: Group): JoinStep[] {
+  const { needsJoin, fences = 0 } = group.ownership;
+  return isFenced(group) && !needsJoin ? [stepAt(group, { step: 'fenceShard', number: fences + 1 })] : [];
 }
 
 /**
@@ -209,7 +217,7 @@ function isCopy(owners: readonly Group[]): boolean {
 }
 
 /** A restore removes the addresses of the original's shards, whereas a forced recovery keeps them. */
-export function isRestored({ ownership }: ReplicationStatus): boolean {
+function isRestored({ ownership }: ReplicationStatus): boolean {
   return ownership?.needsJoin === true && ownership.shards.every(({ endpoints }) => endpoints.length === 0);
 }
 

@@ -32,7 +32,9 @@ export interface Ownership {
   readonly needsJoin: boolean;
   /** Present if the shard needs to join because it has found that another one serves its hash slots. */
   readonly isFenced?: true;
-  /** The first lineage of the data. It is present once `join` has replaced that lineage. */
+  /** The number of fences that the shard has logged, if any. It keeps a late one from undoing a `join`. */
+  readonly fences?: number;
+  /** The first lineage of the data. From cluster version 6, `enable` and the `join` of a copy record it. */
   readonly origin?: string;
 }
 

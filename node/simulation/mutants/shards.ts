@@ -6,6 +6,8 @@ const COMMON_PLAN = 'src/replication-plan/handover-steps.ts';
 const PLAN = 'src/replication-plan/next-split-step.ts';
 const FINISHING = 'src/replication-plan/finishing.ts';
 const JOIN_PLAN = 'lib/sharding/join-plan.ts';
+const GUARD = 'src/sharding/displacement-guard.ts';
+const SEARCH = 'src/sharding/owner-search.ts';
 const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
 const STORE = 'src/replica/sharding/shard-store.ts';
 const REACH = 'src/kv/sharding/request-slot.ts';
@@ -312,6 +314,65 @@ const RECOVERY: readonly Mutant[] = [
   },
 ];
 
+const SLIPS: readonly Mutant[] = [
+  {
+    name: 'forgotten shard serves before its first check',
+    file: GUARD,
+    replace: "this.#isChecked ? 'open' : 'checking'",
+    by: "'open'",
+    why: 'two shards acknowledge writes until the conflict is confirmed',
+  },
+  {
+    name: 'forgotten shard serves until its fence is logged',
+    file: GUARD,
+    replace: "gate.set('suspended')",
+    by: "gate.set('open')",
+    why: 'a shard that cannot log a fence never stops',
+  },
+  {
+    name: 'forgotten shard ignores a later split',
+    file: SEARCH,
+    replace: 'else followMap(heir, search, false);',
+    by: 'else done(CONFIRMED);',
+    why: 'the forgotten shard and the new one both serve the range',
+  },
+  {
+    name: 'any shard of the same range vouches for a forgotten one',
+    file: SEARCH,
+    replace: ' && addressesText(listed) === addressesText(self)',
+    by: '',
+    why: 'the forgotten shard takes the entry of the new one for its own',
+  },
+  {
+    name: 'drill counts although the real shard responds',
+    file: SEARCH,
+    replace: 'majority.length > 0 ? majority : sightings;',
+    by: 'sightings.slice(0, 1);',
+    why: 'a restore drill stops a healthy shard',
+  },
+  {
+    name: 'drill at one address fences',
+    file: SEARCH,
+    replace: 'majority.length > 0 && originOf',
+    by: 'originOf',
+    why: 'a healthy shard stays fenced after the real shard has returned',
+  },
+  {
+    name: 'fence ignores its number',
+    file: STEPS,
+    replace: 'number === fences + 1 ?',
+    by: 'true ?',
+    why: 'a late fence undoes the reinstatement',
+  },
+  {
+    name: 'fenced shard joins without a decision',
+    file: JOIN_PLAN,
+    replace: 'fenced !== undefined && !reinstates',
+    by: 'false',
+    why: 'the writes that another shard has acknowledged are deleted',
+  },
+];
+
 const GATEWAYS: readonly Mutant[] = [
   {
     name: 'gateway leaves a shard with open requests',
@@ -341,10 +402,14 @@ const GATEWAYS: readonly Mutant[] = [
   },
 ];
 
-export const SHARD_MUTANTS: readonly Mutant[] = [...SPLITS, ...REQUESTS, ...RECOVERY, ...GATEWAYS].map(
-  (mutant) => ({
-    ...mutant,
-    name: `shards: ${mutant.name}`,
-    subject: 'shards',
-  }),
-);
+export const SHARD_MUTANTS: readonly Mutant[] = [
+  ...SPLITS,
+  ...REQUESTS,
+  ...RECOVERY,
+  ...SLIPS,
+  ...GATEWAYS,
+].map((mutant) => ({
+  ...mutant,
+  name: `shards: ${mutant.name}`,
+  subject: 'shards',
+}));

@@ -8,7 +8,7 @@ import type { Group } from '../groups/group.ts';
 import { seedGroup } from '../groups/seeding.ts';
 import { SlowBackups } from '../groups/slow-backups.ts';
 import type { Random } from '../random.ts';
-import { endpointsOf, type Shards } from './shards.ts';
+import type { Shards } from './shards.ts';
 import { SplitFinisher } from './split-finisher.ts';
 import { SplitMover } from './split-mover.ts';
 import type { ShardWorld } from './world.ts';
@@ -23,6 +23,9 @@ const FINISHED_SHARE = 0.4;
 export class Driver {
   /** Why the last plan for joining was blocked, if it was. */
   obstacle: string | undefined;
+  maySplit = true;
+  /** Whether a person has decided to return hash slots to fenced shards. */
+  reinstates = false;
   readonly #random: Random;
   readonly #world: ShardWorld;
   readonly #shards: Shards;
@@ -73,11 +76,14 @@ export class Driver {
       .flatMap(({ status }) => status?.ownership ?? [])
       .map(({ shard, slots }) => ({ shard, firstSlot: slots.first }));
     if (starts.length === 0)
-      return this.#link.submit(owners[0] as Group, { step: 'enable', endpoints: endpointsOf(0) });
+      return this.#link.submit(owners[0] as Group, {
+        step: 'enable',
+        endpoints: this.#shards.endpointsOf(0),
+      });
     const split = nextSplit(starts, this.#world.options.shards);
     const source = split && this.#shards.ownerOf(split.firstSlot);
-    if (split !== undefined && source?.status !== undefined)
-      this.#link.submit(source, splittingStep(source.status, split, endpointsOf(split.shard)));
+    if (this.maySplit && split !== undefined && source?.status !== undefined)
+      this.#link.submit(source, splittingStep(source.status, split, this.#shards.endpointsOf(split.shard)));
   }
 
   #seed(source: Group, { number, split }: Handover): void {
@@ -162,8 +168,9 @@ export class Driver {
       const plan = planJoin(
         statuses.map((status) => ({
           status,
-          endpoints: endpointsOf((status?.target ?? status?.ownership)?.shard ?? 0),
+          endpoints: this.#shards.endpointsOf((status?.target ?? status?.ownership)?.shard ?? 0),
         })),
+        this.reinstates,
       );
       this.obstacle = plan.kind === 'blocked' ? plan.reason : undefined;
       if (plan.kind === 'done') for (const index of plan.discard) this.#discard(groups[index] as Group);

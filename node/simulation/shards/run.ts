@@ -16,6 +16,7 @@ import { GatewayClients } from './gateway-clients.ts';
 import { HASH_TAGS } from './hash-tags.ts';
 import { ListingClients } from './listing-clients.ts';
 import { Shards } from './shards.ts';
+import { SlipRun } from './slip-run.ts';
 import { SlotClients } from './slot-clients.ts';
 import { StraySteps } from './stray-steps.ts';
 import { drawShardRunOptions, type ShardWorld } from './world.ts';
@@ -24,11 +25,14 @@ import { drawShardRunOptions, type ShardWorld } from './world.ts';
 const FAULTS_MS_MAX = 300;
 /** Late messages and clients get this much time after the last split. */
 const AFTERMATH_MS = 30;
+/** In this fraction of the runs, the operator joins a shard without the others. */
+const SLIP_SHARE = 0.06;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runShardsSeed(seed: number, readable?: (line: string) => void): CountedResult {
   const random = new Random(seed).fork('shards');
   const result = runInWorld(drawShardRunOptions(random.fork('options')), readable, (world) => {
+    if (random.fork('has slip').chance(SLIP_SHARE)) return new SlipRun(random, world).run();
     const run = new ShardsRun(random, world);
     run.prepare();
     run.injectFaults();

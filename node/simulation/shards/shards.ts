@@ -35,6 +35,11 @@ export class Shards extends Groups {
     );
   }
 
+  /** The groups that successively stand for a shard have the same address. */
+  endpointsOf(shard: number): string[] {
+    return [`shard-${shard}:9379`];
+  }
+
   ownerOf(slot: number): Group | undefined {
     return this.running.find((group) => serves(group, slot));
   }
@@ -75,11 +80,6 @@ export class Shards extends Groups {
 function servedSlots(state: ReplicationStatus | undefined): SlotRange | undefined {
   if (state?.role !== 'primary' || state.ownership?.needsJoin === true) return undefined;
   return state.ownership?.slots ?? ALL_SLOTS;
-}
-
-/** The groups that successively stand for a shard have the same address. */
-export function endpointsOf(shard: number): string[] {
-  return [`shard-${shard}:9379`];
 }
 
 function serves({ status }: Group, slot: number): boolean {

@@ -55,13 +55,15 @@ const PLAIN: readonly (readonly [name: string, help: string, NumberOf])[] = [
   [
     'paxoskv_shard_hash_slots',
     'Hash slots that this shard serves; 0 without sharding',
-    ({ ownership, target }) =>
-      target === null && ownership?.needsJoin === false ? slotCount(ownership.slots) : 0,
+    ({ ownership, target, isSuspended }) =>
+      target === null && ownership?.needsJoin === false && isSuspended !== true
+        ? slotCount(ownership.slots)
+        : 0,
   ],
   [
     'paxoskv_shard_needs_join',
     '1 when this shard was restored or recovered, and has not joined the other shards yet',
-    ({ ownership }) => Number(ownership?.needsJoin === true),
+    ({ ownership, isSuspended }) => Number(ownership?.needsJoin === true || isSuspended === true),
   ],
   [
     'paxoskv_shard_is_sweeping',

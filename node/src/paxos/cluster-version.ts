@@ -89,7 +89,7 @@ export const SINCE = {
   dormantConnections: 6,
   /** `dump-format` can name older releases of Redis and Valkey. */
   olderDumpTargets: 6,
-  /** A shard logs `fence` if another one serves its hash slots, and `join` records the origin of a copy. */
+  /** A shard logs `fenceShard` if another one serves its hash slots, and records the origin of its data. */
   shardFences: 6,
   /** A standby records when it was last current by its own clocks, and `take` carries the primary's time. */
   standbyTimes: 6,

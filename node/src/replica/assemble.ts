@@ -37,11 +37,12 @@ import { MessageRelay } from './pubsub/message-relay.ts';
 import { PendingReads } from './reads/pending-reads.ts';
 import { ReadGuard } from './reads/read-guard.ts';
 import { StaleReads } from './reads/stale-reads.ts';
-import type { ReplicationApi } from './replica-api.ts';
+import type { ReplicationApi, ServingGateApi } from './replica-api.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import { Replica } from './replica.ts';
 import { GatewayExpiry } from './resumable/gateway-expiry.ts';
 import type { SessionsApi } from './resumable/sessions-api.ts';
+import { ServingGate } from './sharding/serving-gate.ts';
 import { ReplicationService } from './standby/replication-service.ts';
 import { RestartGuard } from './standby/restart-guard.ts';
 import { TimeKeeper } from './time/time-keeper.ts';
@@ -65,6 +66,8 @@ export interface AssembledReplica {
   readonly admin: ClusterAdmin;
   /** Receives the steps of replication between clusters. */
   readonly replication: ReplicationApi;
+  /** Receives what the other shards say about this one. */
+  readonly servingGate: ServingGateApi;
   /** For inspection only: the loop alone steps the core. */
   readonly core: Omit<Paxos, 'step' | 'applied'>;
   /** For inspection only, and much cheaper than a full status. */
@@ -138,6 +141,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     router,
     admin,
     replication: parts.replication,
+    servingGate: parts.servingGate,
     core,
     applier,
     peerRegistry,
@@ -242,6 +246,7 @@ function buildMembership(
 interface RequestPaths {
   readonly availability: Availability;
   readonly restartGuard: RestartGuard;
+  readonly servingGate: ServingGate;
   readonly admission: WriteAdmission;
   readonly memoryAgreement: MemoryAgreement;
   readonly proposer: Proposer;
@@ -270,12 +275,12 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
   const relay = new MessageRelay(core, outbox, { ...options, readiness, connected, wake, write });
   const flow = buildFlowControl(options, pendingReads, relay, () => admission.heldWrites.cost);
   const restartGuard = new RestartGuard({ ...options, core, peerQueries: parts.peerQueries });
-  const { quorumLossTimeoutMs } = options;
+  const servingGate = new ServingGate(wake);
   const availability = new Availability({
     ...parts,
     stalls: flow.stalls,
     pendingWrites,
-    quorumLossTimeoutMs,
+    quorumLossTimeoutMs: options.quorumLossTimeoutMs,
   });
   const waitingReads = new WaitingReads({
     store: () => applier.store,
@@ -297,12 +302,14 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     lifecycle,
     memoryPressure: options.memoryPressure,
     restartGuard,
+    servingGate,
     queue: flow.writes,
     wake,
   });
   return {
     availability,
     restartGuard,
+    servingGate,
     admission,
     memoryAgreement,
     proposer: new Proposer(core, applier, pendingWrites, outbox, {

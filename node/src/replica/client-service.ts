@@ -23,6 +23,7 @@ import type { StaleReads } from './reads/stale-reads.ts';
 import type { Outcome, LimitInputs, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
 import { Failure, waitingSinceMs } from './replica-api.ts';
 import { ResumableSessions } from './resumable/resumable-sessions.ts';
+import type { ServingGate } from './sharding/serving-gate.ts';
 import type { Clock } from './time/clock.ts';
 import type { TimeKeeper } from './time/time-keeper.ts';
 import type { Turn } from './turn.ts';
@@ -40,6 +41,7 @@ export interface ClientServiceOptions {
   readonly lifecycle: ReadonlyLifecycle;
   readonly availability: Availability;
   readonly admission: WriteAdmission;
+  readonly servingGate: ServingGate;
   readonly pendingWrites: PendingWrites;
   readonly pendingReads: PendingReads;
   readonly waitingReads: WaitingReads;
@@ -173,7 +175,7 @@ export class ClientService implements ReplicaApi {
     admission.uploader.work(clock.nowMs());
   }
 
-  /** Admits or refuses the writes that wait for a higher cluster version, or for news of a standby. */
+  /** Admits or refuses the writes that wait for a higher cluster version, or for news of other clusters. */
   reviewHeldWrites(): void {
     this.#options.admission.versionGate.review();
     this.#options.admission.heldWrites.review();
@@ -215,10 +217,10 @@ export class ClientService implements ReplicaApi {
 
   /** Executes the reads whose read index has been applied, up to the work limit of one turn. */
   runReads(): void {
-    const { pendingReads, applier, timeKeeper, random, turn } = this.#options;
-    if (pendingReads.count === 0 || applier.store.isReleased) return;
+    const { pendingReads, applier, timeKeeper, random, turn, servingGate } = this.#options;
+    if (pendingReads.count === 0 || applier.store.isReleased || servingGate.holdsRequests) return;
     const { store, applied } = applier;
-    pendingReads.refusal = applier.notPrimary;
+    pendingReads.refusal = applier.notPrimary ?? servingGate.refusal;
     const context = { nowMs: timeKeeper.nowMs, random: random() };
     if (pendingReads.run(applied, store, context, store.work.total + READ_WORK_MAX)) turn.wake();
   }

@@ -234,6 +234,14 @@ export interface ReplicationApi {
   onOwnershipChange(listener: (change: OwnershipChange) => void): void;
 }
 
+/** Writes and linearizable reads wait while it is `checking`, and are refused while it is `suspended`. */
+export type GateState = 'open' | 'checking' | 'suspended';
+
+/** Stops the clients of a shard that another group may have displaced. */
+export interface ServingGateApi {
+  set(state: GateState): void;
+}
+
 export interface OwnershipChange {
   readonly from: Ownership | null;
   readonly to: Ownership | null;

@@ -38,6 +38,7 @@ const TIME_FIELDS = new Set(['primaryTimeMs', 'clockMs', 'withoutTtls', 'complet
 /** Returns the cluster version that a step needs if it or one of its fields was added later, or 0. */
 export function versionOfStep(step: SubmittedStep): number {
   if (isRosterStep(step)) return SINCE.standbyRoster;
+  if (step.step === 'fenceShard') return SINCE.shardFences;
   const hasTimes = Object.entries(step).some(([name, value]) => TIME_FIELDS.has(name) && value !== undefined);
   return hasTimes ? SINCE.standbyTimes : 0;
 }

@@ -47,6 +47,7 @@ const STEPS: StepParsers = {
   disable: {},
   split: { number: positive, shard: shardNumber, firstSlot: hashSlot, endpoints },
   sweep: {},
+  fenceShard: { number: positive },
   learn: { shards: knownShards },
   join: { lineage: parseClusterId, slots: slotRange, shards: knownShards },
 };

@@ -1,66 +1,147 @@
-/** Fences this shard when another one turns out to serve its hash slots. */
-import { parseReplicationStatus } from '../../lib/admin-api/replication-responses.ts';
-import type { ReplicationStatus, StepOutcome } from '../../lib/admin-api/replication.ts';
-import { isDisplacedBy } from '../../lib/sharding/displacement.ts';
+/**
+ * Stops this shard when another group turns out to serve its hash slots (invariant OneOwner). Each replica
+ * suspends itself at once. If the conflict is certain, it also logs `fenceShard`, which outlasts a restart.
+ */
+import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import type { Observer } from '../events/replica-events.ts';
-import { Failure, type ReplicationApi } from '../replica/replica-api.ts';
-import type { ShardClient } from './shard-client.ts';
-import type { Sighting } from './shard-poller.ts';
+import { Failure, type ReplicationApi, type ServingGateApi } from '../replica/replica-api.ts';
+import {
+  isServing,
+  type Rival,
+  searchOwner,
+  type ServingShard,
+  type ShardReader,
+  type Sighting,
+  type Verdict,
+  vouchesFor,
+} from './owner-search.ts';
 
-/** A linearizable read may have to wait for an election. */
-const TIMEOUT_MS = 5_000;
-/** Both shards may be accepting writes, so a failed attempt is repeated soon. */
-const RETRY_MS = 100;
-/** A step that had no effect must not fill the log. */
-const REFUSED_RETRY_MS = 10_000;
+/** How long clients wait for the first check. A lower shard that hangs must not stop this one. */
+const FIRST_CHECK_MS_MAX = 2_000;
+/** A search is repeated at this interval, or as soon as the lower shard reports something else. */
+const SEARCH_INTERVAL_MS = 1_000;
+
+/** A shard that begins at a lower hash slot than this one. */
+export interface LowerShard {
+  readonly shard: number;
+  readonly addresses: readonly string[];
+  /** The last response from any of the addresses. */
+  readonly sighting: Sighting | undefined;
+  /** Whether all addresses have been tried in vain. */
+  readonly isSilent: boolean;
+}
 
 export interface DisplacementGuardOptions {
-  readonly client: Pick<ShardClient, 'send'>;
+  readonly reader: ShardReader;
   readonly replication: Pick<ReplicationApi, 'submit'>;
+  readonly gate: ServingGateApi;
+  readonly nowMs: () => number;
+  /** Asks for another call of `review`. */
+  readonly changed: () => void;
   readonly observe: Observer;
+}
+
+/** The searches that begin at one lower shard. */
+interface Inquiry {
+  isRunning: boolean;
+  /** What prompted the last search that has ended, and when. */
+  last?: { readonly prompt: string; readonly atMs: number };
+  /** It stays until a search confirms this shard. Silence proves nothing. */
+  rival?: Rival | undefined;
+  hasReportedFailure?: boolean;
+  hasReportedRefusal?: boolean;
 }
 
 export class DisplacementGuard {
   readonly #options: DisplacementGuardOptions;
-  #notBeforeMs = 0;
+  /** By the number of the lower shard. */
+  readonly #inquiries = new Map<number, Inquiry>();
+  /** The number of fences that the shard had logged when the inquiries began. */
+  #fences = 0;
+  #isChecked = false;
+  #deadlineMs: number | undefined;
 
   constructor(options: DisplacementGuardOptions) {
     this.#options = options;
   }
 
-  /** Every replica checks, so that the step can be waiting when a restarted shard elects its leader. */
-  review(own: ReplicationStatus, sightings: readonly Sighting[]): void {
-    const rival = sightings.find(({ replication }) => isDisplacedBy(own, replication));
-    if (rival === undefined || performance.now() < this.#notBeforeMs) return;
-    this.#notBeforeMs = Infinity;
-    void this.#check(own, rival.address).then((pauseMs) => (this.#notBeforeMs = performance.now() + pauseMs));
+  review(own: ReplicationStatus, lower: readonly LowerShard[]): void {
+    const { gate, nowMs } = this.#options;
+    const fences = own.ownership?.fences ?? 0;
+    if (fences !== this.#fences) this.#inquiries.clear();
+    this.#fences = fences;
+    if (!isServing(own)) {
+      // The clients of a split must not wait for a check, and its source has just shown that it knows of it.
+      this.#isChecked ||= lower.some(({ sighting }) => isSplittingTo(sighting, own));
+      return gate.set('open');
+    }
+    const open = lower.filter((each) => !this.#examine(own, each));
+    this.#deadlineMs ??= nowMs() + FIRST_CHECK_MS_MAX;
+    this.#isChecked ||= open.length === 0 || nowMs() >= this.#deadlineMs;
+    if (this.#inquiries.values().some(({ rival }) => rival !== undefined)) gate.set('suspended');
+    else gate.set(this.#isChecked ? 'open' : 'checking');
   }
 
-  /** Returns the time until the next check. */
-  async #check(own: ReplicationStatus, address: string): Promise<number> {
+  /** Begins a search if one is due. Returns whether the lower shard has been checked at least once. */
+  #examine(own: ServingShard, { shard, addresses, sighting, isSilent }: LowerShard): boolean {
+    if (sighting === undefined) return isSilent;
+    const inquiry = this.#inquiries.get(shard) ?? { isRunning: false };
+    if (inquiry.rival === undefined && vouchesFor(sighting.replication, own)) return true;
+    this.#inquiries.set(shard, inquiry);
+    const { reader, nowMs, changed } = this.#options;
+    const { cluster, lineage, ownership } = sighting.replication;
+    const prompt = JSON.stringify([cluster, lineage, ownership]);
+    const { last, isRunning } = inquiry;
+    if (!isRunning && (last?.prompt !== prompt || nowMs() - last.atMs >= SEARCH_INTERVAL_MS)) {
+      inquiry.isRunning = true;
+      searchOwner(own, addresses, reader, (verdict) => {
+        inquiry.isRunning = false;
+        inquiry.last = { prompt, atMs: nowMs() };
+        if (this.#inquiries.get(shard) !== inquiry) return;
+        this.#conclude(own, shard, inquiry, verdict);
+        changed();
+      });
+    }
+    return last !== undefined;
+  }
+
+  #conclude(own: ServingShard, shard: number, inquiry: Inquiry, verdict: Verdict): void {
+    const { observe } = this.#options;
+    if (verdict.kind === 'unknown') {
+      if (verdict.failure === undefined || inquiry.hasReportedFailure === true) return;
+      inquiry.hasReportedFailure = true;
+      const text = `cannot confirm that shard ${shard} still leaves the hash slots of this shard to it (${verdict.failure}). Check that no other shard serves them with paxosctl shards status`;
+      return observe({ kind: 'notice', name: 'shard-unreachable', text });
+    }
+    const before = inquiry.rival;
+    inquiry.hasReportedFailure = false;
+    inquiry.rival = verdict.kind === 'rival' ? verdict : undefined;
+    if (verdict.kind === 'confirmed') {
+      const text = `shard ${shard} has confirmed that this shard owns its hash slots`;
+      if (before !== undefined) observe({ kind: 'notice', name: 'shard-reached', text });
+      return;
+    }
+    const text = `cluster ${verdict.cluster} at ${verdict.address} serves the hash slots of this shard, so this replica has stopped serving them. paxosctl shards status says what to do`;
+    if (before?.cluster !== verdict.cluster) observe({ kind: 'notice', name: 'shard-displaced', text });
+    if (verdict.isCertain) this.#fence(own, inquiry);
+  }
+
+  /** The next search repeats a step that has failed, for example because no leader was elected yet. */
+  #fence(own: ServingShard, inquiry: Inquiry): void {
     const { replication, observe } = this.#options;
-    // A report may come from a replica that has not applied `give` yet. If the read fails, nothing is proved.
-    const other = await this.#read(address).catch(() => undefined);
-    if (other === undefined || !isDisplacedBy(own, other)) return RETRY_MS;
-    const step = { step: 'fence', lineage: own.lineage, promotions: own.term.promotions + 1 } as const;
-    const outcome = await new Promise<StepOutcome | Failure>((done) => {
-      replication.submit(own.cluster, step, done);
+    const number = (own.ownership.fences ?? 0) + 1;
+    replication.submit(own.cluster, { step: 'fenceShard', number }, (outcome) => {
+      if (outcome instanceof Failure || inquiry.hasReportedRefusal === true) return;
+      if ((outcome.status.ownership?.fences ?? 0) >= number) return;
+      inquiry.hasReportedRefusal = true;
+      const text = `this shard cannot log its fence, and would serve again after a restart in which it does not reach the other shards: ${outcome.refusal}`;
+      observe({ kind: 'notice', name: 'shard-displaced', text });
     });
-    if (outcome instanceof Failure) return RETRY_MS;
-    const isServing = outcome.status.ownership?.needsJoin === false;
-    const conflict = `cluster ${other.cluster} at ${address} serves the hash slots of this shard`;
-    const text = isServing
-      ? `${conflict}, and this shard cannot fence itself at cluster version ${outcome.status.version}. Stop one of the two now`
-      : `${conflict}, so this shard has stopped serving them. paxosctl shards status says what to do`;
-    observe({ kind: 'notice', name: 'shard-displaced', text });
-    return isServing ? REFUSED_RETRY_MS : RETRY_MS;
   }
+}
 
-  async #read(address: string): Promise<ReplicationStatus> {
-    const { body } = await this.#options.client.send(address, {
-      path: '/v1/replication',
-      timeoutMs: TIMEOUT_MS,
-    });
-    return parseReplicationStatus(JSON.parse(body.toString('utf8')));
-  }
+function isSplittingTo(source: Sighting | undefined, { target, following }: ReplicationStatus): boolean {
+  if (source === undefined || source.replication.cluster !== following?.primary) return false;
+  const { handover } = source.replication;
+  return isInProgress(handover) && handover.number === target?.number;
 }

@@ -2,14 +2,21 @@
 import { hash } from 'node:crypto';
 import { callerHeaders } from '../../lib/admin-api/shard-callers.ts';
 import type { ShardReport, ShardView } from '../../lib/admin-api/shards.ts';
-import { containsSlot } from '../../lib/sharding/ownership.ts';
+import { containsSlot, type KnownShard } from '../../lib/sharding/ownership.ts';
 import type { Observer } from '../events/replica-events.ts';
-import { Failure, type ReplicaApi, type ReplicationApi, type RoutingApi } from '../replica/replica-api.ts';
-import { DisplacementGuard } from './displacement-guard.ts';
+import {
+  Failure,
+  type ReplicaApi,
+  type ReplicationApi,
+  type RoutingApi,
+  type ServingGateApi,
+} from '../replica/replica-api.ts';
+import { DisplacementGuard, type LowerShard } from './displacement-guard.ts';
 import { ShardClient, type ShardCredentials } from './shard-client.ts';
 import type { ShardDirectory } from './shard-directory.ts';
-import { shardsToLearn, shardsToPoll, shardViews } from './shard-map.ts';
+import { addressOf, shardsToLearn, shardsToPoll, shardViews } from './shard-map.ts';
 import { ShardPoller } from './shard-poller.ts';
+import { shardReader } from './shard-reader.ts';
 import { routingTag, shardReport } from './shard-report.ts';
 
 /** Changes of the members and of their health cause no event, and are found this late at most. */
@@ -25,6 +32,7 @@ export interface PollingDirectoryOptions extends ShardCredentials {
   readonly replica: Pick<ReplicaApi, 'status'>;
   readonly replication: Pick<ReplicationApi, 'submit' | 'onOwnershipChange'>;
   readonly routing: Pick<RoutingApi, 'hasQuorum' | 'onChange'>;
+  readonly gate: ServingGateApi;
   readonly loadBalancer: ShardReport['loadBalancer'] | undefined;
   readonly observe: Observer;
 }
@@ -50,7 +58,12 @@ export class PollingDirectory implements ShardDirectory {
   constructor(options: PollingDirectoryOptions) {
     this.#options = options;
     this.#client = new ShardClient(options);
-    this.#guard = new DisplacementGuard({ ...options, client: this.#client });
+    this.#guard = new DisplacementGuard({
+      ...options,
+      reader: shardReader(this.#client),
+      nowMs: () => performance.now(),
+      changed: () => this.review(),
+    });
     options.replication.onOwnershipChange(() => this.review());
     options.routing.onChange(() => this.review());
     this.review();
@@ -93,9 +106,9 @@ export class PollingDirectory implements ShardDirectory {
     if (own.replication.lineage !== this.own?.replication.lineage) this.#stopPolling();
     this.own = own;
     this.isLeading = own.hasQuorum && status.role === 'leader';
-    this.#reviewPollers(own);
-    const sightings = [...this.#pollers.values()].flatMap(({ sighting }) => sighting ?? []);
-    this.#guard.review(own.replication, sightings);
+    const others = shardsToPoll(own.replication, this.#pollers);
+    this.#reviewPollers(own, others);
+    this.#guard.review(own.replication, this.#lowerShards(own, others));
     this.shards = shardViews(own, this.#pollers);
     if (this.shards.length === 0) this.#stopPolling();
     else this.#timer ??= setInterval(() => this.#tick(), REVIEW_MS).unref();
@@ -118,8 +131,17 @@ export class PollingDirectory implements ShardDirectory {
     this.#client.close();
   }
 
-  #reviewPollers({ replication }: ShardReport): void {
-    const wanted = shardsToPoll(replication, this.#pollers);
+  #lowerShards({ replication }: ShardReport, others: readonly KnownShard[]): LowerShard[] {
+    const first = (replication.target ?? replication.ownership)?.slots.first ?? 0;
+    return others
+      .filter(({ firstSlot }) => firstSlot < first)
+      .map(({ shard, endpoints }) => {
+        const { sighting, isSilent } = this.#pollers.get(shard) as ShardPoller;
+        return { shard, addresses: endpoints.map(addressOf), sighting, isSilent };
+      });
+  }
+
+  #reviewPollers({ replication }: ShardReport, wanted: readonly KnownShard[]): void {
     for (const [number, poller] of this.#pollers) {
       if (wanted.some(({ shard, endpoints }) => shard === number && !poller.isReplacedBy(endpoints)))
         continue;

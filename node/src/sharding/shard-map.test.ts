@@ -89,6 +89,13 @@ test('new addresses are logged only from a report with a quorum', () => {
   assert.deepEqual(shardsToLearn(FIRST, seen({ ...moved, hasQuorum: false })), []);
 });
 
+test('the addresses of a group that claims the own hash slots are not logged', () => {
+  assert.deepEqual(
+    shardsToLearn(report(1, 16_383), seen(report(0, 16_383, { knows: 1, host: 'drill' }))),
+    [],
+  );
+});
+
 test('a restored shard polls nobody, and nobody adopts its map', () => {
   const restored = report(1, 12_287, { knows: 3, needsJoin: true });
   assert.deepEqual(shardsToPoll(restored.replication, seen()), []);

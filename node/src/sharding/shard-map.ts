@@ -31,7 +31,10 @@ export function shardsToLearn(own: ShardReport, others: Observations): KnownShar
   return knownShards(own.replication, others, []).flatMap((known) => {
     const seen =
       known.shard === ownership.shard ? { report: own, isReachable: true } : others.get(known.shard);
-    const members = seen?.isReachable === true && seen.report?.hasQuorum === true ? seen.report.members : [];
+    const report = seen?.isReachable === true && seen.report?.hasQuorum === true ? seen.report : undefined;
+    // A rival may only have borrowed an address, so it must not replace those of the real shard.
+    const isRival = report !== own && claims(report?.replication, ownership.slots.first);
+    const members = isRival ? [] : (report?.members ?? []);
     const endpoints = members
       .filter(({ isVoter }) => isVoter)
       .map(({ host, adminPort }) => hostAndPort(host, adminPort));
@@ -39,6 +42,10 @@ export function shardsToLearn(own: ShardReport, others: Observations): KnownShar
     if (hasChanged && endpoints.length > 0) return [{ ...known, endpoints }];
     return ownership.shards.includes(known) ? [] : [known];
   });
+}
+
+function claims(status: ReplicationStatus | undefined, slot: number): boolean {
+  return status?.target === null && status.ownership !== null && containsSlot(status.ownership.slots, slot);
 }
 
 /** Returns the shards whose split is complete or in one of `phases`. The replica's own state prevails. */
@@ -70,7 +77,10 @@ function knownShards(
   return shards;
 }
 
-function splitTargets({ handover }: ReplicationStatus, phases: readonly Handover['phase'][]): KnownShard[] {
+export function splitTargets(
+  { handover }: ReplicationStatus,
+  phases: readonly Handover['phase'][],
+): KnownShard[] {
   if (handover === null || handover.split === null || !phases.includes(handover.phase)) return [];
   const { shard, slots, endpoints } = handover.split;
   return [{ shard, firstSlot: slots.first, endpoints }];

@@ -7,9 +7,10 @@ import type { HttpRequest, HttpResponse } from '../../lib/admin-api/http-client.
 import { parseShardReport } from '../../lib/admin-api/shards-responses.ts';
 import type { ShardReport } from '../../lib/admin-api/shards.ts';
 import type { Observer } from '../events/replica-events.ts';
+import type { Sighting } from './owner-search.ts';
 import type { ShardClient } from './shard-client.ts';
 import { addressOf, type Observation } from './shard-map.ts';
-import { identityMismatch, mergeReports, type ShardIdentity } from './shard-report.ts';
+import { identityMismatch, mergeReports, routingTag, type ShardIdentity } from './shard-report.ts';
 
 /** A replica responds from memory, but may be busy with a long command. */
 const TIMEOUT_MS = 2_000;
@@ -21,12 +22,6 @@ export const HEARTBEAT_MS = 1_000;
 const PAUSE_MS = 20;
 /** The pause after all addresses have failed. A new shard must be found before it takes its range. */
 const RETRY_MS = 250;
-
-/** The last response from any of the shard's addresses, even if another group has sent it. */
-export interface Sighting {
-  readonly address: string;
-  readonly replication: ShardReport['replication'];
-}
 
 export interface ShardPollerOptions extends ShardIdentity {
   readonly client: ShardClient;
@@ -42,7 +37,10 @@ export interface ShardPollerOptions extends ShardIdentity {
 export class ShardPoller implements Observation {
   report: ShardReport | null = null;
   isReachable = false;
+  /** The last response from any of the shard's addresses, even if another group has sent it. */
   sighting: Sighting | undefined;
+  /** Whether all addresses have failed since the last report. */
+  isSilent = false;
   /** The addresses from the map. The members of the last report are tried as well. */
   endpoints: readonly string[] = [];
   readonly #options: ShardPollerOptions;
@@ -53,6 +51,7 @@ export class ShardPoller implements Observation {
   #last: { readonly address: string; readonly tag: string } | undefined;
   /** The requests of `send`, with their addresses. They end when polling leaves that address. */
   readonly #requests = new Map<AbortController, string>();
+  #sightingTag = '';
   #hasWarned = false;
   #timer: NodeJS.Timeout;
 
@@ -95,8 +94,7 @@ export class ShardPoller implements Observation {
   }
 
   async #poll(address: string): Promise<void> {
-    const { isReachable, sighting } = this;
-    const last = this.#last;
+    const before = this.#summary();
     const result = await this.#fetch(address).catch((error: unknown) => error as Error);
     if (this.#stop.signal.aborted) return;
     if (result instanceof Error) this.#noteError(address, result);
@@ -105,9 +103,11 @@ export class ShardPoller implements Observation {
       this.#noteReport(address, result.report);
     }
     for (const [request, target] of this.#requests) if (target !== this.#last?.address) request.abort();
-    const isNewGroup = sighting?.replication.cluster !== this.sighting?.replication.cluster;
-    if (isNewGroup || isReachable !== this.isReachable || last?.tag !== this.#last?.tag)
-      this.#options.changed();
+    if (this.#summary() !== before) this.#options.changed();
+  }
+
+  #summary(): string {
+    return [this.isReachable, this.isSilent, this.#last?.tag, this.#sightingTag].join();
   }
 
   async #fetch(address: string): Promise<{ readonly report: ShardReport; readonly tag: string }> {
@@ -122,7 +122,8 @@ export class ShardPoller implements Observation {
       signal: this.#stop.signal,
     });
     const report = parseShardReport(JSON.parse(body.toString('utf8')));
-    this.sighting = { address, replication: report.replication };
+    this.sighting = { address, replication: report.replication, hasQuorum: report.hasQuorum };
+    this.#sightingTag = routingTag(report);
     const mismatch = identityMismatch(report, this.#options);
     if (mismatch !== undefined) throw new Error(mismatch);
     return { report, tag: encodeURIComponent(String(headers['paxoskv-routing-tag'])) };
@@ -132,6 +133,7 @@ export class ShardPoller implements Observation {
     const { shard, observe } = this.#options;
     this.report = mergeReports(this.report, report);
     this.isReachable = true;
+    this.isSilent = false;
     if (this.#hasWarned)
       observe({ kind: 'notice', name: 'shard-reached', text: `shard ${shard} is reachable again` });
     this.#hasWarned = false;
@@ -154,6 +156,7 @@ export class ShardPoller implements Observation {
   #noteUnreachable(): void {
     const { shard, observe, isExpected } = this.#options;
     this.isReachable = false;
+    this.isSilent = true;
     if (this.#hasWarned || !isExpected()) return;
     this.#hasWarned = true;
     const causes = Array.from(this.#errors, ([address, cause]) => `${address}: ${cause}`).join('; ');

@@ -48,8 +48,8 @@ export function routingTag(report: ShardReport): string {
 }
 
 function computeTag({ replication, leader, hasQuorum, members, loadBalancer }: ShardReport): string {
-  const { cluster, lineage, ownership, handover, target, declined } = replication;
-  const state = [cluster, lineage, ownership, handover, target, declined];
+  const { cluster, lineage, ownership, handover, target, declined, isSuspended } = replication;
+  const state = [cluster, lineage, ownership, handover, target, declined, isSuspended];
   const parts = [...state, leader, hasQuorum, members, loadBalancer];
   return hash('sha1', JSON.stringify(parts));
 }

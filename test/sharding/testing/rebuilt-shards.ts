@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { freePortBase } from '../../../node/local/free-ports.ts';
 import { addressesFor, paxosctl, type Said, succeeded } from '../../testing/paxosctl.ts';
-import { RealCluster } from '../../testing/real-cluster.ts';
+import { type ClusterChoices, RealCluster } from '../../testing/real-cluster.ts';
 import { call, connectTo } from '../../testing/redis-contents.ts';
 import type { ReplyValue } from '../../testing/resp-connection.ts';
 import { scratchDirectory } from '../../testing/scratch-directory.ts';
@@ -23,11 +23,12 @@ export async function rebuiltAt(
   t: TestContext,
   portBase: number,
   args: readonly string[],
+  choices: ClusterChoices = {},
 ): Promise<{ site: Site; said: Said }> {
   const directory = scratchDirectory();
   const place = [args[0] === 'recover' ? '--into' : '--dir', path.join(directory, 'replica-0')];
   const said = succeeded(await paxosctl([...args, ...place, ...addressesFor(portBase, 1)]));
-  return { site: new Site(t, await RealCluster.start(t, 1, { directory, portBase })), said };
+  return { site: new Site(t, await RealCluster.start(t, 1, { ...choices, directory, portBase })), said };
 }
 
 export async function join(sites: readonly Site[], ...options: readonly string[]): Promise<Said> {

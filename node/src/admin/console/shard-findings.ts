@@ -1,6 +1,7 @@
 /** Findings about the other shards, about splits, and about the balance of the load. */
 import type { ReplicationStatus } from '../../../lib/admin-api/replication.ts';
 import { shardOf } from '../../../lib/admin-api/shards.ts';
+import { isFenced } from '../../../lib/sharding/displacement.ts';
 import { hotShards } from '../../../lib/sharding/hot-shard.ts';
 import { rangeText } from '../../../lib/sharding/ownership.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -31,7 +32,7 @@ export function shardFindings(view: ClusterView): Finding[] {
   const { replication } = leader?.status ?? here;
   const own = ownShard(view);
   if (replication === undefined || own === undefined) return [];
-  if (replication.ownership?.isFenced === true) return [fenced(own)];
+  if (isFenced(replication)) return [fenced(own)];
   if (replication.ownership?.needsJoin === true) return [notJoined(own)];
   return [
     // The other rules examine this replica's own shard in more detail.

@@ -16,7 +16,7 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Entry } from '../../paxos/entry.ts';
 import { historyProblem, isPermanent, shardedProblem, versionProblem } from '../../replication/problems.ts';
 import type { Receipt } from '../../replication/receipt.ts';
-import { revisionAfterReclaim } from '../../replication/revisions.ts';
+import { hasRevisionsAfter, revisionAfter, revisionAfterReclaim } from '../../replication/revisions.ts';
 import { afterRosterStep, refuseRosterStep } from '../../replication/roster.ts';
 import { afterRun, entriesOf, refuseRun, withTimeOfRun } from '../../replication/runs.ts';
 import { isShardStep, refuseShardStep } from '../../replication/sharding/shard-steps.ts';
@@ -110,6 +110,12 @@ export class StepApplier implements StepHandler {
     // The target may have issued revisions for the range, and then lost its `take` in a forced recovery.
     if (step.step === 'reclaim') {
       raiseRevision(store, revisionAfterReclaim(store.state.revision));
+      store.changes.advance(store.state.revision);
+    }
+    // The shard that has displaced this one has issued revisions for the range. Its clock may be ahead.
+    const isReinstated = step.step === 'join' && before.ownership?.isFenced === true;
+    if (isReinstated && hasRevisionsAfter(store.state.revision)) {
+      raiseRevision(store, revisionAfterReclaim(revisionAfter(store.state.revision, stampMs)));
       store.changes.advance(store.state.revision);
     }
     const after =

@@ -33,6 +33,7 @@ import {
   type RoleChange,
 } from '../replica-api.ts';
 import { enableObstacle } from '../sharding/enable-obstacle.ts';
+import type { ServingGate } from '../sharding/serving-gate.ts';
 import { shardNotices } from '../sharding/shard-notices.ts';
 import type { Clock } from '../time/clock.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
@@ -75,6 +76,7 @@ export interface ReplicationServiceOptions {
   readonly retention: Pick<LogRetention, 'hasStandby' | 'isHeldFor'>;
   readonly restartGuard: Pick<RestartGuard, 'awaited' | 'noteNews' | 'noteReplayed' | 'tick'>;
   readonly clock: Clock;
+  readonly servingGate?: Pick<ServingGate, 'refusal'>;
   readonly observe: Observer;
 }
 
@@ -132,7 +134,8 @@ export class ReplicationService implements ReplicationApi {
     });
     const { awaited } = this.#options.restartGuard;
     const hasTtls = applier.store.expiry.earliestDeadlineMs() !== undefined;
-    return { ...status, hasTtls, ...(awaited.length > 0 && { awaitedStandbys: awaited }) };
+    const suspension = this.#options.servingGate?.refusal && ({ isSuspended: true } as const);
+    return { ...status, hasTtls, ...suspension, ...(awaited.length > 0 && { awaitedStandbys: awaited }) };
   }
 
   noteReader(standby: string, replayed: Slot): void {

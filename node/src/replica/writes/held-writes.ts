@@ -1,4 +1,4 @@
-/** Keeps writes out of the log, in their order, while a restarted primary waits for news of its standbys. */
+/** Keeps writes out of the log, in their order, while a restarted replica awaits news of other clusters. */
 import { COST_BYTES } from '../../flow/limits.ts';
 import { encodedBytes } from '../../kv/wrappers/uploaded-request.ts';
 import { runsInEveryRole } from '../apply/batch-executor.ts';

@@ -26,6 +26,7 @@ import type { WaitingReads } from '../blocking/waiting-reads.ts';
 import type { ReadonlyLifecycle } from '../health/lifecycle.ts';
 import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
 import { Failure, type ReplySink } from '../replica-api.ts';
+import type { ServingGate } from '../sharding/serving-gate.ts';
 import type { Clock } from '../time/clock.ts';
 import type { Turn } from '../turn.ts';
 import { HeldWrites, type HeldWritesOptions } from './held-writes.ts';
@@ -48,6 +49,7 @@ export interface WriteAdmissionOptions {
   readonly lifecycle: ReadonlyLifecycle;
   readonly memoryPressure: MemoryPressure;
   readonly restartGuard: HeldWritesOptions['restartGuard'];
+  readonly servingGate: ServingGate;
   readonly queue: FairQueue;
   readonly wake: Turn['wake'];
 }
@@ -64,7 +66,12 @@ export class WriteAdmission {
     const { self, incarnation, clock, core, applier, versionUpgrade, queue, availability } = options;
     this.#options = options;
     this.arrivalClock = new ArrivalClock(clock);
-    const { restartGuard, pendingWrites } = options;
+    const { servingGate, pendingWrites } = options;
+    const restartGuard = {
+      get holdsWrites(): boolean {
+        return options.restartGuard.holdsWrites || servingGate.holdsRequests;
+      },
+    };
     this.heldWrites = new HeldWrites({ restartGuard, pendingWrites, write: this.#admit });
     this.versionGate = new VersionGate({
       version: () => core.configurations.version,
@@ -141,9 +148,10 @@ export class WriteAdmission {
   };
 
   #refusalOf(code: number, args: readonly string[]): ErrorReply | Failure | undefined {
-    const { lifecycle, core, applier, pendingWrites, memoryPressure } = this.#options;
+    const { lifecycle, core, applier, pendingWrites, memoryPressure, servingGate } = this.#options;
     if (lifecycle.isClosed) return new Failure('notDone', lifecycle.refusalReason);
     if (!applier.isPrimary) return this.#refuseForRole(code);
+    if (servingGate.refusal !== undefined && !runsInEveryRole(code)) return servingGate.refusal;
     const isCaughtUp = core.role === 'leader' && applier.applied === core.chosen;
     const isSizeCurrent = isCaughtUp && !pendingWrites.mayShrink;
     const refusal = growthRefusal(applier.store, isSizeCurrent, code, args);

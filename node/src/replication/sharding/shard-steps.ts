@@ -8,7 +8,6 @@
 import { isInProgress, type ShardStep } from '../../../lib/admin-api/replication.ts';
 import { withRanges } from '../../../lib/sharding/layout.ts';
 import { containsSlot, type Ownership, rangeText, type ShardStart } from '../../../lib/sharding/ownership.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { decodeReceipt } from '../receipt.ts';
 import type { ReplicationState } from '../state.ts';
 import type { LoggedStep } from '../step-command.ts';
@@ -39,6 +38,7 @@ const SHARD_STEPS: Readonly<Record<ShardStep['step'], true>> = {
   learn: true,
   join: true,
   sweep: true,
+  fenceShard: true,
 };
 
 export function isShardStep(step: LoggedStep): step is StepOf<ShardStep['step']> {
@@ -54,9 +54,10 @@ export function refuseShardStep(
   switch (step.step) {
     case 'open':
     case 'promote':
-      return NO_STANDBY;
     case 'fence':
-      return refuseFence(state, step, inputs);
+      return NO_STANDBY;
+    case 'fenceShard':
+      return refuseUnlessServing(state, (ownership) => refuseFence(ownership, step));
     case 'abort':
     case 'decline':
       return refuseStep(state, step, inputs);
@@ -100,12 +101,10 @@ function refuseUnlessServing(
   return refuseRole(state, 'primary') ?? (ownership.needsJoin ? NOT_JOINED : refuse(ownership));
 }
 
-/** Shard 0 is never displaced, and a `fence` that reaches it comes from the standby that it once had. */
-function refuseFence(state: ReplicationState, step: StepOf<'fence'>, inputs: StepInputs): string | undefined {
-  if (inputs.version < SINCE.shardFences || state.ownership?.shard === 0) return NO_STANDBY;
-  return refuseUnlessServing(state, () =>
-    step.lineage === state.lineage ? undefined : `this shard has joined the lineage ${state.lineage}`,
-  );
+/** Shard 0 is never displaced. A step that was prompted before the last fence must not undo `join`. */
+function refuseFence({ shard, fences = 0 }: Ownership, { number }: StepOf<'fenceShard'>): string | undefined {
+  if (shard === 0) return 'shard 0 cannot be fenced';
+  return number === fences + 1 ? undefined : `the next fence has the number ${fences + 1}, not ${number}`;
 }
 
 function refuseEnable({ ownership, handover }: ReplicationState): string | undefined {

@@ -31,7 +31,8 @@ export function afterShardStep(
     case 'enable': {
       const shards = [{ shard: 0, firstSlot: 0, endpoints: step.endpoints }];
       const ownership = { shard: 0, slots: ALL_SLOTS, shards, isSweeping: false, needsJoin: false };
-      return { ...state, ownership, peerEndpoints: [], problem: null };
+      const origin = version >= SINCE.shardFences && { origin: state.lineage };
+      return { ...state, ownership: { ...ownership, ...origin }, peerEndpoints: [], problem: null };
     }
     case 'disable':
       return { ...state, ownership: null };
@@ -50,8 +51,9 @@ export function afterShardStep(
       return learned(state, step.shards);
     case 'join':
       return joined(state, step, version);
+    case 'fenceShard':
+      return withOwnership(state, { needsJoin: true, isFenced: true, fences: step.number });
     case 'fence':
-      return withOwnership(state, { needsJoin: true, isFenced: true });
     case 'open':
     case 'promote':
     case 'take':

@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import type { Ownership } from '../../lib/sharding/ownership.ts';
+import { STANDBY_STATUS } from '../replica/testing/standby-status.ts';
+import { DisplacementGuard } from './displacement-guard.ts';
+
+const FIRST = { shard: 0, firstSlot: 0, endpoints: ['a', 'b', 'c'] };
+const SECOND = { shard: 1, firstSlot: 8_192, endpoints: ['d'] };
+
+function group(cluster: string, lineage: string, more: Partial<Ownership>): ReplicationStatus {
+  const whole = { shard: 0, slots: { first: 0, last: 16_383 }, shards: [FIRST], origin: 'original' };
+  const ownership = { ...whole, isSweeping: false, needsJoin: false, ...more };
+  return { ...STANDBY_STATUS, role: 'primary', handover: null, cluster, lineage, ownership };
+}
+
+const LOWER = { slots: { first: 0, last: 8_191 }, shards: [FIRST, SECOND] };
+const UPPER = { ...LOWER, shard: 1, slots: { first: 8_192, last: 16_383 } };
+const OWN = group('own', 'original', UPPER);
+const REAL = group('real', 'original', LOWER);
+const COPY = group('copy', 'copy', {});
+
+/** `review` takes the groups by their addresses. The poller has last seen the one at `a`. */
+function guarded() {
+  const seen = { gate: '', steps: [] as string[], notices: [] as string[] };
+  const world = { nowMs: 0, linearizable: undefined as ReplicationStatus | Error | undefined };
+  let groups: Readonly<Record<string, ReplicationStatus>> = {};
+  const sight = (address: string) => {
+    const replication = groups[address];
+    return replication === undefined ? [] : [{ address, replication, hasQuorum: true }];
+  };
+  const guard = new DisplacementGuard({
+    reader: {
+      survey: (addresses, done) => done(addresses.flatMap(sight)),
+      read: (address, done) => done(world.linearizable ?? groups[address] ?? new Error('down')),
+    },
+    replication: { submit: (_cluster, { step }) => void seen.steps.push(step) },
+    gate: { set: (state) => void (seen.gate = state) },
+    nowMs: () => world.nowMs,
+    changed: () => undefined,
+    observe: (event) => void seen.notices.push(event.kind === 'notice' ? event.text : ''),
+  });
+  const review = (running: typeof groups): string => {
+    groups = running;
+    world.nowMs += 1_000;
+    const lower = [{ shard: 0, addresses: FIRST.endpoints, sighting: sight('a')[0], isSilent: false }];
+    guard.review(OWN, lower);
+    guard.review(OWN, lower);
+    return [seen.gate, ...seen.steps.splice(0)].join();
+  };
+  return { review, world, notices: seen.notices };
+}
+
+test('clients wait until a lower shard has confirmed this one, but not for long', () => {
+  assert.equal(guarded().review({ a: REAL }), 'open');
+  const { review } = guarded();
+  assert.deepEqual([review({}), review({}), review({})], ['checking', 'checking', 'open']);
+});
+
+test('a copy at most addresses of a shard fences, even if a replica of the original has survived', () => {
+  assert.equal(guarded().review({ a: COPY, b: COPY, c: REAL }), 'suspended,fenceShard');
+});
+
+test('a drill at one address suspends this shard only until the real one responds', () => {
+  for (const drill of [COPY, group('recovered', 'original', {})]) {
+    const { review } = guarded();
+    assert.equal(review({ a: drill, b: REAL }), 'open');
+    assert.equal(review({ a: drill }), 'suspended');
+    assert.equal(review({}), 'suspended');
+    assert.equal(review({ a: drill, c: REAL }), 'open');
+  }
+});
+
+test('an unrelated cluster or a copy that has not joined displaces nothing', () => {
+  for (const other of [group('x', 'x', { origin: 'x' }), group('copy', 'original', { needsJoin: true })])
+    assert.equal(guarded().review({ a: other, b: other, c: other }), 'open');
+});
+
+test('a report from before the split proves nothing', () => {
+  const { review, world } = guarded();
+  const lagging = group('real', 'original', {});
+  world.linearizable = REAL;
+  assert.equal(review({ a: lagging, b: lagging, d: OWN }), 'open');
+});
+
+test('the map of a lower shard leads to the group that has taken the range in a later split', () => {
+  const shards = [FIRST, { ...SECOND, endpoints: ['e'] }];
+  const first = group('first', 'original', { ...LOWER, shards });
+  const heir = group('heir', 'original', { ...UPPER, shards });
+  assert.equal(guarded().review({ a: first, b: first, e: heir }), 'suspended,fenceShard');
+  assert.equal(guarded().review({ a: first, b: first, e: OWN }), 'open');
+});
+
+test('a conflict that cannot be confirmed is logged once, with the cause', () => {
+  const { review, world, notices } = guarded();
+  world.linearizable = new Error('no quorum');
+  for (let round = 0; round < 3; round += 1) assert.equal(review({ a: COPY, b: COPY }), 'open');
+  assert.equal(notices.length, 1);
+  assert.match(notices[0] ?? '', /cannot confirm .*a: no quorum/);
+});
