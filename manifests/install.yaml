@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: dc7d87f308cf6b1efe24139d04ab8e7ba5eec317750bb25c6c10034c6f4e0021
+# sha256 of the chart's files: fda1f72899b5ed5fb58db43e333fe1b5cbb7a9321234b5ca02c57538449175f4
 ---
 apiVersion: v1
 kind: Namespace
@@ -3587,7 +3587,7 @@ spec:
                           format: date-time
                           maxLength: 40
                         clock:
-                          description: The clock by which time is meant. It is needed only if the cluster's clock differed from the archiver's then. Use archiver for a time from a wall clock, and cluster for one from status.backup.
+                          description: The clock by which time is meant, and by which shards are restored to the same moment. It is needed only if the cluster's clock differed from the archiver's then. Use archiver for a time from a wall clock, and cluster for one from status.backup.
                           type: string
                           enum:
                             - archiver
@@ -3609,8 +3609,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: '!has(self.time) || !has(self.backup)'
                           message: 'must not have both time and backup: remove one'
-                        - rule: has(self.time) || !has(self.clock)
-                          message: must not have clock without time
                 standby:
                   description: Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role.
                   type: object

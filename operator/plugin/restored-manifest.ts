@@ -21,7 +21,7 @@ export interface RestoreRequest {
   readonly shards?: number | undefined;
   readonly fromFile: boolean;
   readonly time: string | undefined;
-  /** The clock by which `time` is meant. */
+  /** The clock by which `time` is meant, and shards are aligned. */
   readonly clock?: string | undefined;
   /** The name of a backup in the archive. */
   readonly backup: string | undefined;
@@ -97,9 +97,10 @@ function recoveryOf(
       'add --file with a backup',
     );
   const clusterId = otherId ?? origin?.status?.clusterId;
-  if (clock !== undefined && (time === undefined || !RESTORE_CLOCKS.some((each) => each === clock)))
-    throw new InvalidInput('--clock', clock, 'must be archiver or cluster, and needs --time');
-  if (time === undefined) return { source, clusterId, backup };
+  if (clock !== undefined && !RESTORE_CLOCKS.some((each) => each === clock))
+    throw new InvalidInput('--clock', clock, 'must be archiver or cluster');
+  const recovery = { source, clusterId, ...(clock !== undefined && { clock }) };
+  if (time === undefined) return { ...recovery, backup };
   // Date silently converts February 30 to a day in March.
   if (
     Number(TIME.exec(time)?.[1]) !== new Date(time.slice(0, 10)).getUTCDate() ||
@@ -117,5 +118,5 @@ function recoveryOf(
   const isComparable = otherId === undefined && gaps === 0 && clock !== 'archiver';
   if (isComparable && from !== undefined && Date.parse(time) < Date.parse(from))
     throw new InvalidInput('--time', time, `must not be before ${from}, where the archive begins`);
-  return { source, clusterId, time, ...(clock !== undefined && { clock }) };
+  return { ...recovery, time };
 }

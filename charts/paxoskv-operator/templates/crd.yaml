@@ -3520,7 +3520,7 @@ spec:
                           format: date-time
                           maxLength: 40
                         clock:
-                          description: The clock by which time is meant. It is needed only if the cluster's clock differed from the archiver's then. Use archiver for a time from a wall clock, and cluster for one from status.backup.
+                          description: The clock by which time is meant, and by which shards are restored to the same moment. It is needed only if the cluster's clock differed from the archiver's then. Use archiver for a time from a wall clock, and cluster for one from status.backup.
                           type: string
                           enum:
                             - archiver
@@ -3542,8 +3542,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: '!has(self.time) || !has(self.backup)'
                           message: 'must not have both time and backup: remove one'
-                        - rule: has(self.time) || !has(self.clock)
-                          message: must not have clock without time
                 standby:
                   description: Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role.
                   type: object

@@ -12,7 +12,7 @@ export const TARGET_OPTIONS: readonly OptionSpec[] = [
   {
     name: 'clock',
     value: 'NAME',
-    help: 'clock of --time: archiver (a wall clock) or cluster; needed only if they differed',
+    help: 'clock to go by: archiver (a wall clock) or cluster; needed only if they differed',
   },
   { name: 'backup', value: 'NAME', help: 'restore this backup of the archive, without the log' },
   { name: 'cluster', value: 'ID', help: 'cluster to restore, if the archive contains several' },
@@ -20,7 +20,7 @@ export const TARGET_OPTIONS: readonly OptionSpec[] = [
 
 export interface RestoreTarget {
   readonly timeMs?: number | undefined;
-  /** The clock by which `timeMs` is meant. If it is undefined, both must agree. */
+  /** The clock by which `timeMs` is meant, and shards are aligned. If it is undefined, both must agree. */
   readonly clock?: RestoreClock | undefined;
   readonly backup?: string | undefined;
   /** A prefix of the cluster ID. */
@@ -33,9 +33,9 @@ const RFC_3339 = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d
 export function targetOf(line: CommandLine): RestoreTarget {
   const [time, backup, cluster] = [line.text('time'), line.text('backup'), line.text('cluster')];
   const clock = RESTORE_CLOCKS.find((each) => each === line.text('clock'));
-  if (line.has('clock') && (clock === undefined || time === undefined))
-    throw new InvalidInput('--clock', line.text('clock'), 'must be archiver or cluster, and needs --time');
-  if (time === undefined) return { backup, cluster };
+  if (line.has('clock') && clock === undefined)
+    throw new InvalidInput('--clock', line.text('clock'), 'must be archiver or cluster');
+  if (time === undefined) return { clock, backup, cluster };
   if (backup !== undefined) throw new InvalidInput('--backup', backup, 'must not be given with --time');
   const [, day] = RFC_3339.exec(time) ?? [];
   const timeMs = Date.parse(time);

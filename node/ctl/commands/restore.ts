@@ -130,7 +130,7 @@ export const RESTORE: Command = {
     );
     for (const paragraph of [...restoreNotes(state.applier.replication), ...(omissions?.report ?? [])])
       output.note(paragraph);
-    if (shard !== undefined) output.note(shardRestoreNotes(shard, whole).join('\n'));
+    if (shard !== undefined) output.note(shardRestoreNotes(shard, whole, line.text('clock')).join('\n'));
     return EXIT.ok;
   },
 };
@@ -154,14 +154,17 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
   const shard = chosenShard(line) ?? 0;
   const isWhole = line.has('shard') && !line.has('alone');
   const given = targetOf(line);
-  // The other shards get the log time that the restore of shard 0 has printed.
-  const target: RestoreTarget = isWhole && shard > 0 ? { ...given, clock: given.clock ?? 'cluster' } : given;
+  // The other shards get the log time that the restore of shard 0 has printed. That restore has already
+  // refused to align the shards by the archivers' clocks, unless the person chose them.
+  const followsFirst = isWhole && shard > 0 && given.clock === undefined && given.timeMs !== undefined;
+  const target: RestoreTarget = followsFirst ? { ...given, clock: 'cluster' } : given;
+  const alignment = followsFirst ? 'archiver' : given.clock;
   const warn = (message: string): void => output.warn(message);
   return async () => {
     const { stateAt } = await import('../archive/point-in-time.ts');
     const { loneSource, requireAllShards, shardSources } =
       await import('../archive/shards/archived-shards.ts');
-    const sources = isWhole ? await shardSources(destination, target, warn) : undefined;
+    const sources = isWhole ? await shardSources(destination, target, warn, alignment) : undefined;
     const source =
       sources === undefined ? await loneSource(destination, shard, target, warn) : sources[shard];
     if (source === undefined)

@@ -40,8 +40,17 @@ export function requireChosenShard(state: ShardState | undefined, chosen: number
 }
 
 /** `whole` is undefined unless all shards come from one time of an archive. */
-export function shardRestoreNotes(shard: number, whole: RestoredShards | undefined): string[] {
+export function shardRestoreNotes(
+  shard: number,
+  whole: RestoredShards | undefined,
+  clock: string | undefined,
+): string[] {
   const join = `Shard ${shard} serves database 0 only after paxosctl shards join, which needs all shards to be running.`;
   if (whole === undefined) return [join];
-  return [join, `${restoredShardsText(whole)} Each shard must be restored with this --time.`];
+  // The printed time is a log time, even if the given one was not.
+  const option = clock === 'cluster' ? ', and with --clock cluster' : ', and without --clock';
+  return [
+    join,
+    `${restoredShardsText(whole)} The other shards must be restored with this --time${clock === undefined ? '' : option}.`,
+  ];
 }

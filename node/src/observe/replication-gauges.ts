@@ -1,11 +1,7 @@
 /** Gauges for the role of the cluster, for how well a standby follows its primary, and for shards. */
 import { Gauge, type Registry } from 'prom-client';
-import {
-  CLUSTER_ROLES,
-  isInProgress,
-  PROBLEM_CAUSES,
-  type ReplicationStatus,
-} from '../../lib/admin-api/replication.ts';
+import { handoverAgeMsOf } from '../../lib/admin-api/handover-age.ts';
+import { CLUSTER_ROLES, PROBLEM_CAUSES, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { rangeText, slotCount, type SlotRange } from '../../lib/sharding/ownership.ts';
 
 type NumberOf = (status: ReplicationStatus) => number | undefined;
@@ -89,8 +85,8 @@ function givenSlots({ handover, target }: ReplicationStatus): SlotRange | undefi
   return target === null && handover?.phase === 'given' ? handover.split?.slots : undefined;
 }
 
-function handoverSeconds({ handover, timeMs }: ReplicationStatus): number {
-  return isInProgress(handover) ? Math.max(0, timeMs - handover.openedAtMs) / 1_000 : 0;
+function handoverSeconds(status: ReplicationStatus): number {
+  return handoverAgeMsOf(status) / 1_000;
 }
 
 export class ReplicationGauges {

@@ -51,7 +51,7 @@ export const RESTORE: Command = {
     {
       name: 'clock',
       value: 'NAME',
-      help: 'clock of --time: archiver (a wall clock) or cluster; needed only if they differed',
+      help: 'clock to go by: archiver (a wall clock) or cluster; needed only if they differed',
     },
     { name: 'backup', value: 'NAME', help: 'restore this backup from the archive, without later writes' },
     {

@@ -78,7 +78,11 @@ for (const victim of [0, 1]) {
         ),
       );
     };
-    assert.deepEqual(await valuesAt({}), ['mistake', 'mistake']);
+    await assert.rejects(valuesAt({}), /cannot be restored to one moment/);
+    assert.deepEqual(await valuesAt({ clock: 'archiver' }), ['mistake', 'mistake']);
+    // By the log times alone, the shard that jumped ahead had not yet received these writes.
+    const byLogTime = await valuesAt({ clock: 'cluster' });
+    assert.deepEqual([byLogTime[victim], byLogTime[1 - victim]], [null, 'mistake']);
     assert.deepEqual(await valuesAt({ timeMs, clock: 'archiver' }), ['wanted', 'wanted']);
   });
 }

@@ -1,4 +1,6 @@
 /** Finds the archives of all shards of a cluster, for one point in time. */
+import type { RestoreClock } from '../../../lib/admin-api/archive-status.ts';
+import { refused } from '../../../lib/cli/failure.ts';
 import { rangeText } from '../../../lib/sharding/ownership.ts';
 import { givenSplit, type ShardState } from '../../cluster/cluster-shards.ts';
 import { timeText } from '../catalog.ts';
@@ -7,7 +9,13 @@ import type { Destination } from '../destination.ts';
 import { listArchives, type ListedArchive } from '../listed-archives.ts';
 import { archiveFor, requireWholeLog, startsFor } from '../point-in-time.ts';
 import type { RestoreTarget } from '../restore-target.ts';
-import { archivesAt, currentArchives, missingFromArchive, type ShardArchive } from './common-time.ts';
+import {
+  archivesAt,
+  currentArchives,
+  missingFromArchive,
+  reachMs,
+  type ShardArchive,
+} from './common-time.ts';
 import { type ClockedArchive, endInTimeOf, shiftedTimes } from './shard-clocks.ts';
 import { shardFolder, shardsAt } from './shard-folder.ts';
 
@@ -19,12 +27,14 @@ export interface ShardSource {
 
 /**
  * Returns a source for each shard, by number. A cluster without shards has one. The cluster and the backup of
- * `target` are those of shard 0. Throws `CommandFailure`.
+ * `target` are those of shard 0. `alignment` is the clock that finds the same moment in all shards. If it is
+ * undefined, both clocks must agree. Throws `CommandFailure`.
  */
 export async function shardSources(
   destination: Destination,
   target: RestoreTarget,
   warn: Warn,
+  alignment: RestoreClock | undefined = target.clock,
 ): Promise<ShardSource[]> {
   const folders = await shardsAt(destination);
   const chosen = folders.length === 0 ? undefined : await archiveFor(destination, target, warn);
@@ -37,8 +47,15 @@ export async function shardSources(
       if (other?.record.lineage === first.record.lineage) others.push(other);
     }
   }
-  const timeMs = chosen?.target.timeMs ?? (await defaultTimeMs(first, others, target, warn));
-  const shifted = await shiftedTimes(first, others, timeMs);
+  const timeMs =
+    chosen?.target.timeMs ?? (await defaultTimeMs(first, others, { ...target, clock: alignment }, warn));
+  const shifted = await shiftedTimes(first, alignment === 'cluster' ? [] : others, timeMs);
+  const [disputed] = shifted;
+  if (disputed !== undefined && alignment === undefined)
+    throw refused(
+      `the shards cannot be restored to one moment, because by the archivers' clocks, the clock of shard ${disputed[0].record.shard} differed from that of shard 0 by ${Math.round(Math.abs(disputed[1] - timeMs) / 1_000)} s`,
+      "add --clock archiver if the machines of a shard had a wrong time, or --clock cluster if an archiver's machine had. On Kubernetes, set spec.bootstrap.recovery.clock",
+    );
   const timeIn = (archive: ShardArchive): number => shifted.get(archive) ?? timeMs;
   return archivesAt(first, others, timeMs, timeIn).map((archive, shard) => {
     if (shifted.has(archive))
@@ -98,7 +115,11 @@ async function defaultTimeMs(
   if (target.backup !== undefined) return Date.parse(startsFor(first.catalog, target)[0]?.time ?? '');
   const current = currentArchives(first, others);
   for (const { catalog } of current) requireWholeLog(catalog);
-  const ends = await Promise.all(current.map((archive) => endInTimeOf(first, archive)));
+  const ends = await Promise.all(
+    current.map(async (archive) =>
+      target.clock === 'cluster' ? reachMs(archive) : await endInTimeOf(first, archive),
+    ),
+  );
   const timeMs = Math.min(...ends);
   if (ends.some((endMs) => endMs > timeMs + USUAL_LAG_MS))
     warn(

@@ -78,9 +78,9 @@ function restoreAt(
   time: string | undefined,
 ): Pick<PaxosClusterSpec, 'bootstrap'> {
   if (bootstrap === undefined || time === undefined) return {};
-  // Shard 0 reports its log time, which is what the restore of another shard expects.
-  const { backup: _, clock: __, ...recovery } = bootstrap.recovery;
-  return { bootstrap: { recovery: { ...recovery, time } } };
+  // Shard 0 reports its log time, which must not be read as that of an archiver.
+  const { backup: _, clock, ...recovery } = bootstrap.recovery;
+  return { bootstrap: { recovery: { ...recovery, time, ...(clock === 'cluster' && { clock }) } } };
 }
 
 /** A rule that keeps the cluster's replicas apart must keep the replicas of each shard apart. */

@@ -94,7 +94,7 @@ export const BOOTSTRAP = record(
           ),
           clock: optional(
             choice(
-              "The clock by which time is meant. It is needed only if the cluster's clock differed from the archiver's then. Use archiver for a time from a wall clock, and cluster for one from status.backup.",
+              "The clock by which time is meant, and by which shards are restored to the same moment. It is needed only if the cluster's clock differed from the archiver's then. Use archiver for a time from a wall clock, and cluster for one from status.backup.",
               ['archiver', 'cluster'],
             ),
           ),
@@ -118,11 +118,6 @@ export const BOOTSTRAP = record(
               cel: '!has(self.time) || !has(self.backup)',
               holds: (target) => target.time === undefined || target.backup === undefined,
               must: 'must not have both time and backup: remove one',
-            },
-            {
-              cel: 'has(self.time) || !has(self.clock)',
-              holds: (target) => target.time !== undefined || target.clock === undefined,
-              must: 'must not have clock without time',
             },
           ],
         },
