@@ -346,7 +346,7 @@ const SLIPS: readonly Mutant[] = [
   {
     name: 'drill counts although the real shard responds',
     file: SEARCH,
-    replace: 'majority.length > 0 ? majority : sightings;',
+    replace: 'majority.length > 0 ? majority : withoutLeftovers(sightings);',
     by: 'sightings.slice(0, 1);',
     why: 'a restore drill stops a healthy shard',
   },

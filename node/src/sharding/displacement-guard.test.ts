@@ -18,20 +18,22 @@ const LOWER = { slots: { first: 0, last: 8_191 }, shards: [FIRST, SECOND] };
 const UPPER = { ...LOWER, shard: 1, slots: { first: 8_192, last: 16_383 } };
 const OWN = group('own', 'original', UPPER);
 const REAL = group('real', 'original', LOWER);
+/** A replica of the original that has no quorum. */
+const LEFTOVER = { ...REAL };
 const COPY = group('copy', 'copy', {});
 
 /** `review` takes the groups by their addresses. The poller has last seen the one at `a`. */
 function guarded() {
   const seen = { gate: '', steps: [] as string[], notices: [] as string[] };
-  const world = { nowMs: 0, linearizable: undefined as ReplicationStatus | Error | undefined };
+  const world = { nowMs: 0, isHung: false, linearizable: undefined as ReplicationStatus | Error | undefined };
   let groups: Readonly<Record<string, ReplicationStatus>> = {};
   const sight = (address: string) => {
     const replication = groups[address];
-    return replication === undefined ? [] : [{ address, replication, hasQuorum: true }];
+    return replication === undefined ? [] : [{ address, replication, hasQuorum: replication !== LEFTOVER }];
   };
   const guard = new DisplacementGuard({
     reader: {
-      survey: (addresses, done) => done(addresses.flatMap(sight)),
+      survey: (addresses, done) => (world.isHung ? undefined : done(addresses.flatMap(sight))),
       read: (address, done) => done(world.linearizable ?? groups[address] ?? new Error('down')),
     },
     replication: { submit: (_cluster, { step }) => void seen.steps.push(step) },
@@ -53,8 +55,21 @@ function guarded() {
 
 test('clients wait until a lower shard has confirmed this one, but not for long', () => {
   assert.equal(guarded().review({ a: REAL }), 'open');
-  const { review } = guarded();
+  const { review, world } = guarded();
+  world.isHung = true;
   assert.deepEqual([review({}), review({}), review({})], ['checking', 'checking', 'open']);
+});
+
+test('the first check does not wait for a poller whose first address is silent', () => {
+  assert.equal(guarded().review({ b: REAL, c: REAL }), 'open');
+  assert.equal(guarded().review({ b: COPY, c: COPY }), 'suspended,fenceShard');
+});
+
+test('a leftover replica without a quorum does not vouch against a group that has one', () => {
+  assert.equal(guarded().review({ a: LEFTOVER, b: COPY }), 'suspended');
+  assert.equal(guarded().review({ a: LEFTOVER, b: COPY, c: COPY }), 'suspended,fenceShard');
+  assert.equal(guarded().review({ a: LEFTOVER, b: LEFTOVER, c: COPY }), 'open');
+  assert.equal(guarded().review({ a: LEFTOVER }), 'open');
 });
 
 test('a copy at most addresses of a shard fences, even if a replica of the original has survived', () => {

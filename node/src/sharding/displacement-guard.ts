@@ -84,12 +84,14 @@ export class DisplacementGuard {
 
   /** Begins a search if one is due. Returns whether the lower shard has been checked at least once. */
   #examine(own: ServingShard, { shard, addresses, sighting, isSilent }: LowerShard): boolean {
-    if (sighting === undefined) return isSilent;
     const inquiry = this.#inquiries.get(shard) ?? { isRunning: false };
-    if (inquiry.rival === undefined && vouchesFor(sighting.replication, own)) return true;
+    // The first search does not wait for the poller, which tries one address at a time.
+    if (sighting === undefined && (isSilent || inquiry.last !== undefined)) return true;
+    if (inquiry.rival === undefined && sighting?.hasQuorum === true && vouchesFor(sighting.replication, own))
+      return true;
     this.#inquiries.set(shard, inquiry);
     const { reader, nowMs, changed } = this.#options;
-    const { cluster, lineage, ownership } = sighting.replication;
+    const { cluster, lineage, ownership } = sighting?.replication ?? {};
     const prompt = JSON.stringify([cluster, lineage, ownership]);
     const { last, isRunning } = inquiry;
     if (!isRunning && (last?.prompt !== prompt || nowMs() - last.atMs >= SEARCH_INTERVAL_MS)) {
@@ -98,7 +100,9 @@ export class DisplacementGuard {
         inquiry.isRunning = false;
         inquiry.last = { prompt, atMs: nowMs() };
         if (this.#inquiries.get(shard) !== inquiry) return;
-        this.#conclude(own, shard, inquiry, verdict);
+        // The poller reports a shard that does not respond at all.
+        if (sighting !== undefined || verdict.kind !== 'unknown')
+          this.#conclude(own, shard, inquiry, verdict);
         changed();
       });
     }

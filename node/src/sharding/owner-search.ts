@@ -15,7 +15,7 @@ export interface Sighting {
 }
 
 export interface ShardReader {
-  /** Asks all addresses at once. `done` gets the responses, and is always called. */
+  /** Asks all addresses at once. `done` is always called, with all responses or with those of a majority. */
   survey(addresses: readonly string[], done: (sightings: readonly Sighting[]) => void): void;
   /** Reads a status linearizably. `done` is always called. */
   read(address: string, done: (status: ReplicationStatus | Error) => void): void;
@@ -65,11 +65,8 @@ export function searchOwner(
 ): void {
   reader.survey(addresses, (all) => {
     const sightings = all.filter(({ replication }) => mayBeCopyOf(replication, own));
-    // Such a group leaves no room for a quorum of the shard that used to run there.
-    const majority = sightings.filter(
-      (one) => 2 * sightings.filter((other) => isSameGroup(one, other)).length > addresses.length,
-    );
-    const candidates = majority.length > 0 ? majority : sightings;
+    const majority = majorityAmong(sightings, addresses.length);
+    const candidates = majority.length > 0 ? majority : withoutLeftovers(sightings);
     if (candidates.some(({ replication }) => vouchesFor(replication, own))) return done(CONFIRMED);
     const siblings = candidates.filter(({ replication }) => replication.lineage === own.lineage);
     const start = preferQuorum(siblings) ?? preferQuorum(candidates);
@@ -126,8 +123,19 @@ function addressesText(known: KnownShard | undefined): string {
   return String(known?.endpoints.map(addressOf).toSorted());
 }
 
-function isSameGroup(one: Sighting, other: Sighting): boolean {
-  return one.replication.cluster === other.replication.cluster;
+/**
+ * Returns the sightings of the group that runs at most of the addresses, if there is one. It leaves no room
+ * for a quorum of any other.
+ */
+export function majorityAmong(sightings: readonly Sighting[], addresses: number): Sighting[] {
+  const groups = Map.groupBy(sightings, ({ replication }) => replication.cluster);
+  return groups.values().find((group) => 2 * group.length > addresses) ?? [];
+}
+
+/** A replica without a quorum may be left over from a shard that has since been restored. */
+function withoutLeftovers(sightings: readonly Sighting[]): readonly Sighting[] {
+  const current = sightings.filter(({ hasQuorum }) => hasQuorum);
+  return current.length > 0 ? current : sightings;
 }
 
 function preferQuorum(sightings: readonly Sighting[]): Sighting | undefined {
