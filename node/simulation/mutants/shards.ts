@@ -157,8 +157,8 @@ const SPLITS: readonly Mutant[] = [
   {
     name: 'give ignores the clocks',
     file: 'src/replication-plan/readiness.ts',
-    replace: '  const differenceMs =',
-    by: '  if (following.verifiedSlot === following.slot) return undefined;\n  const differenceMs =',
+    replace: 'return peer.status.timeMs - primary.timeMs + doubtMs > CLOCK_DIFFERENCE_MS_MAX;',
+    by: 'return false;',
     why: 'a target whose clock is ahead ends locks early',
   },
 ];
@@ -304,6 +304,11 @@ const RECOVERY: readonly Mutant[] = [
     replace: "refuseEarly(stampMs, 'give', givenAt.stampMs)",
     by: 'undefined',
     why: 'a restore finds two owners of the range',
+    // The target's leader advances to the time of `give`, so hardly any `take` is too early.
+    seenBy: {
+      file: 'src/replica/sharding/split.test.ts',
+      name: 'take and drop wait for the log time of the preceding step',
+    },
   },
   {
     name: 'drop is earlier than take',

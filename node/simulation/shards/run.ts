@@ -5,6 +5,7 @@
 import { containsSlot } from '../../lib/sharding/ownership.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { AdminLink } from '../groups/admin-link.ts';
+import { haveClockAccident } from '../groups/clock-accident.ts';
 import { Faults } from '../groups/faults.ts';
 import type { Group } from '../groups/group.ts';
 import { eventually, runInWorld } from '../groups/world.ts';
@@ -23,6 +24,8 @@ import { drawShardRunOptions, type ShardWorld } from './world.ts';
 
 /** The faults end earlier if all splits have finished. */
 const FAULTS_MS_MAX = 300;
+/** In this fraction of the runs with the theme `splits`, a clock accident is the only fault. */
+const CLOCK_ACCIDENT_SHARE = 0.25;
 /** Late messages and clients get this much time after the last split. */
 const AFTERMATH_MS = 30;
 /** In this fraction of the runs, the operator joins a shard without the others. */
@@ -35,7 +38,10 @@ export function runShardsSeed(seed: number, readable?: (line: string) => void): 
     if (random.fork('has slip').chance(SLIP_SHARE)) return new SlipRun(random, world).run();
     const run = new ShardsRun(random, world);
     run.prepare();
-    run.injectFaults();
+    const hasAccident =
+      world.options.theme === 'splits' && random.fork('accident').chance(CLOCK_ACCIDENT_SHARE);
+    if (hasAccident) run.injectClockAccident();
+    else run.injectFaults();
     run.recover();
     run.checkOutcome();
   });
@@ -98,6 +104,18 @@ class ShardsRun {
     while (time.now < endMs && !this.#driver.isDone) time.runUntil(time.now + AFTERMATH_MS);
     this.#disaster?.strike();
     time.runUntil(time.now + AFTERMATH_MS);
+  }
+
+  /** The source's log time jumps ahead after its first target was seeded, which then stays far behind. */
+  injectClockAccident(): void {
+    const world = this.#world;
+    const shards = this.#shards;
+    world.isCalm = true;
+    world.clocks.synchronize();
+    shards.onChange = (group) => this.#disturb(group);
+    this.#driver.start();
+    eventually(world, () => (shards.all.length > 1 ? undefined : shards.stuck('no target is seeded')));
+    haveClockAccident(world, shards.all[0] as Group);
   }
 
   /** Once the faults have ended, all splits must finish. */
