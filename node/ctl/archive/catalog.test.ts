@@ -57,7 +57,7 @@ test('the windows have just the moments to which a backup and every slot behind 
 test('retention keeps the newest backups, every moment since, and those of the last days', () => {
   fc.assert(
     fc.property(catalogs, fc.integer({ min: 1, max: 4 }), fc.nat(10), (catalog, backups, days) => {
-      const old = expired(catalog, { backups, days });
+      const old = expired(catalog, { backups, days }, Infinity);
       const kept = {
         backups: catalog.backups.filter((each) => !old.backups.includes(each)),
         log: catalog.log.filter((each) => !old.log.includes(each)),
@@ -71,4 +71,12 @@ test('retention keeps the newest backups, every moment since, and those of the l
     }),
     { numRuns: 300 },
   );
+});
+
+test('a cluster whose clock has jumped ahead does not expire the backups of the last days', () => {
+  const backups = [1, 5, 9, 400].map(backupAt);
+  const removed = (days: number): string[] =>
+    expired({ backups, log: [] }, { backups: 1, days }, 10 * DAY_MS).backups.map(({ name }) => name);
+  assert.deepEqual(removed(3), ['1']);
+  assert.deepEqual(removed(0), ['1', '5', '9']);
 });

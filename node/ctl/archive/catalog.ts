@@ -100,11 +100,12 @@ export function backupsFor({ backups, log }: Catalog, timeMs: number): ArchivedB
 }
 
 /**
- * The files that the retention policy no longer needs. Days are counted back from the newest backup, so a
- * wrong clock on the archiver cannot cause deletions.
+ * The files that the retention policy no longer needs. Days are counted back from the newest backup, or from
+ * `nowMs` if that is earlier, so a wrong clock of either the archiver or the cluster cannot cause deletions.
  */
-export function expired({ backups, log }: Catalog, retention: Retention): Catalog {
-  const sinceMs = Date.parse(backups.at(-1)?.time ?? '') - retention.days * DAY_MS;
+export function expired({ backups, log }: Catalog, retention: Retention, nowMs: number): Catalog {
+  const newestMs = Date.parse(backups.at(-1)?.time ?? '');
+  const sinceMs = retention.days === 0 ? newestMs : Math.min(newestMs, nowMs) - retention.days * DAY_MS;
   const oldestByDays = backups.findLastIndex(({ time }) => Date.parse(time) <= sinceMs);
   const count = Math.max(0, Math.min(backups.length - retention.backups, oldestByDays));
   const slot = backups[count]?.slot ?? 0;

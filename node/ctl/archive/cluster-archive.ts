@@ -163,7 +163,7 @@ export class ClusterArchive {
    */
   async prune(retention: Retention): Promise<Catalog> {
     const catalog = await this.list();
-    const old = expired(catalog, retention);
+    const old = expired(catalog, retention, Date.now());
     for (const { name } of old.backups) await this.removeBackup(name);
     await Array.fromAsync(inOrder(old.log, (span) => this.removeLog(span)));
     // Backups that were never published. Another archiver may still be verifying a newer one.
