@@ -132,7 +132,7 @@ describe('a join without the other shards', { concurrency: 3 }, () => {
     await first.kill(...others);
     const { ownership } = await second.until('it is suspended', isFenced);
     assert.equal(ownership?.needsJoin, false);
-    first.restart(others[0] ?? 0);
+    for (const index of others) first.restart(index);
     await untilServed(t, second);
     assert.equal((await second.replication()).ownership?.fences, undefined);
   });

@@ -25,7 +25,7 @@ const COPY = group('copy', 'copy', {});
 /** `review` takes the groups by their addresses. The poller has last seen the one at `a`. */
 function guarded() {
   const seen = { gate: '', steps: [] as string[], notices: [] as string[] };
-  const world = { nowMs: 0, isHung: false, linearizable: undefined as ReplicationStatus | Error | undefined };
+  const world = { nowMs: 0, isSlow: false, linearizable: undefined as ReplicationStatus | Error | undefined };
   let groups: Readonly<Record<string, ReplicationStatus>> = {};
   const sight = (address: string) => {
     const replication = groups[address];
@@ -33,7 +33,7 @@ function guarded() {
   };
   const guard = new DisplacementGuard({
     reader: {
-      survey: (addresses, done) => (world.isHung ? undefined : done(addresses.flatMap(sight))),
+      survey: (addresses, done) => (world.isSlow ? undefined : done(addresses.flatMap(sight))),
       read: (address, done) => done(world.linearizable ?? groups[address] ?? new Error('down')),
     },
     replication: { submit: (_cluster, { step }) => void seen.steps.push(step) },
@@ -53,11 +53,12 @@ function guarded() {
   return { review, world, notices: seen.notices };
 }
 
-test('clients wait until a lower shard has confirmed this one, but not for long', () => {
+test('clients wait until a lower shard has confirmed this one, or has failed to respond', () => {
   assert.equal(guarded().review({ a: REAL }), 'open');
+  assert.equal(guarded().review({}), 'open');
   const { review, world } = guarded();
-  world.isHung = true;
-  assert.deepEqual([review({}), review({}), review({})], ['checking', 'checking', 'open']);
+  world.isSlow = true;
+  for (let second = 0; second < 5; second += 1) assert.equal(review({ a: COPY, b: COPY }), 'checking');
 });
 
 test('the first check does not wait for a poller whose first address is silent', () => {

@@ -16,8 +16,6 @@ import {
   vouchesFor,
 } from './owner-search.ts';
 
-/** How long clients wait for the first check. A lower shard that hangs must not stop this one. */
-const FIRST_CHECK_MS_MAX = 2_000;
 /** A search is repeated at this interval, or as soon as the lower shard reports something else. */
 const SEARCH_INTERVAL_MS = 1_000;
 
@@ -59,14 +57,13 @@ export class DisplacementGuard {
   /** The number of fences that the shard had logged when the inquiries began. */
   #fences = 0;
   #isChecked = false;
-  #deadlineMs: number | undefined;
 
   constructor(options: DisplacementGuardOptions) {
     this.#options = options;
   }
 
   review(own: ReplicationStatus, lower: readonly LowerShard[]): void {
-    const { gate, nowMs } = this.#options;
+    const { gate } = this.#options;
     const fences = own.ownership?.fences ?? 0;
     if (fences !== this.#fences) this.#inquiries.clear();
     this.#fences = fences;
@@ -76,13 +73,15 @@ export class DisplacementGuard {
       return gate.set('open');
     }
     const open = lower.filter((each) => !this.#examine(own, each));
-    this.#deadlineMs ??= nowMs() + FIRST_CHECK_MS_MAX;
-    this.#isChecked ||= open.length === 0 || nowMs() >= this.#deadlineMs;
+    this.#isChecked ||= open.length === 0;
     if (this.#inquiries.values().some(({ rival }) => rival !== undefined)) gate.set('suspended');
     else gate.set(this.#isChecked ? 'open' : 'checking');
   }
 
-  /** Begins a search if one is due. Returns whether the lower shard has been checked at least once. */
+  /**
+   * Begins a search if one is due. Returns whether the lower shard has been checked. Clients wait for that
+   * without a deadline, because each request of a search has a timeout, and a slow answer may name a rival.
+   */
   #examine(own: ServingShard, { shard, addresses, sighting, isSilent }: LowerShard): boolean {
     const inquiry = this.#inquiries.get(shard) ?? { isRunning: false };
     // The first search does not wait for the poller, which tries one address at a time.
@@ -106,7 +105,7 @@ export class DisplacementGuard {
         changed();
       });
     }
-    return last !== undefined;
+    return last?.prompt === prompt;
   }
 
   #conclude(own: ServingShard, shard: number, inquiry: Inquiry, verdict: Verdict): void {

@@ -4,8 +4,8 @@ import { parseShardReport } from '../../lib/admin-api/shards-responses.ts';
 import { majorityAmong, type ShardReader, type Sighting } from './owner-search.ts';
 import type { ShardClient } from './shard-client.ts';
 
-/** A replica reports from memory. */
-const REPORT_TIMEOUT_MS = 1_000;
+/** A replica reports from memory. After a start, clients wait this long for a lower shard that hangs. */
+const REPORT_TIMEOUT_MS = 2_000;
 /** A linearizable read may have to wait for an election. */
 const READ_TIMEOUT_MS = 5_000;
 
