@@ -181,7 +181,10 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     const hasSession = this.#latest.state.user === this.holder.user;
     if (hasSession && this.#position <= this.#executed) return true;
     const mustAnnounce = !isData && this.#announce(fullName(entry, args));
-    if (!mayUseLog && !mustAnnounce) return true;
+    // Otherwise the first EXEC would wait for its session, and lose races that later ones win.
+    const opensSession =
+      entry.transaction === 'multi' && !hasSession && this.#position > this.#start.answered;
+    if (!mayUseLog && !mustAnnounce && !opensSession) return true;
     if (this.holder.refusal !== undefined && this.#writer.isAnnounced) return true;
     if (hasSession && this.#writer.isAnnounced && this.#writer.confirmedPosition >= this.#barrier)
       return true;
