@@ -544,6 +544,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/observe': [
+    'node/lib/admin-api/handover-age.ts',
     'node/lib/sharding/ownership.ts',
     'node/lib/admin-api/replication.ts',
     'node/lib/memory-limit.ts',
