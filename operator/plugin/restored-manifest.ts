@@ -1,5 +1,5 @@
 /** The manifest of a new cluster that gets the data of another one. */
-import { RESTORE_CLOCKS } from '../../node/lib/admin-api/archive-status.ts';
+import { parseRestoreClock } from '../../node/lib/admin-api/archive-status.ts';
 import { refused } from '../../node/lib/cli/failure.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
 import { AWAIT_RESTORE_ANNOTATION } from '../src/resource/annotations.ts';
@@ -87,7 +87,7 @@ function tlsOf({ name, origin, tlsSecret }: RestoreRequest): object {
 }
 
 function recoveryOf(
-  { origin, time, clock, backup, clusterId: otherId }: RestoreRequest,
+  { origin, time, clock: clockName, backup, clusterId: otherId }: RestoreRequest,
   nowMs: number,
 ): object {
   const source = origin?.spec?.backup?.destination;
@@ -97,8 +97,7 @@ function recoveryOf(
       'add --file with a backup',
     );
   const clusterId = otherId ?? origin?.status?.clusterId;
-  if (clock !== undefined && !RESTORE_CLOCKS.some((each) => each === clock))
-    throw new InvalidInput('--clock', clock, 'must be archiver or cluster');
+  const clock = parseRestoreClock(clockName);
   const recovery = { source, clusterId, ...(clock !== undefined && { clock }) };
   if (time === undefined) return { ...recovery, backup };
   // Date silently converts February 30 to a day in March.

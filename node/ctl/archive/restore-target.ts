@@ -1,5 +1,5 @@
 /** The point in time to restore from an archive, and the options that select it. */
-import { RESTORE_CLOCKS, type RestoreClock } from '../../lib/admin-api/archive-status.ts';
+import { parseRestoreClock, type RestoreClock } from '../../lib/admin-api/archive-status.ts';
 import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 
@@ -32,9 +32,7 @@ const RFC_3339 = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d
 /** Throws `InvalidInput`. */
 export function targetOf(line: CommandLine): RestoreTarget {
   const [time, backup, cluster] = [line.text('time'), line.text('backup'), line.text('cluster')];
-  const clock = RESTORE_CLOCKS.find((each) => each === line.text('clock'));
-  if (line.has('clock') && clock === undefined)
-    throw new InvalidInput('--clock', line.text('clock'), 'must be archiver or cluster');
+  const clock = parseRestoreClock(line.text('clock'));
   if (time === undefined) return { clock, backup, cluster };
   if (backup !== undefined) throw new InvalidInput('--backup', backup, 'must not be given with --time');
   const [, day] = RFC_3339.exec(time) ?? [];

@@ -1,6 +1,7 @@
 /**
  * The response of `paxosctl archive` to `GET /v1/status`. Times are in RFC 3339 format, with milliseconds.
  */
+import { InvalidInput } from '../errors.ts';
 import { ResponseFields } from './response-fields.ts';
 
 /** A backup that was verified by reading it back and loading it. */
@@ -40,8 +41,15 @@ export interface RestorableWindow {
 }
 
 /** The clocks by which the time of a restore can be meant. That of the cluster is its log time. */
-export const RESTORE_CLOCKS = ['archiver', 'cluster'] as const;
+const RESTORE_CLOCKS = ['archiver', 'cluster'] as const;
 export type RestoreClock = (typeof RESTORE_CLOCKS)[number];
+
+/** Checks the value of `--clock`, if it was given. Throws `InvalidInput`. */
+export function parseRestoreClock(text: string | undefined): RestoreClock | undefined {
+  const clock = RESTORE_CLOCKS.find((each) => each === text);
+  if (clock !== text) throw new InvalidInput('--clock', text, 'must be archiver or cluster');
+  return clock;
+}
 
 export type ArchiveTask = 'backup' | 'log' | 'retention';
 
