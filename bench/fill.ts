@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { encodeCommands } from '../node/src/redis/encode-commands.ts';
+import { encodeCommands } from '../node/lib/redis/encode-commands.ts';
 import type { RedisCommand } from '../node/ctl/redis/redis-connection.ts';
 import { VALUE_BYTES } from './load.ts';
 

@@ -12,8 +12,8 @@ const SOURCES = path.join(import.meta.dirname, '../node');
 /** Each of these is bundled separately, so that no code of a server ends up in a shared file. */
 const ENTRIES = [
   'src/main',
-  'src/liveness/thread-main',
-  'src/trace/exported-traces',
+  'src/link/liveness/thread-main',
+  'src/observe/trace/exported-traces',
   'gateway/main',
   // The launchers need this before they start a server.
   'lib/memory-limit',
@@ -28,7 +28,7 @@ const OPTIONAL_TRACING: Plugin = {
   resolveId: {
     filter: { id: /^@opentelemetry\/|^\.\/exported-traces\.ts$/ },
     handler(id, importer) {
-      if (id.startsWith('.')) return { id: './trace/exported-traces.js', external: true };
+      if (id.startsWith('.')) return { id: './observe/trace/exported-traces.js', external: true };
       // `prom-client` always needs its own dependency on the API.
       return importer?.startsWith(SOURCES + path.sep) === true ? { id, external: true } : null;
     },

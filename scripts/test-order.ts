@@ -11,9 +11,9 @@ export const SLOW_FILES: readonly string[] = [
   'node/simulation/simulate.test.ts',
   'operator/src/controller/paxos-cluster-controller.test.ts',
   'operator/testing/takeover.test.ts',
-  'node/src/resp/connection/pipelines.test.ts',
-  'node/src/resp/client/authentication.test.ts',
-  'node/src/resp/dispatch/hostile-values.test.ts',
+  'node/src/servers/resp/connection/pipelines.test.ts',
+  'node/src/servers/resp/client/authentication.test.ts',
+  'node/src/servers/resp/dispatch/hostile-values.test.ts',
   'node/src/kv/execution/work-bounds.test.ts',
   // Cluster tests.
   'test/upgrade/same-rules-odd.test.ts',

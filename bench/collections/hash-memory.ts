@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Store } from '../../node/src/kv/store.ts';
 import { residentBytes } from '../memory.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { runTool, ServerProcess, until } from '../processes.ts';
 import { codeOf, CONTEXT } from './execute.ts';
 

@@ -5,13 +5,13 @@
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { PausedRead, PausedWrite } from '../../node/src/kv/execution/paused-command.ts';
-import { ErrorReply } from '../../node/src/redis/reply.ts';
+import { ErrorReply } from '../../node/lib/redis/reply.ts';
 import { Store } from '../../node/src/kv/store.ts';
-import { STREAMED_BYTES_MAX } from '../../node/src/resp/limits.ts';
-import { ReplyStream } from '../../node/src/resp/wire/reply-stream.ts';
-import { SnapshotWriter } from '../../node/src/snapshot/format/snapshot.ts';
-import { SNAPSHOT_PIECE_BYTES } from '../../node/src/snapshot/limits.ts';
-import { SnapshotRestore } from '../../node/src/snapshot/restore.ts';
+import { STREAMED_BYTES_MAX } from '../../node/src/servers/resp/limits.ts';
+import { ReplyStream } from '../../node/src/servers/resp/wire/reply-stream.ts';
+import { SnapshotWriter } from '../../node/src/storage/snapshot/format/snapshot.ts';
+import { SNAPSHOT_PIECE_BYTES } from '../../node/src/storage/snapshot/limits.ts';
+import { SnapshotRestore } from '../../node/src/storage/snapshot/restore.ts';
 import { codeOf, CONTEXT, scattered } from './execute.ts';
 import { threadMs } from './thread-time.ts';
 

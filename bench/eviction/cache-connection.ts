@@ -1,8 +1,8 @@
 /** A connection that has one pipeline in flight at a time, and fails on any error reply. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { encodeCommands } from '../../node/src/redis/encode-commands.ts';
-import { RespReader, type ValueBuilder } from '../../node/src/redis/resp-reader.ts';
+import { encodeCommands } from '../../node/lib/redis/encode-commands.ts';
+import { RespReader, type ValueBuilder } from '../../node/lib/redis/resp-reader.ts';
 import type { SystemName } from '../system.ts';
 
 const TEXTS: ValueBuilder<string | null> = {

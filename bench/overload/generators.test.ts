@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import type { BulkLoad } from './bulk-loads.ts';
 import { startClosedLoop, startOpenLoop } from './generators.ts';
 import { RequestRing } from './request-ring.ts';

@@ -1,7 +1,7 @@
 /** A connection of a load generator. It never sends a request again, and it only counts the replies. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { RespReader, type ValueBuilder } from '../../node/src/redis/resp-reader.ts';
+import { RespReader, type ValueBuilder } from '../../node/lib/redis/resp-reader.ts';
 import type { RequestRing } from './request-ring.ts';
 
 /** The code that is counted for each request whose connection broke before the reply. */

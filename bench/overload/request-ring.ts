@@ -2,7 +2,7 @@
  * Requests that are encoded once and then sent over and over. The load generator shares the processors with
  * the servers, so it must do almost nothing for a request.
  */
-import { encodeCommands } from '../../node/src/redis/encode-commands.ts';
+import { encodeCommands } from '../../node/lib/redis/encode-commands.ts';
 
 export class RequestRing {
   readonly length: number;

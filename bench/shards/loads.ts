@@ -1,6 +1,6 @@
 /** Loads without an end, which keep each group equally busy through its cluster port. */
 import { clusterStatus } from '../../node/local/cluster-watch.ts';
-import { keySlot } from '../../node/src/redis/key-slot.ts';
+import { keySlot } from '../../node/lib/redis/key-slot.ts';
 import { SteadyJobs } from '../../test/testing/standby-jobs.ts';
 import { VALUE_BYTES } from '../load.ts';
 import { ServerProcess, until } from '../processes.ts';

@@ -9,7 +9,7 @@ import { gatewayCommand } from '../../node/local/local-gateway.ts';
 import { describeEvent } from '../../node/local/messages.ts';
 import { adminEndpoints, directoryArguments } from '../../node/local/paxosctl-arguments.ts';
 import { ReplicaProcess } from '../../node/local/replica-process.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { DistantLink } from '../../test/testing/standby-link.ts';
 import { fill } from '../fill.ts';

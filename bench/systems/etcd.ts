@@ -3,7 +3,7 @@ import path from 'node:path';
 import { ETCD_BENCHMARK, runEtcdBenchmark } from '../etcd-benchmark.ts';
 import { VALUE_BYTES } from '../load.ts';
 import { untilWritten } from '../outage.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { ServerProcess, until } from '../processes.ts';
 import type { System } from '../system.ts';
 import { programVersion } from '../versions.ts';

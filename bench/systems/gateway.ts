@@ -1,6 +1,6 @@
 /** A cluster of its own, whose clients all connect through one gateway. */
 import path from 'node:path';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { fill } from '../fill.ts';
 import { untilWritten } from '../outage.ts';
 import { ServerProcess } from '../processes.ts';

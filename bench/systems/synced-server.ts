@@ -1,6 +1,6 @@
 /** A server process of Redis or Valkey that syncs its append-only file before every reply. */
 import { mkdirSync } from 'node:fs';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { runTool, ServerProcess, until } from '../processes.ts';
 
 export const REDIS_CLI = 'redis-cli';

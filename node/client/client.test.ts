@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test, type TestContext } from 'node:test';
-import { runHttpServer } from '../src/http/testing/running-server.ts';
+import { runHttpServer } from '../src/servers/http/testing/running-server.ts';
 import { Failure } from '../src/replica/replica-api.ts';
-import { eventually } from '../src/testing/eventually.ts';
+import { eventually } from '../lib/testing/eventually.ts';
 import { Client, type Transaction } from './client.ts';
 import { runProxy } from './testing/proxy.ts';
 

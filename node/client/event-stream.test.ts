@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
-import * as fc from '../src/testing/fast-check.ts';
+import * as fc from '../lib/testing/fast-check.ts';
 import { readEvents } from './event-stream.ts';
 
 const STREAM =

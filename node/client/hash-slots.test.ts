@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keySlot } from '../src/redis/key-slot.ts';
+import { keySlot } from '../lib/redis/key-slot.ts';
 import { toLatin1 } from './entry.ts';
 import { slotOf } from './hash-slots.ts';
 

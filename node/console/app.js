@@ -12,7 +12,7 @@ import { Shards } from './shards.js';
 import { signInForm } from './sign-in.js';
 import { Verdict } from './verdict.js';
 
-/** @import {FeedMessage} from '../src/admin/console/feed-message.ts' */
+/** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
 /** @import {Connection} from './live.js' */
 
 const REFRESH_MS = 1_000;

@@ -4,7 +4,7 @@ import { make } from './elements.js';
 import { bytesIn } from './key-store.js';
 import { grouped } from './numbers.js';
 
-/** @import {CollectionPage} from '../src/http/keys/collection-page.ts' */
+/** @import {CollectionPage} from '../src/servers/http/keys/collection-page.ts' */
 /** @typedef {CollectionPage['elements'][number]} Item */
 /** @typedef {(element: Item, position: number) => (string | Node)[]} Cell */
 

@@ -1,7 +1,7 @@
 /** The recent events of all replicas, newest first. */
 import { byId, make, Rows, setText } from './elements.js';
 
-/** @import {FeedMessage, ShownEvent} from '../src/admin/console/feed-message.ts' */
+/** @import {FeedMessage, ShownEvent} from '../src/servers/admin/console/feed-message.ts' */
 /** @typedef {{key: string, time: string, stamp: string, text: string}} Line */
 
 const TIME = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' });

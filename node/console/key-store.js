@@ -2,8 +2,8 @@
 import { problemText } from './live.js';
 import { authorization } from './session.js';
 
-/** @import {KeyTerms} from '../src/admin/console/key-access.ts' */
-/** @import {CollectionPage} from '../src/http/keys/collection-page.ts' */
+/** @import {KeyTerms} from '../src/servers/admin/console/key-access.ts' */
+/** @import {CollectionPage} from '../src/servers/http/keys/collection-page.ts' */
 /** @typedef {{key: string, revision: number, type?: CollectionPage['type']}} ListedKey */
 /** @typedef {{keys: ListedKey[], next: string | undefined, revision: number}} KeyPage */
 /**

@@ -7,7 +7,7 @@ import { collectionView, untilText } from './collection-view.js';
 import { make, setText } from './elements.js';
 import { size } from './numbers.js';
 
-/** @import {CollectionPage} from '../src/http/keys/collection-page.ts' */
+/** @import {CollectionPage} from '../src/servers/http/keys/collection-page.ts' */
 /** @import {KeyStore, Value} from './key-store.js' */
 /**
  * @typedef {{isStale: () => boolean, changed: () => unknown, failed: (error: unknown) => void}} Surroundings

@@ -8,7 +8,7 @@ import { grouped, size } from './numbers.js';
 import { forget, secretOf } from './session.js';
 import { signInForm } from './sign-in.js';
 
-/** @import {FeedMessage} from '../src/admin/console/feed-message.ts' */
+/** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
 /** @import {ListedKey} from './key-store.js' */
 
 export class Keys {

@@ -6,7 +6,7 @@ import { byId, make, setText } from './elements.js';
 import { grouped, milliseconds } from './numbers.js';
 import { Sparkline } from './sparkline.js';
 
-/** @import {FeedMessage, ShownStatus} from '../src/admin/console/feed-message.ts' */
+/** @import {FeedMessage, ShownStatus} from '../src/servers/admin/console/feed-message.ts' */
 /** @typedef {{meanMs: number | undefined, p99Ms: number | undefined, rate: number}} Measured */
 
 /** @type {readonly (readonly [string, string, string, (frame: FeedMessage) => Measured | undefined])[]} */

@@ -4,7 +4,7 @@
  */
 import { authorization } from './session.js';
 
-/** @import {FeedMessage} from '../src/admin/console/feed-message.ts' */
+/** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
 /**
  * @typedef {{kind: 'live'} | {kind: 'away', why: string} | {kind: 'unauthorized', wasTried: boolean}}
  *   Connection

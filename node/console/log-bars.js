@@ -5,7 +5,7 @@
 import { byId, make, Rows, setAttribute, setText } from './elements.js';
 import { counted, grouped } from './numbers.js';
 
-/** @import {FeedMessage, ShownReplica, ShownStatus} from '../src/admin/console/feed-message.ts' */
+/** @import {FeedMessage, ShownReplica, ShownStatus} from '../src/servers/admin/console/feed-message.ts' */
 /** @typedef {{replica: ShownReplica, isLeader: boolean, first: number, last: number}} Shown */
 
 const KINDS = /** @type {const} */ (['accepted', 'chosen', 'applied']);

@@ -2,7 +2,7 @@
 import { byId, make, Rows, setAttribute, setText } from './elements.js';
 import { counted, lapse, milliseconds, size } from './numbers.js';
 
-/** @import {FeedMessage, ShownReplica} from '../src/admin/console/feed-message.ts' */
+/** @import {FeedMessage, ShownReplica} from '../src/servers/admin/console/feed-message.ts' */
 
 const COLUMNS = ['Member', 'Role', 'Waiting for', 'Lag', 'Link', 'Memory', 'Disk', 'Release'];
 

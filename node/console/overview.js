@@ -2,7 +2,7 @@
 import { byId, make, setText } from './elements.js';
 import { counted, grouped, size } from './numbers.js';
 
-/** @import {FeedMessage} from '../src/admin/console/feed-message.ts' */
+/** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
 
 /** @type {readonly (readonly [string, string, (frame: FeedMessage) => readonly [string, string]])[]} */
 const FIGURES = [

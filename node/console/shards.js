@@ -2,8 +2,8 @@
 import { byId, make, Rows, setAttribute, setHidden, setText } from './elements.js';
 import { grouped, size } from './numbers.js';
 
-/** @import {FeedMessage} from '../src/admin/console/feed-message.ts' */
-/** @import {ShardHealth, ShownShard} from '../src/admin/console/shard-meter.ts' */
+/** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
+/** @import {ShardHealth, ShownShard} from '../src/servers/admin/console/shard-meter.ts' */
 /** @typedef {ShownShard & {isHere: boolean}} Line */
 
 /** Each cell has a value and an optional note. @type {Record<string, (line: Line) => string[]>} */

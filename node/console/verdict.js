@@ -2,8 +2,8 @@
 import { byId, make, Rows, setAttribute, setHidden, setText } from './elements.js';
 import { lapse } from './numbers.js';
 
-/** @import {FeedMessage} from '../src/admin/console/feed-message.ts' */
-/** @import {Finding} from '../src/admin/console/findings.ts' */
+/** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
+/** @import {Finding} from '../src/servers/admin/console/findings.ts' */
 
 const MARKS = { healthy: '✓', notice: 'i', warning: '!', critical: '✕' };
 const SPOKEN = { healthy: 'Healthy', notice: 'Notice', warning: 'Warning', critical: 'Critical' };

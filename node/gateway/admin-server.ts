@@ -1,6 +1,6 @@
 /** The admin port of the gateway: probes and metrics. It changes nothing, so it needs no secret. */
 import type { Server } from 'node:http';
-import type { Endpoint } from '../src/sentinel/named-master.ts';
+import type { Endpoint } from '../src/servers/sentinel/named-master.ts';
 
 /** An `import` would also load the HTTP client behind `fetch`, which takes several megabytes. */
 const { createServer, get } = process.getBuiltinModule('node:http');

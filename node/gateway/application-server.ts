@@ -1,10 +1,10 @@
 /** The Redis port of the gateway. It connects the sockets of applications to the core. */
 import type { Server, Socket } from 'node:net';
-import type { ConnectionLimiter } from '../src/net/connection-limits.ts';
-import { SocketTransport } from '../src/resp/connection/socket-transport.ts';
-import { TOO_MANY_CLIENTS } from '../src/resp/limits.ts';
-import { addressText, createSocketServer } from '../src/resp/socket-server.ts';
-import type { Tls } from '../src/tls/tls.ts';
+import type { ConnectionLimiter } from '../lib/net/connection-limits.ts';
+import { SocketTransport } from '../src/servers/resp/connection/socket-transport.ts';
+import { TOO_MANY_CLIENTS } from '../src/servers/resp/limits.ts';
+import { addressText, createSocketServer } from '../src/servers/resp/socket-server.ts';
+import type { Tls } from '../lib/tls/tls.ts';
 import type { ClosingSockets } from './closing-sockets.ts';
 import type { ApplicationSocket } from './core/gateway-io.ts';
 import type { Gateway } from './core/gateway.ts';

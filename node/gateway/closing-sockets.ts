@@ -2,8 +2,8 @@
  * Keeps sockets half-open until their last replies have left the kernel. Input for a closed socket would
  * reset the connection and discard them, and the network of a pod disappears when its process exits.
  */
-import type { SocketTransport } from '../src/resp/connection/socket-transport.ts';
-import { DISCARDED_INPUT_MS_MAX } from '../src/resp/limits.ts';
+import type { SocketTransport } from '../src/servers/resp/connection/socket-transport.ts';
+import { DISCARDED_INPUT_MS_MAX } from '../src/servers/resp/limits.ts';
 import { UNREAD_MS_MAX } from './core/limits.ts';
 
 /** One sweep covers all sockets, because it reads the kernel's whole table of sockets. */

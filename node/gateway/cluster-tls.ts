@@ -1,8 +1,8 @@
 /** TLS from the gateway to the replicas. Reloaded files apply to new links. */
 import { isIP } from 'node:net';
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
-import { FileReloader, type Report } from '../src/config-files/file-reloader.ts';
-import { type Identity, readAuthority, readIdentity, TLS_VERSION_MIN } from '../src/tls/tls-files.ts';
+import { FileReloader, type Report } from '../lib/config-files/file-reloader.ts';
+import { type Identity, readAuthority, readIdentity, TLS_VERSION_MIN } from '../lib/tls/tls-files.ts';
 
 export interface ClusterTlsSettings {
   /** The prefix of the options, for error messages. */

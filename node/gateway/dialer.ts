@@ -1,8 +1,8 @@
 /** Keeps a link to every known address of one cluster, and logs why an address cannot be used. */
 import type { Logger } from '../lib/logging/logger.ts';
 import { backoffMs, type BackoffPolicy } from '../lib/retry/backoff.ts';
-import type { LinkStatus } from '../src/gateway-protocol/frames.ts';
-import type { LinkRequest } from '../src/gateway-protocol/handshake.ts';
+import type { LinkStatus } from '../lib/gateway-protocol/frames.ts';
+import type { LinkRequest } from '../lib/gateway-protocol/handshake.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { ClusterTls } from './cluster-tls.ts';
 import type { Gateway } from './core/gateway.ts';

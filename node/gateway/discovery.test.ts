@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { eventually } from '../src/testing/eventually.ts';
+import { eventually } from '../lib/testing/eventually.ts';
 import { Discovery } from './discovery.ts';
 
 /** The flags of a DNS response for a name that does not exist. */

@@ -3,9 +3,9 @@
  * locations that replicas report, because DNS may return the previous address of a replica for half a minute.
  */
 import { hostAndPort } from '../lib/addresses.ts';
-import type { MemberLocation } from '../src/gateway-protocol/frames.ts';
-import { HOST_SOURCES, type HostSources, resolveHost } from '../src/net/resolve-host.ts';
-import type { Endpoint } from '../src/sentinel/named-master.ts';
+import type { MemberLocation } from '../lib/gateway-protocol/frames.ts';
+import { HOST_SOURCES, type HostSources, resolveHost } from '../lib/net/resolve-host.ts';
+import type { Endpoint } from '../src/servers/sentinel/named-master.ts';
 
 /** How often a name is resolved. A replica that is down may return with a new address at any time. */
 const RESOLVE_INTERVAL_MS = { complete: 5_000, degraded: 1_000 };

@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { counted } from '../lib/counted.ts';
 import { InvalidInput } from '../lib/errors.ts';
-import { readAddressFile, splitAddresses } from '../src/config-files/address-list.ts';
-import { FileReloader, type Report } from '../src/config-files/file-reloader.ts';
+import { readAddressFile, splitAddresses } from '../lib/config-files/address-list.ts';
+import { FileReloader, type Report } from '../lib/config-files/file-reloader.ts';
 import { endpointOf } from '../src/process/options/address-options.ts';
-import type { Endpoint } from '../src/sentinel/named-master.ts';
+import type { Endpoint } from '../src/servers/sentinel/named-master.ts';
 
 export const REDIS_PORT = 6379;
 /** The file may be written when a switchover has begun, and requests wait until it is read. */

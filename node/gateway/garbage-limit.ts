@@ -3,7 +3,7 @@
  * would let tens of megabytes of them pile up before it collects them.
  */
 import { getHeapStatistics } from 'node:v8';
-import { exposeCollector } from '../src/memory/process-memory.ts';
+import { exposeCollector } from '../src/flow/guard/process-memory.ts';
 import type { BufferBudget } from './core/buffer-budget.ts';
 
 /** The heap is measured after this much traffic, so short requests hardly ever pay for it. */

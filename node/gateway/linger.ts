@@ -3,7 +3,7 @@
  * `SIGTERM` together with its applications, which have yet to finish and acknowledge their jobs.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Endpoint } from '../src/sentinel/named-master.ts';
+import type { Endpoint } from '../src/servers/sentinel/named-master.ts';
 import { isReadyToTakeOver } from './admin-server.ts';
 
 const POLL_MS = 500;

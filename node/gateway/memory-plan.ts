@@ -1,6 +1,6 @@
 /** Divides the memory of the gateway among the runtime, the connections and their buffers. */
 import { InvalidInput } from '../lib/errors.ts';
-import { CLIENTS_MAX } from '../src/resp/limits.ts';
+import { CLIENTS_MAX } from '../src/servers/resp/limits.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

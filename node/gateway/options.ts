@@ -9,10 +9,10 @@ import {
   loggingOptions,
   type Surroundings,
 } from '../lib/logging/logging-options.ts';
-import { QUORUM_TIMEOUT_MS_MAX } from '../src/gateway-protocol/limits.ts';
+import { QUORUM_TIMEOUT_MS_MAX } from '../lib/gateway-protocol/limits.ts';
 import { endpointOf, requireHost } from '../src/process/options/address-options.ts';
-import type { Endpoint } from '../src/sentinel/named-master.ts';
-import type { ListenerTlsSettings } from '../src/tls/tls.ts';
+import type { Endpoint } from '../src/servers/sentinel/named-master.ts';
+import type { ListenerTlsSettings } from '../lib/tls/tls.ts';
 import type { ClusterTlsSettings } from './cluster-tls.ts';
 import { parseEndpoints, REDIS_PORT } from './endpoints.ts';
 import type { LingerSettings } from './linger.ts';

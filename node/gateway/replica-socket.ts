@@ -2,11 +2,11 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 import { hostAndPort } from '../lib/addresses.ts';
-import { ReplicaFrameReader } from '../src/gateway-protocol/frame-reader.ts';
-import { GatewayFrameWriter } from '../src/gateway-protocol/frame-writer.ts';
-import { encodeLinkRequest, LINK_ACCEPTED, type LinkRequest } from '../src/gateway-protocol/handshake.ts';
-import { DirectWriter } from '../src/net/direct-writer.ts';
-import { readWithSharedBuffer } from '../src/net/shared-read-buffer.ts';
+import { ReplicaFrameReader } from '../lib/gateway-protocol/frame-reader.ts';
+import { GatewayFrameWriter } from '../lib/gateway-protocol/frame-writer.ts';
+import { encodeLinkRequest, LINK_ACCEPTED, type LinkRequest } from '../lib/gateway-protocol/handshake.ts';
+import { DirectWriter } from '../lib/net/direct-writer.ts';
+import { readWithSharedBuffer } from '../lib/net/shared-read-buffer.ts';
 import type { LinkSocket } from './core/gateway-io.ts';
 import type { Gateway } from './core/gateway.ts';
 import type { Link } from './core/link.ts';

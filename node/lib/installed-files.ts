@@ -8,4 +8,7 @@ const { dirname, filename } = import.meta;
 
 export const CONSOLE_FOLDER = path.join(dirname, '../console');
 export const PACKAGE_MANIFEST = path.join(dirname, '../../package.json');
-export const LIVENESS_PROGRAM = path.join(dirname, `../src/liveness/thread-main${path.extname(filename)}`);
+export const LIVENESS_PROGRAM = path.join(
+  dirname,
+  `../src/link/liveness/thread-main${path.extname(filename)}`,
+);

@@ -4,7 +4,7 @@ import { openCredentials } from '../src/process/options/credentials.ts';
 import { type CredentialFiles, NO_CREDENTIALS } from '../src/process/options/credential-options.ts';
 import type { SecretFile } from '../src/auth/secret-file.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
-import type { Tls } from '../src/tls/tls.ts';
+import type { Tls } from '../lib/tls/tls.ts';
 
 export interface AdminAnswer {
   readonly code: number;

@@ -3,7 +3,7 @@
  * them, and finds the ports of test clusters.
  */
 import { InvalidInput } from '../lib/errors.ts';
-import { fromRandomStart, reserve, whyTaken } from '../src/net/free-port.ts';
+import { fromRandomStart, reserve, whyTaken } from '../lib/net/free-port.ts';
 import { addressesOf } from './options.ts';
 
 /** Throws `InvalidInput` that names the first port that is not free. */

@@ -27,8 +27,8 @@ import { Output } from '../lib/cli/output.ts';
 import { PROCESS_STREAMS } from '../lib/cli/process-output.ts';
 import { type Ownership, rangeText, type SplitTarget } from '../lib/sharding/ownership.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
-import { nextGrowth } from '../src/replication-plan/growth.ts';
-import { mayDiscard, STALL_MS_MAX } from '../src/replication-plan/next-split-step.ts';
+import { nextGrowth } from '../src/replication/plan/growth.ts';
+import { mayDiscard, STALL_MS_MAX } from '../src/replication/plan/next-split-step.ts';
 import { type LocalOptions, shardAddresses, shardPortBase } from './options.ts';
 import {
   adminEndpoints,

@@ -5,7 +5,7 @@ import type { OutputFile } from '../../node/lib/cli/output-file.ts';
 import { bytesText, type Output } from '../../node/lib/cli/output.ts';
 import { Progress } from '../../node/lib/cli/progress.ts';
 import { Corruption } from '../../node/lib/errors.ts';
-import type { SnapshotSummary } from '../../node/src/snapshot/format/snapshot.ts';
+import type { SnapshotSummary } from '../../node/src/storage/snapshot/format/snapshot.ts';
 
 /** Also copies the backup to `target`. Throws `CommandFailure` if it is damaged. */
 export async function checkBackup(
@@ -15,7 +15,7 @@ export async function checkBackup(
   target?: OutputFile,
 ): Promise<SnapshotSummary> {
   // Imported lazily, so that other commands start faster.
-  const { SnapshotVerifier } = await import('../../node/src/snapshot/format/snapshot.ts');
+  const { SnapshotVerifier } = await import('../../node/src/storage/snapshot/format/snapshot.ts');
   const verifier = new SnapshotVerifier();
   const progress = new Progress(output.streams, `reading ${what}`);
   let bytes = 0;

@@ -1,6 +1,6 @@
 /** Downloads and verifies a backup from one of the replicas of a PaxosCluster. */
 import { checkOutputFile, openOutputFile, type OutputFile } from '../../node/lib/cli/output-file.ts';
-import type { SnapshotSummary } from '../../node/src/snapshot/format/snapshot.ts';
+import type { SnapshotSummary } from '../../node/src/storage/snapshot/format/snapshot.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { AdminPorts } from './admin-ports.ts';
 import { checkBackup } from './backup-check.ts';

@@ -5,7 +5,7 @@ import {
   RespReader,
   type ScalarType,
   type ValueBuilder,
-} from '../../node/src/redis/resp-reader.ts';
+} from '../../node/lib/redis/resp-reader.ts';
 
 export type Reply =
   | { readonly type: 'null' }

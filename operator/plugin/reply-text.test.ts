@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
-import * as fc from '../../node/src/testing/fast-check.ts';
+import * as fc from '../../node/lib/testing/fast-check.ts';
 import { bytesOf, wordsOf } from './redis-session.ts';
 import { type Reply, ReplyReader } from './reply-reader.ts';
 import { json, raw, readable } from './reply-text.ts';

@@ -22,7 +22,7 @@ import { keyOf, type KubeObject, type Live } from '../src/kube/kube-object.ts';
 import { LeaderElection } from '../src/kube/leader-election.ts';
 import { newLease } from '../src/kube/lease-record.ts';
 import type { Transport } from '../src/kube/transport.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 
 export interface ContractServer {
   readonly transport: Transport;

@@ -16,7 +16,7 @@ import { writeSources } from '../../test/testing/commit-sources.ts';
 import { releaseNamed } from '../../test/testing/releases.ts';
 import type { PaxosClusterStatus } from '../src/resource/status/status.ts';
 import { EARLIER_OBJECTS, type EarlierObjects } from './earlier-objects.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import type { SeenRequest } from './requests.ts';
 
 const ROOT = path.join(import.meta.dirname, '..', '..');

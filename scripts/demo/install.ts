@@ -22,7 +22,7 @@ const START_MS = 600_000;
 const LOAD_FILES = [
   'scripts/demo/load-pod.ts',
   'test/testing/resp-connection.ts',
-  'node/src/testing/eventually.ts',
+  'node/lib/testing/eventually.ts',
 ] as const;
 
 export async function installOperator(): Promise<void> {

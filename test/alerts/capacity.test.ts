@@ -5,7 +5,7 @@ import { appendFileSync, mkdtempSync, rmdirSync, rmSync, statfsSync, writeFileSy
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, test, type TestContext } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { consoleTells } from '../testing/console-tells.ts';

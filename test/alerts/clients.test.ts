@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { prometheusMissing } from './testing/real-prometheus.ts';
 import { watchedCluster } from './testing/watched-cluster.ts';

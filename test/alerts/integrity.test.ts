@@ -1,7 +1,7 @@
 /** Wrong digests, wrong clocks, and certificates that expire. */
 import { copyFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { Authority, LOCAL_NAMES, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
+import { Authority, LOCAL_NAMES, withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { prometheusMissing } from './testing/real-prometheus.ts';
 import { consoleTells } from '../testing/console-tells.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
 import { UNWRITTEN_BYTES_MAX } from '../../node/src/replica/limits.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctlAt } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { consoleTells } from '../testing/console-tells.ts';

@@ -13,7 +13,7 @@ import { FakeApiServer } from '../../operator/testing/fake-api-server.ts';
 import { FakeListener } from '../../operator/testing/fake-listener.ts';
 import { Refused } from '../../operator/testing/refused.ts';
 import { PAXOS_CLUSTER } from '../../operator/src/controller/cluster-objects.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { ObservedOperator } from '../testing/observed-operator.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { prometheusMissing, RealPrometheus } from './testing/real-prometheus.ts';

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { REDIS } from '../../node/src/resp/testing/redis-server.ts';
+import { REDIS } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { CACHE } from '../testing/installation.ts';
 import { compare } from './testing/comparison.ts';
 import { SUITES } from './testing/suite-list.ts';

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Client } from '../../node/client/client.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { NODE_IMAGE } from '../../operator/src/resource/release.ts';
 
 const IMAGE = process.env['PAXOSKV_IMAGE'] ?? NODE_IMAGE;

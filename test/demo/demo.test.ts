@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { KIND } from '../../scripts/kubernetes/provider.ts';
 import { startBrowser, withoutBrowser } from '../monitoring/browser/browser.ts';
 import { allPanelsLoad, type Panel, panelShows, withDashboard } from './testing/grafana-page.ts';

@@ -1,7 +1,7 @@
 /** Bootstraps real replicas with the kinds of peer lists that users write. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { SingleReplica } from '../testing/single-replica.ts';
 
 async function oneCluster(replicas: readonly SingleReplica[]): Promise<string> {

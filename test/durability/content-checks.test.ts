@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { consoleTells } from '../testing/console-tells.ts';
 import { execute, writeAllTypes } from '../testing/keys-of-all-types.ts';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { test } from 'node:test';
-import { RawClient } from '../../node/src/resp/testing/raw-client.ts';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { RawClient } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 

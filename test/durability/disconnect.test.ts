@@ -1,7 +1,7 @@
 /** Before a member is removed, its clients can be disconnected without an error or a lost job. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 

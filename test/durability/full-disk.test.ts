@@ -22,8 +22,8 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
-import { THOROUGH_ONLY } from '../../node/src/testing/thorough.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
+import { THOROUGH_ONLY } from '../../node/lib/testing/thorough.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { allAccept, allRefuse } from '../testing/refused-writes.ts';

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import type { Halt } from '../../node/lib/admin-api/halt.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { addressesFor, jsonOf, paxosctl, paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster, REPLICA_SOURCE } from '../testing/real-cluster.ts';

@@ -1,7 +1,7 @@
 /** Under load, no write fails while leadership is transferred or replicas shut down one after the other. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 import { Load } from '../testing/load.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';

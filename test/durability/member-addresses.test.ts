@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { SingleReplica } from '../testing/single-replica.ts';
 

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { Load } from '../testing/load.ts';
 import { CLUSTER_ID, RealOperator } from '../testing/operator.ts';
 import { RealCluster } from '../testing/real-cluster.ts';

@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 import { tryDocument } from '../testing/console-document.ts';
 import { allOnDisk, paxosctl, paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';

@@ -10,8 +10,8 @@ import { test } from 'node:test';
 import { connect as connectSecurely } from 'node:tls';
 import { SECRET } from '../../node/src/auth/testing/secret-files.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
-import { Authority, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { Authority, withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
 

@@ -5,7 +5,7 @@ import type { Entry } from '../../node/src/paxos/entry.ts';
 import type { Done } from '../../node/src/storage/files/files.ts';
 import { WriteAheadLog } from '../../node/src/storage/write-ahead-log.ts';
 import type { Recovered } from '../../node/src/storage/write-ahead-log.ts';
-import { Snapshots } from '../../node/src/snapshot/snapshots.ts';
+import { Snapshots } from '../../node/src/storage/snapshot/snapshots.ts';
 import { Disk, drawDiskOptions } from '../../node/simulation/disk/disk.ts';
 import { Process } from '../../node/simulation/cluster/process.ts';
 import { Random } from '../../node/simulation/random.ts';

@@ -14,7 +14,7 @@ import type { KeyRecord } from '../../node/src/kv/heap/key-record.ts';
 import type { Store } from '../../node/src/kv/store.ts';
 import type { Entry } from '../../node/src/paxos/entry.ts';
 import { MemoryFiles } from '../../node/src/storage/files/memory-files.ts';
-import { snapshotName } from '../../node/src/snapshot/file-name.ts';
+import { snapshotName } from '../../node/src/storage/snapshot/file-name.ts';
 import { valueOf } from '../../node/simulation/checkers/agreement-checker.ts';
 import { Cluster } from '../../node/simulation/cluster/cluster.ts';
 import { type Disk, drawDiskOptions } from '../../node/simulation/disk/disk.ts';

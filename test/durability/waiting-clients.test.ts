@@ -1,7 +1,7 @@
 /** Clients that block on lists at several replicas, while clients and replicas are killed. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { type RawReply, RespConnection, valueOf } from '../testing/resp-connection.ts';
 

@@ -1,7 +1,7 @@
 /** Transactions that reach a limit, as the clients of a real cluster see them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
 

@@ -1,6 +1,6 @@
 /** Mistakes in `spec.backup` are reported, and the archiver that works goes on until they are corrected. */
 import assert from 'node:assert/strict';
-import { Authority } from '../../node/src/tls/testing/certificates.ts';
+import { Authority } from '../../node/lib/tls/testing/certificates.ts';
 import { withoutS3 } from '../testing/s3-server.ts';
 import type { Cluster } from './testing/cluster.ts';
 import { NO_METADATA, startS3ForPods } from './testing/s3-for-pods.ts';

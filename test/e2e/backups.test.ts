@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { Authority } from '../../node/src/tls/testing/certificates.ts';
+import { Authority } from '../../node/lib/tls/testing/certificates.ts';
 import { withoutS3 } from '../testing/s3-server.ts';
 import { Cluster, inPod } from './testing/cluster.ts';
 import { NO_METADATA, startS3ForPods } from './testing/s3-for-pods.ts';

@@ -1,7 +1,7 @@
 /** A cluster with TLS on all ports. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { Authority } from '../../node/src/tls/testing/certificates.ts';
+import { Authority } from '../../node/lib/tls/testing/certificates.ts';
 import { story } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 

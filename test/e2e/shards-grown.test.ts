@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { imagesOfRelease, NODE_IMAGE } from './images.ts';
 import { fromGatewayBinding } from './testing/application.ts';
 import {

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
+import { withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { RESOLV_CONF, SILENT_IP } from './testing/dns/name-server.ts';
 

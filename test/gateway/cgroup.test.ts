@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { inTime } from '../../node/src/testing/eventually.ts';
+import { inTime } from '../../node/lib/testing/eventually.ts';
 import { MemoryCgroup, reasonToSkip } from '../memory/testing/cgroup.ts';
 import { buildProgram } from '../memory/testing/limited-cluster.ts';
 import { RealCluster } from '../testing/real-cluster.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RawClient } from '../../node/src/resp/testing/raw-client.ts';
+import type { RawClient } from '../../node/src/servers/resp/testing/raw-client.ts';
 import { idOf, lines, ResumptionScene } from './testing/resumption-scene.ts';
 
 const INVALIDATE_ALL = lines('>2', '$10', 'invalidate', '_');

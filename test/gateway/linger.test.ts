@@ -5,7 +5,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
 import { suite, test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { GATEWAY_PROGRAM, RealGateway } from '../testing/real-gateway.ts';
 import { RespConnection } from '../testing/resp-connection.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { request } from '../../node/src/resp/testing/raw-client.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { request } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { lines, ResumptionScene } from './testing/resumption-scene.ts';
 
 test('requests run exactly once and in order when their replies are lost', async (t) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type RawClient, request } from '../../node/src/resp/testing/raw-client.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { type RawClient, request } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { lines, ResumptionScene } from './testing/resumption-scene.ts';
 
 /** Sends pipelines before, during and after `fault`, and checks every reply. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
-import { Authority, type Issued, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
+import { Authority, type Issued, withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { RespConnection } from '../testing/resp-connection.ts';

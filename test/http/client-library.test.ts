@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { Client } from '../../node/client/client.ts';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 

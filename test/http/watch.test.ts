@@ -5,8 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
-import { EventStream } from '../../node/src/http/testing/event-stream.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { EventStream } from '../../node/src/servers/http/testing/event-stream.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { Load } from '../testing/load.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { type LooseObject, PAXOS_CLUSTER } from '../../operator/src/controller/cluster-objects.ts';
 import {
   ControlledCluster,

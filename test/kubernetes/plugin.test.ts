@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
-import { Authority } from '../../node/src/tls/testing/certificates.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
+import { Authority } from '../../node/lib/tls/testing/certificates.ts';
 import type { Overview } from '../../operator/plugin/overview.ts';
 import { type Said, statusOnceLed, succeeded } from '../testing/paxosctl.ts';
 import { contentOf, startIn } from '../testing/plugin.ts';

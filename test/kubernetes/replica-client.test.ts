@@ -6,7 +6,7 @@ import {
   type ReplicaEndpoint,
   ReplicaFailure,
 } from '../../operator/src/replica-client/replica-client.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 
 const CLUSTER_ID = 'c2'.repeat(16);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { applySettings } from '../../operator/src/controller/managed-settings.ts';
 import { ReplicaClient } from '../../operator/src/replica-client/replica-client.ts';
 import type { PaxosCluster } from '../../operator/src/resource/paxos-cluster.ts';

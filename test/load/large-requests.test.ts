@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { type ChainableCommander, Redis } from 'ioredis';
 import { Client } from '../../node/client/client.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 

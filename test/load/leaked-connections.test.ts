@@ -12,7 +12,7 @@ import { freePortBase } from '../../node/local/free-ports.ts';
 import { addressesOf } from '../../node/local/options.ts';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 
 const FILES_MAX = 512;

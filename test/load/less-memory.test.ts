@@ -1,7 +1,7 @@
 /** A replica that gets less memory than its data or its log needs says so, instead of being killed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealOperator } from '../testing/operator.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';

@@ -9,7 +9,7 @@ import { connect, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import { UNWRITTEN_BYTES_MAX } from '../../node/src/replica/limits.ts';
 import { FAULTY_REPLICA, faultsNoticed, setFaults } from '../testing/machine-faults.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { snapshotSlot } from '../../node/src/snapshot/file-name.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { snapshotSlot } from '../../node/src/storage/snapshot/file-name.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 

@@ -7,8 +7,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import { request } from '../../node/src/resp/testing/raw-client.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { request } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import path from 'node:path';
 import { runLocalCluster } from '../../node/local/local-cluster.ts';
 import type { LocalOptions } from '../../node/local/options.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { localSetup, sealFate } from '../../node/local/testing/local-setup.ts';
 
 /** A running cluster of fake replicas and everything that it has printed. */

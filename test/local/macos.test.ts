@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { openOutputFile } from '../../node/lib/cli/output-file.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 
 const PROGRAM = path.join(import.meta.dirname, '../../node/bin/paxoskv.mjs');

@@ -7,9 +7,9 @@ import { ALL_SLOTS } from '../../node/lib/sharding/ownership.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { parseLocalOptions, shardAddresses } from '../../node/local/options.ts';
 import { Pairing } from '../../node/local/pairing.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { STANDBY_STATUS } from '../../node/src/replica/testing/standby-status.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';
 
 test('the replicator stops when sharding is enabled, and starts again for a later standby', async (t) => {

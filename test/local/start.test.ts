@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { PROGRAM, ROOT, Start } from './testing/start.ts';
 

@@ -7,9 +7,9 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { budget, UNLIMITED } from '../../node/src/lua/budget.ts';
-import { evaluate, SETTINGS } from '../../node/src/lua/testing/evaluate.ts';
-import { NO_RESULTS, tableOf } from '../../node/src/lua/values.ts';
+import { budget, UNLIMITED } from '../../node/src/kv/lua/budget.ts';
+import { evaluate, SETTINGS } from '../../node/src/kv/lua/testing/evaluate.ts';
+import { NO_RESULTS, tableOf } from '../../node/src/kv/lua/values.ts';
 import { FILES, OMITTED_FILES, type SuiteFile } from './suite-files.ts';
 
 const MODULE = 'github.com/yuin/gopher-lua@v1.1.1';

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { PushClient } from '../testing/push-client.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 

@@ -1,7 +1,7 @@
 /** The status, the log and paxosctl report when a quota stops writes. `full-disk.test.ts` covers disks. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctlAt, statusOnceLed } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { allAccept, allRefuse } from '../testing/refused-writes.ts';

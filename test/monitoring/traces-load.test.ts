@@ -6,12 +6,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
 import { INTERNAL } from '../../node/src/kv/wrappers/internal-codes.ts';
-import { ExportedTraces } from '../../node/src/trace/exported-traces.ts';
-import { openTracing } from '../../node/src/trace/open-tracing.ts';
-import type { RequestTrace } from '../../node/src/trace/traced-replica.ts';
+import { ExportedTraces } from '../../node/src/observe/trace/exported-traces.ts';
+import { openTracing } from '../../node/src/observe/trace/open-tracing.ts';
+import type { RequestTrace } from '../../node/src/observe/trace/traced-replica.ts';
 import { Collector } from '../testing/collector.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 
 /** The maximum number of requests that are traced at a time. All of them may complete in one turn. */
 const BURST = 1_000;

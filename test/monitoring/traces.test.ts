@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Collector, type Span } from '../testing/collector.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 
 const HOST = '127.0.0.1';
 const TRACE_ID = '0af7651916cd43dd8448eb211c80319c';

@@ -12,7 +12,7 @@ import { after, before, describe, test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { addressesOf } from '../../node/local/options.ts';
 import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import { RespConnection } from '../testing/resp-connection.ts';
 import { Project } from './testing/project.ts';

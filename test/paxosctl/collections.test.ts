@@ -4,7 +4,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { execute, LARGE_ELEMENTS, readAllTypes, writeAllTypes } from '../testing/keys-of-all-types.ts';
 import { addressesFor, paxosctl, paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';

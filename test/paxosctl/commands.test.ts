@@ -10,12 +10,12 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { jsonOf, paxosctl, paxosctlAt, statusOnceLed, succeeded, succeeds } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
-import { Authority, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
-import { Tls } from '../../node/src/tls/tls.ts';
+import { Authority, withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
+import { Tls } from '../../node/lib/tls/tls.ts';
 
 interface StatusRow {
   readonly id: string | null;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctl, paxosctlAt, succeeded, succeeds } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 

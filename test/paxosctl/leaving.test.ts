@@ -5,11 +5,11 @@ import { existsSync, readFileSync, statSync, truncateSync, writeFileSync } from 
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
-import { SEED } from '../../node/src/testing/seed.ts';
-import { THOROUGH_ONLY } from '../../node/src/testing/thorough.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
+import { SEED } from '../../node/lib/testing/seed.ts';
+import { THOROUGH_ONLY } from '../../node/lib/testing/thorough.ts';
 import {
   needs,
   programOf,

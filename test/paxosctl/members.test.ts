@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { SECRET, secretsOf } from '../../node/src/auth/testing/secret-files.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { UnjoinedReplica } from '../testing/unjoined-replica.ts';
 import { jsonOf, paxosctl, paxosctlAt, statusOnceLed, succeeded, succeeds } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';

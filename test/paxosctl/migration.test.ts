@@ -18,11 +18,11 @@ import { type Checkpoint, Copy } from '../../node/ctl/migration/copy.ts';
 import { RedisSession } from '../../node/ctl/redis/redis-session.ts';
 import { RetryingClient } from '../../node/ctl/client/retrying-client.ts';
 import { CommandLine } from '../../node/lib/cli/command-line.ts';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
-import { SEED } from '../../node/src/testing/seed.ts';
-import { Authority, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
+import { SEED } from '../../node/lib/testing/seed.ts';
+import { Authority, withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
 import { paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster, SMALL_REPLICAS } from '../testing/real-cluster.ts';
 import {

@@ -16,7 +16,7 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { startupActionOf } from '../../node/ctl/offline/startup-instructions.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { flipBit } from '../testing/flip-bit.ts';
 import { allOnDisk, paxosctl, paxosctlAt, type Said } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';

@@ -5,9 +5,9 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctlAt, PROGRAM, type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster, SMALL_REPLICAS } from '../testing/real-cluster.ts';
 import {

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { startRedisProgram } from '../../node/src/resp/testing/redis-server.ts';
+import { startRedisProgram } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { installAll } from './testing/languages.ts';

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { parseArgs } from 'node:util';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { runUnit, type UnitResult } from './run-unit.ts';

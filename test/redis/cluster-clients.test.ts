@@ -1,7 +1,7 @@
 /** CLIENT LIST, KILL and UNBLOCK at three replicas, which are stopped and killed. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { type ReplyValue, RespConnection, valueOf } from '../testing/resp-connection.ts';
 

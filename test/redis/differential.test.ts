@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
-import * as fc from '../../node/src/testing/fast-check.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
+import * as fc from '../../node/lib/testing/fast-check.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { type RawReply, RespConnection, valueOf } from '../testing/resp-connection.ts';
 import { requestArbitrary, type Words } from '../testing/requests.arbitrary.ts';

@@ -1,8 +1,8 @@
 /** A cache beside a queue, on three replicas. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EventStream } from '../../node/src/http/testing/event-stream.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { EventStream } from '../../node/src/servers/http/testing/event-stream.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { PushClient } from '../testing/push-client.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 

@@ -5,9 +5,9 @@ import { test } from 'node:test';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { Caller } from '../../node/src/kv/testing/caller.ts';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
-import { denseCounter } from '../../node/src/resp/testing/hostile-requests.ts';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
-import { runServer } from '../../node/src/resp/testing/running-server.ts';
+import { denseCounter } from '../../node/src/servers/resp/testing/hostile-requests.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
+import { runServer } from '../../node/src/servers/resp/testing/running-server.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 

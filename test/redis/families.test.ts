@@ -5,15 +5,15 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import * as fc from '../../node/src/testing/fast-check.ts';
+import * as fc from '../../node/lib/testing/fast-check.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { Store } from '../../node/src/kv/store.ts';
-import type { Protocol } from '../../node/src/resp/wire/client-reply.ts';
-import { encodeReply } from '../../node/src/resp/wire/encoder.ts';
+import type { Protocol } from '../../node/src/servers/resp/wire/client-reply.ts';
+import { encodeReply } from '../../node/src/servers/resp/wire/encoder.ts';
 import { keyArbitrary, one, type Words, words } from '../testing/families/family.ts';
 import { FAMILIES } from '../testing/families/all-families.ts';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
 
 const RUNS = { numRuns: Number(process.env['PAXOSKV_TEST_RUNS'] ?? 150) };
 

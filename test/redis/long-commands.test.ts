@@ -8,10 +8,10 @@ import {
   ORDERED_READS,
   UNORDERED_READS,
 } from '../../node/src/kv/testing/long-commands.ts';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { type RawReply, RespConnection } from '../testing/resp-connection.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 
 const READS = [...ORDERED_READS, ...UNORDERED_READS];
 const skip = existsSync(REDIS) ? false : `${REDIS} is not installed`;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { createClient } from 'redis';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { PushClient } from '../testing/push-client.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { valueOf } from '../testing/resp-connection.ts';

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import RedisMock from 'ioredis-mock';
-import * as fc from '../../node/src/testing/fast-check.ts';
+import * as fc from '../../node/lib/testing/fast-check.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { dataRequestArbitrary, type Words } from '../testing/requests.arbitrary.ts';
 import { type ReplyValue, RespConnection, valueOf } from '../testing/resp-connection.ts';

@@ -5,10 +5,10 @@ import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
-import { RawClient } from '../../node/src/resp/testing/raw-client.ts';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
-import { runServer } from '../../node/src/resp/testing/running-server.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { RawClient } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
+import { runServer } from '../../node/src/servers/resp/testing/running-server.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
 

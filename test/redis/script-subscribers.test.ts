@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { PushClient } from '../testing/push-client.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import type { ReplyValue } from '../testing/resp-connection.ts';

@@ -10,10 +10,10 @@ import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { INTERNAL } from '../../node/src/kv/wrappers/internal-codes.ts';
 import { encodeTransaction } from '../../node/src/kv/wrappers/multi-exec.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
-import { ErrorReply, type Reply } from '../../node/src/redis/reply.ts';
+import { ErrorReply, type Reply } from '../../node/lib/redis/reply.ts';
 import { Caller } from '../../node/src/kv/testing/caller.ts';
-import { restored, snapshotOf } from '../../node/src/snapshot/format/testing/store-snapshots.ts';
-import * as fc from '../../node/src/testing/fast-check.ts';
+import { restored, snapshotOf } from '../../node/src/storage/snapshot/format/testing/store-snapshots.ts';
+import * as fc from '../../node/lib/testing/fast-check.ts';
 import { FAMILIES } from '../testing/families/all-families.ts';
 import { keyArbitrary, one, type Words, words } from '../testing/families/family.ts';
 

@@ -6,8 +6,8 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
-import { runServer } from '../../node/src/resp/testing/running-server.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
+import { runServer } from '../../node/src/servers/resp/testing/running-server.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 
 const skip = existsSync(REDIS) ? false : `${REDIS} is not installed`;

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
-import { runServer, transfersOf } from '../../node/src/resp/testing/running-server.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { runServer, transfersOf } from '../../node/src/servers/resp/testing/running-server.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
-import { reserve } from '../../node/src/net/free-port.ts';
+import { reserve } from '../../node/lib/net/free-port.ts';
 import { PROGRAM } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { GATEWAY_PROGRAM } from '../testing/real-gateway.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isCommandName } from '../../node/src/kv/acl/catalog.ts';
-import { COMMAND_TABLE } from '../../node/src/resp/dispatch/command-table.ts';
-import { manualOf } from '../../node/src/resp/manual/manual.ts';
+import { COMMAND_TABLE } from '../../node/src/servers/resp/dispatch/command-table.ts';
+import { manualOf } from '../../node/src/servers/resp/manual/manual.ts';
 
 test('ACL rules know the name of every command', () => {
   const names = manualOf(COMMAND_TABLE)

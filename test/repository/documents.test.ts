@@ -5,7 +5,6 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { RELEASES, sourcesMissing } from '../testing/releases.ts';
-import { IMPORT_TABLE } from './import-table.ts';
 
 const root = path.join(import.meta.dirname, '../..');
 
@@ -167,14 +166,6 @@ test('docs/internals/invariants.md defines every invariant that an assertion or 
   const text = read('docs/internals/invariants.md');
   assert.deepEqual(
     [...names].filter((name) => !text.includes(name)),
-    [],
-  );
-});
-
-test('docs/internals/architecture.md shows a row for every folder of the table of imports', () => {
-  const text = read('docs/internals/architecture.md');
-  assert.deepEqual(
-    Object.keys(IMPORT_TABLE).filter((folder) => !text.includes(`\`${folder}\``)),
     [],
   );
 });

@@ -6,13 +6,13 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { BODY_BYTES_MAX } from '../../node/src/http/transport/body.ts';
+import { BODY_BYTES_MAX } from '../../node/src/servers/http/transport/body.ts';
 import { LARGE_REQUESTS, TIMEOUTS, BODIES_BYTES_MAX } from '../../node/src/flow/memory/limits.ts';
-import { CALLS_WAITING_BYTES_MAX } from '../../node/src/http/request-queue.ts';
-import { KEY_BYTES_MAX } from '../../node/src/http/keys/key.ts';
-import { CONNECTIONS_MAX, HEADER_BYTES_MAX } from '../../node/src/http/transport/listener.ts';
-import { PAGE_KEYS_MAX } from '../../node/src/http/keys/listing.ts';
-import { UNANSWERED_MAX, WAITING_MAX } from '../../node/src/http/transport/request-scheduler.ts';
+import { CALLS_WAITING_BYTES_MAX } from '../../node/src/servers/http/request-queue.ts';
+import { KEY_BYTES_MAX } from '../../node/src/servers/http/keys/key.ts';
+import { CONNECTIONS_MAX, HEADER_BYTES_MAX } from '../../node/src/servers/http/transport/listener.ts';
+import { PAGE_KEYS_MAX } from '../../node/src/servers/http/keys/listing.ts';
+import { UNANSWERED_MAX, WAITING_MAX } from '../../node/src/servers/http/transport/request-scheduler.ts';
 import * as data from '../../node/src/kv/limits.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../node/src/pubsub/limits.ts';
 import { STALL_MS_MAX } from '../../node/src/flow/limits.ts';
@@ -22,7 +22,7 @@ import {
   START_GRACE_MS,
 } from '../../node/src/replica/limits.ts';
 import { ARGUMENTS_MAX, BULK_BYTES_MAX, REQUEST_BYTES_MAX } from '../../node/src/replica/request-limits.ts';
-import * as redis from '../../node/src/resp/limits.ts';
+import * as redis from '../../node/src/servers/resp/limits.ts';
 import { IN_FLIGHT_MS_MAX } from '../../node/src/process/shutdown.ts';
 
 const root = path.join(import.meta.dirname, '../..');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { test } from 'node:test';
-import { runHttpServer } from '../../node/src/http/testing/running-server.ts';
+import { runHttpServer } from '../../node/src/servers/http/testing/running-server.ts';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { shippedSources } from '../../scripts/dist.ts';
 import { PATHS } from '../../scripts/generate/openapi/document.ts';

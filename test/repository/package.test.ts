@@ -32,7 +32,7 @@ test('the package has each file that it imports', () => {
 test('the dependencies are the packages that it imports, and only traces import optional ones', () => {
   const named = imports.filter(({ target }) => !/^(?:\.|node:)/.test(target));
   const { traces = [], others = [] } = Object.groupBy(named, ({ file }) =>
-    file.startsWith('src/trace/') ? 'traces' : 'others',
+    file.startsWith('src/observe/trace/') ? 'traces' : 'others',
   );
   assert.deepEqual(new Set(others.map(({ target }) => target)), new Set(Object.keys(manifest.dependencies)));
   assert.deepEqual(new Set(traces.map(({ target }) => target)), new Set(peers));

@@ -16,9 +16,9 @@ import {
 } from '../../node/src/codec/wal-record.ts';
 import { EXPIRE_KEYS_MAX } from '../../node/src/kv/limits.ts';
 import { rulesOf } from '../../node/src/kv/rules/selection.ts';
-import { CHUNK_BODY_BYTES_MAX, CHUNK_FIELDS_BYTES } from '../../node/src/snapshot/format/chunk.ts';
-import { SNAPSHOT_VERSION } from '../../node/src/snapshot/format/header.ts';
-import { SnapshotWriter } from '../../node/src/snapshot/format/snapshot.ts';
+import { CHUNK_BODY_BYTES_MAX, CHUNK_FIELDS_BYTES } from '../../node/src/storage/snapshot/format/chunk.ts';
+import { SNAPSHOT_VERSION } from '../../node/src/storage/snapshot/format/header.ts';
+import { SnapshotWriter } from '../../node/src/storage/snapshot/format/snapshot.ts';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { INTERNAL } from '../../node/src/kv/wrappers/internal-codes.ts';
 import { encodeOnce } from '../../node/src/kv/wrappers/session-command.ts';
@@ -31,7 +31,10 @@ import { FRAME_BYTES_MAX } from '../../node/src/link/web-socket-options.ts';
 import { BALLOT_NONE } from '../../node/src/paxos/ballot.ts';
 import type { Entry } from '../../node/src/paxos/entry.ts';
 import { VERSION as AGREEMENT_VERSION } from '../../node/src/paxos/cluster-version.ts';
-import { SNAPSHOT_PIECE_BYTES, SNAPSHOT_PIECES_IN_FLIGHT_MAX } from '../../node/src/snapshot/limits.ts';
+import {
+  SNAPSHOT_PIECE_BYTES,
+  SNAPSHOT_PIECES_IN_FLIGHT_MAX,
+} from '../../node/src/storage/snapshot/limits.ts';
 import { WriteBatch } from '../../node/src/storage/write-batch.ts';
 import { SECTOR_BYTES } from '../../node/src/storage/segments/sectors.ts';
 import { segmentName } from '../../node/src/storage/segments/segment.ts';

@@ -55,8 +55,8 @@ test('faultsOfSource() finds an import against the arrows', () => {
   assert.deepEqual(faultsOfSource('node/src/storage/a.ts', "export {\n  x,\n} from '../kv/x.ts';\n"), [
     'node/src/storage/a.ts: node/src/storage must not import node/src/kv/x.ts',
   ]);
-  assert.deepEqual(faultsOfSource('node/src/resp/a.ts', "import { x } from '../paxos/x.ts';\n"), [
-    'node/src/resp/a.ts: node/src/resp must not import node/src/paxos/x.ts (`import type` is allowed)',
+  assert.deepEqual(faultsOfSource('node/src/observe/a.ts', "import { x } from '../paxos/x.ts';\n"), [
+    'node/src/observe/a.ts: node/src/observe must not import node/src/paxos/x.ts (`import type` is allowed)',
   ]);
   assert.deepEqual(faultsOfSource('node/src/main.ts', "await import('../simulation/x.ts');\n"), [
     'node/src/main.ts: node/src must not import node/simulation/x.ts',
@@ -73,13 +73,13 @@ test('faultsOfSource() finds shipped code that imports a test or its tools', () 
 });
 
 test('faultsOfSource() lets pass what the table allows', () => {
-  assert.deepEqual(faultsOfSource('node/src/resp/a.ts', "import type { X } from '../paxos/x.ts';\n"), []);
+  assert.deepEqual(faultsOfSource('node/src/observe/a.ts', "import type { X } from '../paxos/x.ts';\n"), []);
   assert.deepEqual(faultsOfSource('node/src/paxos/a.ts', "import assert from 'node:assert/strict';\n"), []);
   assert.deepEqual(
     faultsOfSource('node/src/paxos/a.ts', "// import x from 'node:fs'\nimport './b.ts';\n"),
     [],
   );
-  assert.deepEqual(faultsOfSource('node/src/lua/library/a.ts', "import { b } from '../b.ts';\n"), []);
+  assert.deepEqual(faultsOfSource('node/src/kv/lua/library/a.ts', "import { b } from '../b.ts';\n"), []);
   assert.deepEqual(faultsOfSource('node/src/link/a.test.ts', "import fc from 'fast-check';\n"), []);
 });
 

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
+import { withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
 
 for (const [page, suffix] of [
   ['operate/security.md', 'pem'],

@@ -7,8 +7,8 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../node/src/testing/eventually.ts';
-import { SEED } from '../../node/src/testing/seed.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
+import { SEED } from '../../node/lib/testing/seed.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 

@@ -14,8 +14,8 @@ import {
   type Issued,
   LOCAL_NAMES,
   withoutOpenssl,
-} from '../../node/src/tls/testing/certificates.ts';
-import { Tls } from '../../node/src/tls/tls.ts';
+} from '../../node/lib/tls/testing/certificates.ts';
+import { Tls } from '../../node/lib/tls/tls.ts';
 import { whyUnusableForGateway } from '../../operator/src/pki/certificates.ts';
 import { targetOf } from '../../operator/src/replica-client/replica-client.ts';
 import { RealCluster } from '../testing/real-cluster.ts';

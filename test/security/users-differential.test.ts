@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
-import { RawClient } from '../../node/src/resp/testing/raw-client.ts';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
-import { runServer } from '../../node/src/resp/testing/running-server.ts';
-import * as fc from '../../node/src/testing/fast-check.ts';
+import { RawClient } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
+import { runServer } from '../../node/src/servers/resp/testing/running-server.ts';
+import * as fc from '../../node/lib/testing/fast-check.ts';
 
 const RULES =
   `+@all -@all +@read -@write +@list -@dangerous +@pubsub -@slow +get -SET +client -client|kill +client|id +select|0

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { passwordHash } from '../../node/src/auth/passwords.ts';
-import { RawClient } from '../../node/src/resp/testing/raw-client.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { RawClient } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 
 const ROOT = 'AUTH root root-password';

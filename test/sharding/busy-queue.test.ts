@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { installAll } from '../programs/testing/languages.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import type { Site } from '../testing/standby.ts';

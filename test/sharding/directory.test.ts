@@ -5,7 +5,7 @@ import { parseJsonBody } from '../../node/lib/admin-api/response-body.ts';
 import { parseShardsOverview } from '../../node/lib/admin-api/shards-responses.ts';
 import type { ShardView } from '../../node/lib/admin-api/shards.ts';
 import { OTHER_SECRET, SECRET, secretsOf } from '../../node/src/auth/testing/secret-files.ts';
-import { Authority, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
+import { Authority, withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
 import { succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { PushClient } from '../testing/push-client.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
-import { RawClient, request } from '../../node/src/resp/testing/raw-client.ts';
+import { RawClient, request } from '../../node/src/servers/resp/testing/raw-client.ts';
 import { LossyLinks } from '../gateway/testing/lossy-links.ts';
 import { lines } from '../gateway/testing/resumption-scene.ts';
 import { RealGateway } from '../testing/real-gateway.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Redis } from 'ioredis';
-import { RawClient, request } from '../../node/src/resp/testing/raw-client.ts';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { RawClient, request } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { LossyLinks } from '../gateway/testing/lossy-links.ts';
 import { installAll } from '../programs/testing/languages.ts';
 import { PushClient } from '../testing/push-client.ts';

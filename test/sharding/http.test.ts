@@ -9,7 +9,7 @@ import { KeyApi } from '../../node/client/key-api.ts';
 import type { ApiRequest } from '../../node/client/transport.ts';
 import { runProxy } from '../../node/client/testing/proxy.ts';
 import { OTHER_SECRET, SECRET, secretsOf } from '../../node/src/auth/testing/secret-files.ts';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 import { succeeded } from '../testing/paxosctl.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 

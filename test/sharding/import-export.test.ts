@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { succeeded } from '../testing/paxosctl.ts';
 import { call, connectTo, LIBRARY } from '../testing/redis-contents.ts';

@@ -1,5 +1,5 @@
 import { test } from 'node:test';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { assertSplitsSurviveKills } from './testing/killed-splits.ts';
 
 if (THOROUGH)

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SHARDS_MAX } from '../../node/lib/sharding/layout.ts';
-import { keySlot } from '../../node/src/redis/key-slot.ts';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { keySlot } from '../../node/lib/redis/key-slot.ts';
+import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { poll } from '../testing/poll.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { incrementSpreadKeys, SPREAD_KEYS } from './testing/spread-keys.ts';

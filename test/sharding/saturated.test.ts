@@ -1,8 +1,8 @@
 /** Splits whose source writes as fast as it can. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { keySlot } from '../../node/src/redis/key-slot.ts';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { keySlot } from '../../node/lib/redis/key-slot.ts';
+import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { assertFails, logged } from '../standby/testing/replicator-checks.ts';
 import { addressesFor, paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { test } from 'node:test';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { recordedPath } from '../released/testing/recorded.ts';
 import { type Said, succeeded } from '../testing/paxosctl.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';

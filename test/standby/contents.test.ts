@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { installAll } from '../programs/testing/languages.ts';
 import { Load } from '../testing/load.ts';
 import { succeeded } from '../testing/paxosctl.ts';

@@ -1,7 +1,7 @@
 /** Commands that are given one address of the other cluster also use those that the standby has recorded. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 import { succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { poll } from '../testing/poll.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { type Site, StandbyPair, startStandby } from '../testing/standby.ts';

@@ -4,7 +4,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { test } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { growLog, MIB, untilRetained } from '../testing/retained-log.ts';
 import { StandbyPair } from '../testing/standby.ts';
 

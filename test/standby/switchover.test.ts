@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { type Call, whyNotLinearizable } from '../testing/linearizability.ts';
 import { Load } from '../testing/load.ts';
 import { jsonOf, succeeded } from '../testing/paxosctl.ts';

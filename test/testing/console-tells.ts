@@ -1,8 +1,8 @@
 /** Checks what a replica's console reports during and after a fault. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import type { Finding } from '../../node/src/admin/console/finding.ts';
-import { framesOf } from '../../node/src/admin/testing/live-frames.ts';
+import type { Finding } from '../../node/src/servers/admin/console/finding.ts';
+import { framesOf } from '../../node/src/servers/admin/testing/live-frames.ts';
 import type { RealCluster } from './real-cluster.ts';
 
 /**

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 import { type Call, type Operation, whyNotLinearizable } from './linearizability.ts';
 import type { RealCluster } from './real-cluster.ts';
 import { type RawReply, RespConnection, type ReplyValue, valueOf } from './resp-connection.ts';

@@ -1,7 +1,7 @@
 /** Injects machine faults into a cluster whose program is `FAULTY_REPLICA`. */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import type { Faults } from './faulty-replica.ts';
 import type { RealCluster } from './real-cluster.ts';
 

@@ -20,7 +20,7 @@ import { FakeListener } from '../../operator/testing/fake-listener.ts';
 import { Refused } from '../../operator/testing/refused.ts';
 import { World } from '../../operator/testing/world.ts';
 import { WorldInApiServer } from '../../operator/testing/world-in-api-server.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 
 /** More refusals than any test waits for. */
 const REFUSALS = 1_000;

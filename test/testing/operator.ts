@@ -3,7 +3,7 @@
  * response is "not yet".
  */
 import assert from 'node:assert/strict';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import type { RealCluster, Status } from './real-cluster.ts';
 
 export const CLUSTER_ID = 'c1'.repeat(16);

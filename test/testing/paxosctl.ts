@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import type { RealCluster } from './real-cluster.ts';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
 
 export const PROGRAM = path.join(import.meta.dirname, '../../node/ctl/main.ts');
 

@@ -1,6 +1,6 @@
 /** Waits for a condition that is expensive to check. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 
 /**
  * At the pace of `eventually`, the requests would compete for the processors with what the test waits for.

@@ -1,7 +1,7 @@
 /** A RESP3 client that collects push messages. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { type ReplyValue, RespConnection, valueOf } from './resp-connection.ts';
 
 export class PushClient {

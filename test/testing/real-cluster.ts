@@ -17,7 +17,7 @@ import type { Capacity } from '../../node/lib/admin-api/capacity.ts';
 import { compareBallotTexts, type ReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
 import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { hasFailed } from './has-failed.ts';
 import { poll } from './poll.ts';
 

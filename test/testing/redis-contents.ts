@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
-import * as fc from '../../node/src/testing/fast-check.ts';
+import * as fc from '../../node/lib/testing/fast-check.ts';
 import { FAMILIES } from './families/all-families.ts';
 import { keyArbitrary, one, type Words, words } from './families/family.ts';
 import { type ReplyValue, RespConnection, valueOf } from './resp-connection.ts';

@@ -1,6 +1,6 @@
 /** Waits for what the replicas report about refused writes. */
 import type { RefusalCause } from '../../node/lib/admin-api/capacity.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import type { RealCluster } from './real-cluster.ts';
 
 export async function allRefuse(cluster: RealCluster, cause: RefusalCause, message: RegExp): Promise<void> {

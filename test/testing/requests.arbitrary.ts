@@ -2,7 +2,7 @@
  * Random valid and invalid client requests, on few keys so that they interact. Expiry times are either far in
  * the future or long past, so that two servers agree on them while a test runs.
  */
-import * as fc from '../../node/src/testing/fast-check.ts';
+import * as fc from '../../node/lib/testing/fast-check.ts';
 
 /** A request's words; one character per byte. */
 export type Words = readonly string[];

@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
-import { inTime } from '../../node/src/testing/eventually.ts';
+import { inTime } from '../../node/lib/testing/eventually.ts';
 
 /** A raw reply with one character per byte, or undefined if the connection closed before it arrived. */
 export type RawReply = string | undefined;

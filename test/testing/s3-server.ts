@@ -9,8 +9,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { eventually } from '../../node/src/testing/eventually.ts';
-import { freePort } from '../../node/src/net/free-port.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
+import { freePort } from '../../node/lib/net/free-port.ts';
 
 /** For the option `skip` of a test. */
 export const withoutS3: string | false =

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { Redis } from 'ioredis';
 import { clusterStatus } from '../../node/local/cluster-watch.ts';
-import { startRedis } from '../../node/src/resp/testing/redis-server.ts';
+import { startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { poll } from './poll.ts';
 import { RealCluster } from './real-cluster.ts';
 

@@ -25,12 +25,12 @@ import { freePortBase } from '../../node/local/free-ports.ts';
 import { addressesOf } from '../../node/local/options.ts';
 import { directoryArguments } from '../../node/local/paxosctl-arguments.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
-import { keySlot } from '../../node/src/redis/key-slot.ts';
+import { keySlot } from '../../node/lib/redis/key-slot.ts';
 import {
   nextSplitStep,
   splittingStep,
   STALL_MS_MAX,
-} from '../../node/src/replication-plan/next-split-step.ts';
+} from '../../node/src/replication/plan/next-split-step.ts';
 import { paxosctl, succeeded } from './paxosctl.ts';
 import { poll } from './poll.ts';
 import { type ClusterChoices, RealCluster } from './real-cluster.ts';

@@ -7,7 +7,7 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 
 export class UnjoinedReplica {
   readonly id: string;

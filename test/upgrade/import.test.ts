@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
-import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
 import { releasesAt, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';

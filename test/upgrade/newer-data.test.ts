@@ -6,7 +6,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { paxosctl, paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';

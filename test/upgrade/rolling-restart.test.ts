@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { OLDER_COMMAND_KEYS_MAX } from '../../node/src/kv/limits.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { endTogether } from '../released/testing/stored-data.ts';
 import { Load } from '../testing/load.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { CLUSTER_ID, RealOperator } from '../testing/operator.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RELEASES, releasesSupporting, sourcesMissing } from '../testing/releases.ts';

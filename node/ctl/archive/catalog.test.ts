@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ArchivedBackup } from '../../lib/admin-api/archive-status.ts';
-import * as fc from '../../src/testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { backupsFor, type Catalog, expired, timeText, windowsOf } from './catalog.ts';
 
 /** In these tests, slot n is chosen on day n. */

@@ -1,15 +1,15 @@
 /** The archiver's HTTP server: status, metrics, and requests for a backup. It reveals no data. */
 import { randomUUID } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
-import { refusedBrowser } from '../../src/admin/browser-guard.ts';
+import { refusedBrowser } from '../../src/servers/admin/browser-guard.ts';
 import type { SecretFile } from '../../src/auth/secret-file.ts';
 import { InvalidInput } from '../../lib/errors.ts';
-import { guard } from '../../src/http/transport/authorization.ts';
-import { refuseWhere } from '../../src/http/transport/cross-origin.ts';
-import { busy, sendProblem } from '../../src/http/transport/problem.ts';
-import { parseQuery, splitTarget } from '../../src/http/transport/query.ts';
-import { sendJson } from '../../src/http/transport/responses.ts';
-import { application, onlyMethods } from '../../src/http/transport/routes.ts';
+import { guard } from '../../src/servers/http/transport/authorization.ts';
+import { refuseWhere } from '../../src/servers/http/transport/cross-origin.ts';
+import { busy, sendProblem } from '../../src/servers/http/transport/problem.ts';
+import { parseQuery, splitTarget } from '../../src/servers/http/transport/query.ts';
+import { sendJson } from '../../src/servers/http/transport/responses.ts';
+import { application, onlyMethods } from '../../src/servers/http/transport/routes.ts';
 import type { Archiver } from './archiver.ts';
 import { metricsOf } from './metrics.ts';
 

@@ -1,7 +1,7 @@
 /** Reads a backup as it arrives from a replica, a file or an archive. */
 import type { IncomingMessage } from 'node:http';
-import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
-import { SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
+import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts';
+import { SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
 
 /** Throws if the replica sends nothing for `silenceMs`. The time that the consumer takes does not count. */
 export async function* chunksUntilSilence(

@@ -1,6 +1,6 @@
 /** Writes the whole state of one replica to a file, verifying it as it arrives. */
 import type { IncomingMessage } from 'node:http';
-import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
+import { type SnapshotSummary, SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
 import { Corruption, NewerData } from '../../lib/errors.ts';
 import { ReplicaReader } from '../archive/replica-reader.ts';
 import { WritePace } from '../archive/write-pace.ts';

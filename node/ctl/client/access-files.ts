@@ -4,8 +4,8 @@ import type { SecureContextOptions } from 'node:tls';
 import { secretLines } from '../../src/auth/secret-lines.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { trustAnchors } from '../../lib/trust-anchors.ts';
-import { unreadable } from '../../src/config-files/small-files.ts';
-import { certificatesOf, keyOf, type NamedBytes, requirePair } from '../../src/tls/pem.ts';
+import { unreadable } from '../../lib/config-files/small-files.ts';
+import { certificatesOf, keyOf, type NamedBytes, requirePair } from '../../lib/tls/pem.ts';
 
 export interface FileName {
   /** The option or environment variable that names the file. */

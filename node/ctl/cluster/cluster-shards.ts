@@ -4,7 +4,7 @@ import { shardOf } from '../../lib/admin-api/shards.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import type { KnownShard, SlotRange } from '../../lib/sharding/ownership.ts';
-import { splitInProgress } from '../../src/replication-plan/growth.ts';
+import { splitInProgress } from '../../src/replication/plan/growth.ts';
 import type { Connections } from '../client/connections.ts';
 import { isSameEndpoint } from '../client/endpoint.ts';
 import { RetryingClient } from '../client/retrying-client.ts';

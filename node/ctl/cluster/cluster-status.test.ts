@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import { CommandLine } from '../../lib/cli/command-line.ts';
-import { status } from '../../src/admin/testing/console-world.ts';
+import { status } from '../../src/servers/admin/testing/console-world.ts';
 import { initialState } from '../../src/replication/state.ts';
 import { CONNECTION_OPTIONS, Connections } from '../client/connections.ts';
 import { survey } from './cluster-status.ts';

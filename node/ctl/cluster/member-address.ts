@@ -6,7 +6,7 @@ import { isIPv6 } from 'node:net';
 import { parseInteger } from '../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
-import { requireReachable } from '../../src/net/reachable-host.ts';
+import { requireReachable } from '../../lib/net/reachable-host.ts';
 
 const ADDRESS_FORM = 'HOST[:PEERPORT][,redis=N][,cluster=N][,http=N][,admin=N]';
 export const ADDRESS_HELP =

@@ -7,7 +7,7 @@ import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { settingName } from '../../src/kv/state/settings.ts';
-import { Glob } from '../../src/redis/glob.ts';
+import { Glob } from '../../lib/redis/glob.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { sendToLeader } from '../client/admin-call.ts';
 import { replicationOf, visitShards } from '../cluster/cluster-shards.ts';

@@ -1,5 +1,5 @@
 /** `paxosctl get` for a key that holds a collection. It prints one element per line. */
-import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
+import type { CollectionPage } from '../../src/servers/http/keys/collection-page.ts';
 import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';

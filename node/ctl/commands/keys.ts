@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { KeyApi, type StoredValue } from '../../client/key-api.ts';
 import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../lib/errors.ts';
-import { parseTtl } from '../../src/http/transport/query.ts';
+import { parseTtl } from '../../src/servers/http/transport/query.ts';
 import { FailFastTransport } from '../client/key-transport.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';

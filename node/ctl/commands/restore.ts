@@ -6,7 +6,7 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import { counted } from '../../lib/counted.ts';
-import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
+import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts';
 import { Corruption, InvalidInput } from '../../lib/errors.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
 import { DiskFiles } from '../../src/storage/files/disk-files.ts';

@@ -4,8 +4,8 @@ import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replic
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { rangeText, type SplitTarget } from '../../lib/sharding/ownership.ts';
-import { splitInProgress } from '../../src/replication-plan/growth.ts';
-import { nextSplitStep } from '../../src/replication-plan/next-split-step.ts';
+import { splitInProgress } from '../../src/replication/plan/growth.ts';
+import { nextSplitStep } from '../../src/replication/plan/next-split-step.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { attempt, throughElection } from '../replication/attempt.ts';
 import { clientOf, eachShard, type Group } from '../sharding/shard-groups.ts';

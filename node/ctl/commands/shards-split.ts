@@ -5,7 +5,7 @@ import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
 import { rangeText, type SplitTarget } from '../../lib/sharding/ownership.ts';
-import { nextGrowth } from '../../src/replication-plan/growth.ts';
+import { nextGrowth } from '../../src/replication/plan/growth.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { Connections } from '../client/connections.ts';
 import { isSameEndpoint, parseEndpoints } from '../client/endpoint.ts';

@@ -6,7 +6,7 @@ import { replicaText } from '../../src/paxos/ballot.ts';
 import { SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import { DirectoryNotLocked, lockForReading } from '../../src/storage/files/lock.ts';
-import { snapshotSlot } from '../../src/snapshot/file-name.ts';
+import { snapshotSlot } from '../../src/storage/snapshot/file-name.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';

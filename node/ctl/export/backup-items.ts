@@ -14,13 +14,13 @@ import { keyItem, libraryItems, type StoredKey } from '../../src/kv/rdb-items.ts
 import type { DefinitionImage } from '../../src/kv/state/definitions.ts';
 import { StoreRestorer } from '../../src/kv/store-restorer.ts';
 import { Store } from '../../src/kv/store.ts';
-import type { FileItem } from '../../src/redis/rdb/encoder/file.ts';
-import { KIND_DATABASE } from '../../src/snapshot/format/database-marker.ts';
-import { KIND_ELEMENTS } from '../../src/snapshot/format/elements-section.ts';
-import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
-import { KIND_RECORDS } from '../../src/snapshot/format/records-section.ts';
-import { readSection, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
-import { KIND_DEFINITIONS } from '../../src/snapshot/format/texts-sections.ts';
+import type { FileItem } from '../../lib/redis/rdb/encoder/file.ts';
+import { KIND_DATABASE } from '../../src/storage/snapshot/format/database-marker.ts';
+import { KIND_ELEMENTS } from '../../src/storage/snapshot/format/elements-section.ts';
+import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts';
+import { KIND_RECORDS } from '../../src/storage/snapshot/format/records-section.ts';
+import { readSection, SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
+import { KIND_DEFINITIONS } from '../../src/storage/snapshot/format/texts-sections.ts';
 
 const EXPORTED_KINDS: ReadonlySet<number> = new Set([
   KIND_DATABASE,

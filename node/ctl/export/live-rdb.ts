@@ -2,9 +2,9 @@
 import type { Socket } from 'node:net';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
-import { encodeCommands } from '../../src/redis/encode-commands.ts';
-import type { RdbTarget } from '../../src/redis/rdb/versions.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { encodeCommands } from '../../lib/redis/encode-commands.ts';
+import type { RdbTarget } from '../../lib/redis/rdb/versions.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
 import type { Connections } from '../client/connections.ts';
 import { RetryingClient } from '../client/retrying-client.ts';

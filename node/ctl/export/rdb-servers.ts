@@ -1,5 +1,5 @@
 /** Names the servers that load an RDB file of ours. */
-import { DIALECTS, RDB_VERSION, type RdbTarget } from '../../src/redis/rdb/versions.ts';
+import { DIALECTS, RDB_VERSION, type RdbTarget } from '../../lib/redis/rdb/versions.ts';
 
 type Servers = Readonly<Record<number, string>>;
 

@@ -1,8 +1,8 @@
 /** Combines the data of several shards into one sequence of items, in which each key comes from its owner. */
 import { refused } from '../../lib/cli/failure.ts';
 import { containsSlot, type SlotRange } from '../../lib/sharding/ownership.ts';
-import { keySlot } from '../../src/redis/key-slot.ts';
-import type { FileItem } from '../../src/redis/rdb/encoder/file.ts';
+import { keySlot } from '../../lib/redis/key-slot.ts';
+import type { FileItem } from '../../lib/redis/rdb/encoder/file.ts';
 import { givenSplit, type ShardState } from '../cluster/cluster-shards.ts';
 
 export type Batches = AsyncIterable<Iterable<FileItem>> | Iterable<Iterable<FileItem>>;

@@ -7,7 +7,7 @@ import { shardOf } from '../../lib/admin-api/shards.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { STANDARD_STREAM } from '../../lib/cli/output-file.ts';
 import type { Progress } from '../../lib/cli/progress.ts';
-import type { RdbTarget } from '../../src/redis/rdb/versions.ts';
+import type { RdbTarget } from '../../lib/redis/rdb/versions.ts';
 import { timeText } from '../archive/catalog.ts';
 import { destinationOf } from '../archive/destination-options.ts';
 import { type PastState, stateAt } from '../archive/point-in-time.ts';

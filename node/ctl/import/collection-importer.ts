@@ -4,7 +4,7 @@
  * fails.
  */
 import { randomBytes } from 'node:crypto';
-import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import { commandIn, type DatabaseCommand } from '../redis/database-commands.ts';
 import { type CollectionPart, CollectionSteps, digitsOf, type Step, VARIADIC } from './collection-line.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';

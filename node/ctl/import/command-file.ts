@@ -1,9 +1,9 @@
 /** Parses a file of Redis commands, either in RESP or one per line in the syntax of `redis-cli`. */
 import { isUtf8 } from 'node:buffer';
 import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
-import { splitInlineCommand } from '../../src/redis/inline-command.ts';
+import { splitInlineCommand } from '../../lib/redis/inline-command.ts';
 import { BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';
-import { commandEntry } from '../../src/resp/dispatch/command-table.ts';
+import { commandEntry } from '../../src/servers/resp/dispatch/command-table.ts';
 import { COPY_APPEND_ONLY, MANIFEST_START } from './append-only-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';

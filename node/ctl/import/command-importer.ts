@@ -1,5 +1,5 @@
 /** Executes the commands of a file, each exactly once. */
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import {
   executeBatch,
   type Part,

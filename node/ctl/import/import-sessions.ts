@@ -1,7 +1,7 @@
 /** The sessions through which an import reaches a cluster. A cluster without shards needs only one. */
 import { refused } from '../../lib/cli/failure.ts';
 import { containsSlot } from '../../lib/sharding/ownership.ts';
-import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import type { Invocation } from '../cli/command.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 import { type ReachedShard, requireSameShards, shardsOf } from '../cluster/cluster-shards.ts';

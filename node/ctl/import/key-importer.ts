@@ -1,7 +1,7 @@
 /** Imports the keys of a file or of a Redis server, each atomically, and keeps the cluster's other keys. */
 import { KeyApi } from '../../client/key-api.ts';
 import { counted } from '../../lib/counted.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import { checkReply, CollectionImporter, type ImportCounts } from './collection-importer.ts';
 import { CommandBatch } from '../redis/command-batch.ts';
 import type { Invocation } from '../cli/command.ts';

@@ -3,7 +3,7 @@ import { pathInDatabase } from '../../client/database.ts';
 import type { Bytes } from '../../client/entry.ts';
 import { keyPath, PAGE_ITEMS_MAX } from '../../client/key-api.ts';
 import { parseJson, type Transport } from '../../client/transport.ts';
-import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
+import type { CollectionPage } from '../../src/servers/http/keys/collection-page.ts';
 import { isRefusal } from '../client/problem.ts';
 
 /** The pages of these types start at an index, and a concurrent change can shift elements across it. */

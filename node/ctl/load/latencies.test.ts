@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../src/testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { Latencies } from './latencies.ts';
 
 test('Latencies gives percentiles that are right to a tenth', () => {

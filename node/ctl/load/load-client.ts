@@ -1,8 +1,8 @@
 /** The RESP and HTTP clients of `paxosctl load`. Each sends one request at a time. */
 import { SHARDED_ERROR_PREFIX } from '../../lib/sharding/redis-port-refusal.ts';
-import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
-import { keySlot } from '../../src/redis/key-slot.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { percentEncode } from '../../src/servers/http/transport/percent-encoding.ts';
+import { keySlot } from '../../lib/redis/key-slot.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
 import { type Connections, wasNeverSent } from '../client/connections.ts';
 import { REDIRECTIONS_MAX } from '../client/key-transport.ts';

@@ -3,7 +3,7 @@
  * writes, so that another paxosctl process can resume exactly there.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import {
   executeBatch,
   type Part,

@@ -3,7 +3,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { counted } from '../../lib/counted.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, Interrupted, refused } from '../../lib/cli/failure.ts';
 import { KeyCommands, loadCommand } from '../import/key-commands.ts';

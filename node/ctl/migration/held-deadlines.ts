@@ -3,7 +3,7 @@
  * key's TTL can arrive after the old expiry time. Expiry times are therefore shifted centuries into the
  * future, and restored at the switch. See docs/internals/decisions/0045.
  */
-import type { Reply } from '../../src/redis/reply.ts';
+import type { Reply } from '../../lib/redis/reply.ts';
 import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { commandIn } from '../redis/database-commands.ts';
 import type { RedisSession } from '../redis/redis-session.ts';

@@ -2,10 +2,10 @@
  * The replica side of the Redis replication protocol: a snapshot followed by a stream of writes, with offsets
  * in bytes.
  */
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
-import { damaged } from '../../src/redis/rdb/encodings.ts';
+import { damaged } from '../../lib/redis/rdb/encodings.ts';
 import { asFailure } from '../redis/byte-input.ts';
 import type { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';

@@ -2,7 +2,7 @@
  * Reads the keys of a running Redis server once: from a snapshot, or one by one if the server does not accept
  * replicas.
  */
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
 import type { ImportedData } from '../import/key-importer.ts';
 import { librariesIn, RdbReader } from '../rdb/rdb-reader.ts';

@@ -6,13 +6,13 @@ import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectSecurely, type SecureContextOptions } from 'node:tls';
 import { type CommandLine, type OptionSpec, parseInteger } from '../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../lib/errors.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import { type FileName, readSecret, readTls } from '../client/access-files.ts';
 import { type DatabaseChoice, databaseChoiceOf, SOURCE_DATABASE_MAX } from '../import/database-choice.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
-import { encodeCommands } from '../../src/redis/encode-commands.ts';
+import { encodeCommands } from '../../lib/redis/encode-commands.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import { readReply, type TextReply } from '../redis/resp-input.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandByName } from '../../src/kv/execution/registry.ts';
-import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import { Store } from '../../src/kv/store.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import type { DatabaseChoice } from '../import/database-choice.ts';

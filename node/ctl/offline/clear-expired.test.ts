@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Caller } from '../../src/kv/testing/caller.ts';
-import { SnapshotWriter } from '../../src/snapshot/format/snapshot.ts';
-import { restored } from '../../src/snapshot/format/testing/store-snapshots.ts';
+import { SnapshotWriter } from '../../src/storage/snapshot/format/snapshot.ts';
+import { restored } from '../../src/storage/snapshot/format/testing/store-snapshots.ts';
 import { clearExpired, withoutKeys } from './clear-expired.ts';
 import { withRevisions } from './new-revisions.ts';
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type Ballot, compareBallots, type ReplicaId, type Slot } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import * as fc from '../../src/testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { consequencesOf, planRecovery, type RecoveryPlan, type Survivor } from './recovery-plan.ts';
 
 /** An acceptor as in Lamport's paper, with the chosen mark that it has learned. */

@@ -5,7 +5,7 @@ import { toPromise } from '../../src/storage/to-promise.ts';
 import type { File, Files } from '../../src/storage/files/files.ts';
 import { LogReader } from '../../src/storage/log-reader.ts';
 import { type Recovery, recover } from '../../src/storage/recovery.ts';
-import { snapshotSlot } from '../../src/snapshot/file-name.ts';
+import { snapshotSlot } from '../../src/storage/snapshot/file-name.ts';
 import { refused } from '../../lib/cli/failure.ts';
 
 /** The size of one read. */

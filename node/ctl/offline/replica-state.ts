@@ -4,16 +4,16 @@
  */
 import { type Halt, haltText } from '../../lib/admin-api/halt.ts';
 import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
-import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
+import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts';
 import type { ActiveConfiguration } from '../../src/paxos/configuration.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { ConfigurationHistory } from '../../src/paxos/configuration-history.ts';
 import { Applier, type ApplierOptions } from '../../src/replica/apply/applier.ts';
-import { type RestoredSnapshot, restoreSnapshot } from '../../src/snapshot/restore.ts';
+import { type RestoredSnapshot, restoreSnapshot } from '../../src/storage/snapshot/restore.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import type { File, Files } from '../../src/storage/files/files.ts';
-import { snapshotName } from '../../src/snapshot/file-name.ts';
+import { snapshotName } from '../../src/storage/snapshot/file-name.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';

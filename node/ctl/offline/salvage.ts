@@ -9,7 +9,7 @@ import { Corruption } from '../../lib/errors.ts';
 import { LogCorruption } from '../../src/storage/failures.ts';
 import type { Done, File, Files } from '../../src/storage/files/files.ts';
 import { segmentNumber } from '../../src/storage/segments/segment.ts';
-import { snapshotName, snapshotSlot } from '../../src/snapshot/file-name.ts';
+import { snapshotName, snapshotSlot } from '../../src/storage/snapshot/file-name.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { ReadOnlyFiles } from './read-only-files.ts';
 import { ReplicaDirectory } from './replica-directory.ts';

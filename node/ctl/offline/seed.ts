@@ -4,8 +4,8 @@
  * refuses to start. The snapshot is published last and atomically, so a directory that a crash left
  * incomplete is never mistaken for a complete one.
  */
-import { type SnapshotHeader } from '../../src/snapshot/format/header.ts';
-import { SnapshotWriter } from '../../src/snapshot/format/snapshot.ts';
+import { type SnapshotHeader } from '../../src/storage/snapshot/format/header.ts';
+import { SnapshotWriter } from '../../src/storage/snapshot/format/snapshot.ts';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Applier } from '../../src/replica/apply/applier.ts';
@@ -14,8 +14,8 @@ import { toPromise } from '../../src/storage/to-promise.ts';
 import type { Files } from '../../src/storage/files/files.ts';
 import { WriteAheadLog } from '../../src/storage/write-ahead-log.ts';
 import type { Recovered } from '../../src/storage/write-ahead-log.ts';
-import type { SnapshotPart } from '../../src/snapshot/snapshot-part.ts';
-import { Snapshots } from '../../src/snapshot/snapshots.ts';
+import type { SnapshotPart } from '../../src/storage/snapshot/snapshot-part.ts';
+import { Snapshots } from '../../src/storage/snapshot/snapshots.ts';
 import { withoutKeys } from './clear-expired.ts';
 import { type Revisions, withRevisions } from './new-revisions.ts';
 

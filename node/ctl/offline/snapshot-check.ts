@@ -1,5 +1,5 @@
 /** Verifies every byte of a snapshot, as a replica does before it installs one. */
-import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
+import { type SnapshotSummary, SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
 import { Corruption } from '../../lib/errors.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import type { File, Files } from '../../src/storage/files/files.ts';

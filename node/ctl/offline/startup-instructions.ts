@@ -4,7 +4,7 @@
  * time, and more than once.
  */
 import { InvalidInput } from '../../lib/errors.ts';
-import { readTextFile } from '../../src/config-files/small-files.ts';
+import { readTextFile } from '../../lib/config-files/small-files.ts';
 import type { DirectoryNames } from './directory-owner.ts';
 
 export interface Orders {

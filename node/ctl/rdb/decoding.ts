@@ -1,5 +1,5 @@
 /** Runs a decoder of RDB data on a file or a socket. Invalid data throws `CommandFailure`. */
-import { Allocation, type Decoder, isRead } from '../../src/redis/rdb/decoder.ts';
+import { Allocation, type Decoder, isRead } from '../../lib/redis/rdb/decoder.ts';
 import { asFailure, type ByteInput } from '../redis/byte-input.ts';
 
 const BATCH_ITEMS_MAX = 500;

@@ -4,7 +4,7 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { type DatabaseChoice, targetOf } from '../import/database-choice.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
-import { Checksum, CRC_64_BYTES } from '../../src/redis/rdb/checksum.ts';
+import { Checksum, CRC_64_BYTES } from '../../lib/redis/rdb/checksum.ts';
 import {
   damaged,
   readByte,
@@ -12,9 +12,9 @@ import {
   readString,
   readTimeMs,
   textOfStored,
-} from '../../src/redis/rdb/encodings.ts';
-import { LIBRARY_OPCODE, storedLibraries } from '../../src/redis/rdb/libraries.ts';
-import { KEY_METADATA, skipKeyMetadata, skipModuleData } from '../../src/redis/rdb/module-data.ts';
+} from '../../lib/redis/rdb/encodings.ts';
+import { LIBRARY_OPCODE, storedLibraries } from '../../lib/redis/rdb/libraries.ts';
+import { KEY_METADATA, skipKeyMetadata, skipModuleData } from '../../lib/redis/rdb/module-data.ts';
 import { decodeWhole } from './decoding.ts';
 import { keyParts, skipValue } from './values.ts';
 

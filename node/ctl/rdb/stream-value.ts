@@ -1,6 +1,6 @@
 /** Converts a stream in the RDB format into the commands that build it. */
 import { idText, type StreamId } from '../../src/kv/collections/stream/stream-id.ts';
-import { decodeEntries, decodeStream, type RdbGroup, type RdbStream } from '../../src/redis/rdb/stream.ts';
+import { decodeEntries, decodeStream, type RdbGroup, type RdbStream } from '../../lib/redis/rdb/stream.ts';
 import type { ByteInput } from '../redis/byte-input.ts';
 import { claimStep, EMPTY_STREAM, type Step } from '../import/collection-line.ts';
 import { decodeInBatches, decodeWhole } from './decoding.ts';

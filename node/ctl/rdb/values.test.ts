@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import { PAYLOADS } from '../../src/redis/testing/dump-payloads.ts';
+import { PAYLOADS } from '../../lib/redis/testing/dump-payloads.ts';
 import { KeyCommands } from '../import/key-commands.ts';
 import { payloadParts } from './values.ts';
 

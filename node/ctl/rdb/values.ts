@@ -16,19 +16,19 @@ import {
   readStoredString,
   readString,
   readUnsigned,
-} from '../../src/redis/rdb/encodings.ts';
+} from '../../lib/redis/rdb/encodings.ts';
 import {
   KEY_METADATA,
   readModuleName,
   skipKeyMetadata,
   skipModuleData,
-} from '../../src/redis/rdb/module-data.ts';
+} from '../../lib/redis/rdb/module-data.ts';
 import {
   type Element,
   ENCODINGS,
   type Encoding,
   STRING_ENCODING,
-} from '../../src/redis/rdb/value-encodings.ts';
+} from '../../lib/redis/rdb/value-encodings.ts';
 import { decodeInBatches, decodeWhole } from './decoding.ts';
 import { streamSteps } from './stream-value.ts';
 

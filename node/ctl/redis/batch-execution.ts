@@ -4,7 +4,7 @@
  */
 import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
 import { TRANSACTION_TOO_LONG } from '../../src/kv/error-replies.ts';
-import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import { CommandBatch } from './command-batch.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';

@@ -1,8 +1,8 @@
 /** Parses a file or a socket chunk by chunk, with parsers that are written as if all bytes were available. */
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import { ByteCursor, END_OF_INPUT, MalformedData } from '../../src/redis/rdb/byte-cursor.ts';
-import { LINE_BYTES_MAX } from '../../src/redis/resp-reader.ts';
+import { ByteCursor, END_OF_INPUT, MalformedData } from '../../lib/redis/rdb/byte-cursor.ts';
+import { LINE_BYTES_MAX } from '../../lib/redis/resp-reader.ts';
 
 /** Turns `MalformedData` into the failure of a command, and returns any other error as it is. */
 export function asFailure(error: unknown): unknown {

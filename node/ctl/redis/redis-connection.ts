@@ -7,9 +7,9 @@ import { connect as connectSecurely } from 'node:tls';
 import { transferMs } from '../../client/transfer-time.ts';
 import { lookupWithOwnPod } from '../../lib/admin-api/own-pod-lookup.ts';
 import { isPlaintextServer } from '../../lib/admin-api/plaintext-server.ts';
-import { encodeCommands } from '../../src/redis/encode-commands.ts';
-import { ErrorReply, type Reply, Status } from '../../src/redis/reply.ts';
-import { InvalidResp, RespReader, type ValueBuilder } from '../../src/redis/resp-reader.ts';
+import { encodeCommands } from '../../lib/redis/encode-commands.ts';
+import { ErrorReply, type Reply, Status } from '../../lib/redis/reply.ts';
+import { InvalidResp, RespReader, type ValueBuilder } from '../../lib/redis/resp-reader.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
 import type { Connections } from '../client/connections.ts';
 

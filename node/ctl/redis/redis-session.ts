@@ -1,6 +1,6 @@
 /** Executes transactions exactly once, through any reachable replica. */
 import { ROLLBACK_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
-import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import { OLDER_RELEASE } from '../../src/paxos/cluster-version.ts';
 import { REQUEST_BYTES_MAX } from '../../src/replica/request-limits.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';

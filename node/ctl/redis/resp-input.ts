@@ -1,8 +1,8 @@
 /** Reads commands and replies from a file or a socket. Strings hold one byte per character (latin1). */
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
-import { InvalidResp, RespReader, type ValueBuilder } from '../../src/redis/resp-reader.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
+import { InvalidResp, RespReader, type ValueBuilder } from '../../lib/redis/resp-reader.ts';
 import type { ByteInput } from './byte-input.ts';
 
 /** A reply in which simple strings and integers are strings too. */

@@ -1,6 +1,6 @@
 /** Reads both clusters at the same time, so that the plan can compare their clocks. */
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
-import type { PeerObservation } from '../../src/replication-plan/readiness.ts';
+import type { PeerObservation } from '../../src/replication/plan/readiness.ts';
 import { attempt } from './attempt.ts';
 import type { ReplicationClient, StatusWanted } from './replication-client.ts';
 

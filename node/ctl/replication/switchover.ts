@@ -11,8 +11,8 @@ import {
 } from '../../lib/admin-api/replication.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
-import { nextStep, openingStep } from '../../src/replication-plan/next-step.ts';
-import { isSlow, obstacleToGiving } from '../../src/replication-plan/readiness.ts';
+import { nextStep, openingStep } from '../../src/replication/plan/next-step.ts';
+import { isSlow, obstacleToGiving } from '../../src/replication/plan/readiness.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
 import { attempt, throughElection } from './attempt.ts';
 import { failureText } from './cannot-follow.ts';

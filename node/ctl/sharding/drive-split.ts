@@ -7,7 +7,7 @@ import { CommandFailure } from '../../lib/cli/failure.ts';
 import { scheduleInBackground } from '../../lib/logging/log-throttle.ts';
 import { Logger } from '../../lib/logging/logger.ts';
 import type { SplitTarget } from '../../lib/sharding/ownership.ts';
-import { isTargetOf } from '../../src/replication-plan/next-split-step.ts';
+import { isTargetOf } from '../../src/replication/plan/next-split-step.ts';
 import type { Connections } from '../client/connections.ts';
 import { attempt } from '../replication/attempt.ts';
 import { ClusterLink } from '../replication/cluster-link.ts';

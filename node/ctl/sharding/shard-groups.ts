@@ -3,8 +3,8 @@ import type { ReplicationStatus, ReplicationStep } from '../../lib/admin-api/rep
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import type { ShardStart } from '../../lib/sharding/ownership.ts';
-import { type ShardStatus, splitInProgress } from '../../src/replication-plan/growth.ts';
-import { splittingStep } from '../../src/replication-plan/next-split-step.ts';
+import { type ShardStatus, splitInProgress } from '../../src/replication/plan/growth.ts';
+import { splittingStep } from '../../src/replication/plan/next-split-step.ts';
 import type { Connections } from '../client/connections.ts';
 import { requireShard, withoutOtherShards } from '../cluster/cluster-shards.ts';
 import { attempt, throughElection } from '../replication/attempt.ts';

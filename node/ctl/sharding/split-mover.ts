@@ -7,7 +7,7 @@ import {
   UNPACED_PERCENT,
 } from '../../lib/admin-api/split-pace.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
-import { Convergence } from '../../src/replication-plan/convergence.ts';
+import { Convergence } from '../../src/replication/plan/convergence.ts';
 import {
   isTargetOf,
   nextSplitStep,
@@ -15,7 +15,7 @@ import {
   type SplitMove,
   type SplitObservation,
   waitsOnlyForLag,
-} from '../../src/replication-plan/next-split-step.ts';
+} from '../../src/replication/plan/next-split-step.ts';
 import { attempt } from '../replication/attempt.ts';
 import { type ClusterLink, jsonOf } from '../replication/cluster-link.ts';
 import type { FaultLog } from '../replication/fault-log.ts';

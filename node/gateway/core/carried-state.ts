@@ -3,7 +3,7 @@
  * In a sharded cluster, the session and the subscriptions belong to one shard, and the rest follows the
  * connection.
  */
-import type { StateFields } from '../../src/gateway-protocol/shard-rules.ts';
+import type { StateFields } from '../../lib/gateway-protocol/shard-rules.ts';
 
 export class CarriedState {
   static readonly NONE = new CarriedState('');

@@ -4,7 +4,7 @@
  * is unrelated too, and must not need new gateways. The gateway never chooses between two candidates.
  */
 import { compareTerms, type Term } from '../../lib/admin-api/replication.ts';
-import type { LinkStatus } from '../../src/gateway-protocol/frames.ts';
+import type { LinkStatus } from '../../lib/gateway-protocol/frames.ts';
 
 /** The circumstances in which the gateway meets a replica of a cluster that it does not use. */
 export interface Encounter {

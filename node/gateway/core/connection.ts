@@ -3,7 +3,7 @@
  * after it, from which any replica can continue.
  */
 import assert from 'node:assert/strict';
-import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
+import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
 import type { BufferBudget } from './buffer-budget.ts';
 import { CarriedState } from './carried-state.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';

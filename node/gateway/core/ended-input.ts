@@ -2,7 +2,7 @@
  * Decides which unanswered requests of a connection must not run once its application has ended its input.
  * TCP cannot tell a close from a half-close, so the application may have given up and retried elsewhere.
  */
-import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
+import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
 import type { KeptInput } from './kept-input.ts';
 import { REFUSALS_MAX } from './limits.ts';
 import { describeRequest, ENDS_TRANSACTION } from './sharding/request-keys.ts';

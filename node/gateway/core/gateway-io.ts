@@ -2,7 +2,7 @@
  * What the core of the gateway needs from its surroundings, and what it reports. Strings of bytes have one
  * character per byte. No method may call back into the core before it returns.
  */
-import type { GatewayFrames } from '../../src/gateway-protocol/frames.ts';
+import type { GatewayFrames } from '../../lib/gateway-protocol/frames.ts';
 
 /** The socket of an application. It is being read when the core accepts it. */
 export interface ApplicationSocket {

@@ -3,8 +3,8 @@
  * their events to the `Connection` or `Link` that it gets for each, and calls `tick` every `TICK_MS`.
  */
 import assert from 'node:assert/strict';
-import type { Answer, ConnectionRange, LinkStatus } from '../../src/gateway-protocol/frames.ts';
-import { PING_INTERVAL_MS, RENEW_INTERVAL_MS } from '../../src/gateway-protocol/limits.ts';
+import type { Answer, ConnectionRange, LinkStatus } from '../../lib/gateway-protocol/frames.ts';
+import { PING_INTERVAL_MS, RENEW_INTERVAL_MS } from '../../lib/gateway-protocol/limits.ts';
 import { BufferBudget, largestOf } from './buffer-budget.ts';
 import { describeRivals } from './cluster-identity.ts';
 import { Connection, type ConnectionContext } from './connection.ts';

@@ -6,7 +6,7 @@ import type {
   MemberLocation,
   Opening,
   ReplicaFrames,
-} from '../../src/gateway-protocol/frames.ts';
+} from '../../lib/gateway-protocol/frames.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import type { LinkSocket } from './gateway-io.ts';
 import { Stream, type StreamOwner } from './stream.ts';

@@ -1,5 +1,5 @@
 /** Judges the replicas by what their links report: which of them are dead, and which one to use. */
-import type { LinkStatus } from '../../src/gateway-protocol/frames.ts';
+import type { LinkStatus } from '../../lib/gateway-protocol/frames.ts';
 import { BALLOT_NONE, compareBallots } from '../../src/paxos/ballot.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { SILENCE_MS_MAX, SUSPICION_MS_MAX, WITNESS_SILENCE_MS_MAX } from './limits.ts';

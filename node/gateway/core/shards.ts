@@ -1,6 +1,6 @@
 /** The groups of replicas that a gateway uses. A cluster that is not sharded counts as shard 0. */
 import { containsSlot } from '../../lib/sharding/ownership.ts';
-import type { LinkStatus } from '../../src/gateway-protocol/frames.ts';
+import type { LinkStatus } from '../../lib/gateway-protocol/frames.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import type { GatewayOptions } from './gateway-io.ts';
 import { Replicas } from './replicas.ts';

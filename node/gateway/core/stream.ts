@@ -1,6 +1,6 @@
 /** One attempt to serve a connection at one replica. It counts credit and confirmations. */
-import type { Checkpoint, Reentry } from '../../src/gateway-protocol/frames.ts';
-import { INITIAL_CREDIT_BYTES } from '../../src/gateway-protocol/limits.ts';
+import type { Checkpoint, Reentry } from '../../lib/gateway-protocol/frames.ts';
+import { INITIAL_CREDIT_BYTES } from '../../lib/gateway-protocol/limits.ts';
 import type { LinkSocket, MoveReason } from './gateway-io.ts';
 import type { KeptInput } from './kept-input.ts';
 

@@ -6,8 +6,8 @@ import https from 'node:https';
 import net, { type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../src/testing/eventually.ts';
-import { Authority, withoutOpenssl } from '../../src/tls/testing/certificates.ts';
+import { eventually } from '../testing/eventually.ts';
+import { Authority, withoutOpenssl } from '../tls/testing/certificates.ts';
 import { HttpClient, type HttpClientOptions, type HttpTarget, RequestTimeout } from './http-client.ts';
 
 const HOST = '127.0.0.1';

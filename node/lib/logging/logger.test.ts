@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../src/testing/fast-check.ts';
+import * as fc from '../testing/fast-check.ts';
 import { LEVELS } from './level.ts';
 import { MOMENT, WrittenLines } from './testing/written-lines.ts';
 

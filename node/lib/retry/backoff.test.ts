@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../src/testing/fast-check.ts';
+import * as fc from '../testing/fast-check.ts';
 import { backoffMs, jittered } from './backoff.ts';
 
 const LIMITS = { initialMs: 50, maxMs: 2_000 };

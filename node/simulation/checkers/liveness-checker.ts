@@ -1,6 +1,6 @@
 /** The final liveness check: once the cluster has recovered, a write through each replica must succeed. */
 import { commandByName } from '../../src/kv/execution/registry.ts';
-import { OK } from '../../src/redis/reply.ts';
+import { OK } from '../../lib/redis/reply.ts';
 import { Failure, type Outcome, type ReplySink } from '../../src/replica/replica-api.ts';
 import type { History, Operation } from './history.ts';
 import type { Machine } from '../cluster/machine.ts';

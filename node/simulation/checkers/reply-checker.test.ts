@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeBatch, BundleWriter } from '../../src/codec/command-batch.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
-import { OK } from '../../src/redis/reply.ts';
+import { OK } from '../../lib/redis/reply.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { ChosenLog } from './agreement-checker.ts';
 import { Violation } from './violation.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply, OK, Status } from '../../src/redis/reply.ts';
+import { ErrorReply, OK, Status } from '../../lib/redis/reply.ts';
 import { isSameReply, replyText } from './same-reply.ts';
 
 test('two replies are the same exactly if their texts are', () => {

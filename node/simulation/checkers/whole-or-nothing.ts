@@ -3,7 +3,7 @@
  * the other commands of that transaction takes effect.
  */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import { clientCommand } from '../../src/kv/wrappers/wrapped-commands.ts';
 import type { Operation } from './history.ts';
 import { Violation } from './violation.ts';

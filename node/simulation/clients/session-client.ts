@@ -5,7 +5,7 @@
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { encodeOnce } from '../../src/kv/wrappers/session-command.ts';
 import { isGrowthRefusal } from '../../src/kv/error-replies.ts';
-import { ErrorReply, OK } from '../../src/redis/reply.ts';
+import { ErrorReply, OK } from '../../lib/redis/reply.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import type { Random } from '../random.ts';
 

@@ -6,7 +6,7 @@ import { SCRIPT_SUBCOMMANDS } from '../../src/kv/commands/scripting/scripts.ts';
 import { isAgreedOn, versionNeeded } from '../../src/kv/execution/version-needed.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import { encodeTransaction } from '../../src/kv/wrappers/multi-exec.ts';
 import { Failure, type Outcome, type ReplySink } from '../../src/replica/replica-api.ts';
 import type { History, Operation } from '../checkers/history.ts';

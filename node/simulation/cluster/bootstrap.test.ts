@@ -9,7 +9,7 @@ import type { Hello } from '../../src/link/hello.ts';
 import { BALLOT_NONE, type ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Addresses, Configuration } from '../../src/paxos/configuration.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
-import type { PeerAddress } from '../../src/net/peer-address.ts';
+import type { PeerAddress } from '../../lib/net/peer-address.ts';
 import { Random } from '../random.ts';
 import { Time } from './time.ts';
 

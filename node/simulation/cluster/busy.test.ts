@@ -7,7 +7,7 @@ import { TIMING } from '../../src/paxos/timing.ts';
 import { Broker } from '../../src/pubsub/broker.ts';
 import type { AdminAnswer } from '../../src/replica/admin-api.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
-import { THOROUGH } from '../../src/testing/thorough.ts';
+import { THOROUGH } from '../../lib/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 import type { ClusterOptions } from './cluster-options.ts';

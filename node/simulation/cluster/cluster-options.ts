@@ -5,7 +5,7 @@
 import { SESSION_BYTES, SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
 import { type Timing, TIMING } from '../../src/paxos/timing.ts';
 import { VERSION, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
-import type { SnapshotSizes } from '../../src/snapshot/keeper.ts';
+import type { SnapshotSizes } from '../../src/storage/snapshot/keeper.ts';
 import { WATCH_LIMITS, type WatchLimits } from '../../src/watch/limits.ts';
 import type { Random } from '../random.ts';
 

@@ -2,7 +2,7 @@
  * The liveness thread of one simulated process, and the long work that blocks its main thread. A turn takes
  * no virtual time, so the work is modelled as a block that follows the turn.
  */
-import { ActivityMonitor, CHECK_INTERVAL_MS } from '../../src/liveness/activity-monitor.ts';
+import { ActivityMonitor, CHECK_INTERVAL_MS } from '../../src/link/liveness/activity-monitor.ts';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Clock } from './clock.ts';
 import type { Process } from './process.ts';

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import type { Links } from '../../src/link/links.ts';
 import { type MemoryBudget, memoryBudget } from '../../lib/memory/budget.ts';
-import { NO_PRESSURE } from '../../src/memory/pressure.ts';
+import { NO_PRESSURE } from '../../src/flow/guard/pressure.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import {
   type Ballot,
@@ -21,7 +21,7 @@ import type { Neighbours } from '../../src/replica/peers/peer-registry.ts';
 import { TICK_MS } from '../../src/replica/limits.ts';
 import type { CopiedDirectory } from '../../src/replica/members/quarantine-monitor.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
-import type { SnapshotSizes } from '../../src/snapshot/keeper.ts';
+import type { SnapshotSizes } from '../../src/storage/snapshot/keeper.ts';
 import type { PermanentExit } from '../../src/replica/peers/peer-registry.ts';
 import { type Started, startReplica } from '../../src/replica/start.ts';
 import type { MemoryFigures } from '../../src/replica/writes/memory-agreement.ts';

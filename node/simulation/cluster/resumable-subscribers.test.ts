@@ -6,7 +6,7 @@ import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
 import { type Bookmark, ResumableSubscriber } from '../../src/pubsub/resumable-subscriber.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
-import { THOROUGH } from '../../src/testing/thorough.ts';
+import { THOROUGH } from '../../lib/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 import type { Machine } from './machine.ts';

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
-import { OK } from '../../src/redis/reply.ts';
+import { OK } from '../../lib/redis/reply.ts';
 import type { AdminAnswer } from '../../src/replica/admin-api.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';

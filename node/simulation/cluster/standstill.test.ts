@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TIMING } from '../../src/paxos/timing.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
-import { THOROUGH_ONLY } from '../../src/testing/thorough.ts';
+import { THOROUGH_ONLY } from '../../lib/testing/thorough.ts';
 import { Cluster } from './cluster.ts';
 import { drawDiskOptions } from '../disk/disk.ts';
 import { Network } from '../network/network.ts';

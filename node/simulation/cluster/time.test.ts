@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../src/testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { Random } from '../random.ts';
 import { type Scheduled, Time } from './time.ts';
 

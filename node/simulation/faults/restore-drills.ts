@@ -3,7 +3,7 @@
  * place for each replica id, so a copy consists only of its identity and its search for the original, which
  * the real replicas answer. It ends where a real copy would begin to dial.
  */
-import type { PeerAddress } from '../../src/net/peer-address.ts';
+import type { PeerAddress } from '../../lib/net/peer-address.ts';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { DiskState } from '../../src/paxos/rollback-detector.ts';
 import { OriginalSearch, type ProbeReply } from '../../src/process/original-search.ts';

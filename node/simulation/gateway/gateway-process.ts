@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import type { CloseReason, GatewayEvent, GatewayOptions } from '../../gateway/core/gateway-io.ts';
 import { Gateway } from '../../gateway/core/gateway.ts';
 import { ELECTION_MS_MAX, TICK_MS } from '../../gateway/core/limits.ts';
-import type { LinkRequest } from '../../src/gateway-protocol/handshake.ts';
+import type { LinkRequest } from '../../lib/gateway-protocol/handshake.ts';
 import type { Machine } from '../cluster/machine.ts';
 import { Process } from '../cluster/process.ts';
 import type { Random } from '../random.ts';

@@ -1,5 +1,5 @@
 /** Checks that closed connections and dead gateways leave nothing behind. Each function describes a leak. */
-import { gatewayId } from '../../src/resp/gateway/gateway-link.ts';
+import { gatewayId } from '../../src/servers/gateway/link/gateway-link.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { SimulatedGateway } from './gateway-process.ts';
 import type { GatewayWorld } from './world.ts';

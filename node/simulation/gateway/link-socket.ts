@@ -2,10 +2,10 @@
 import type { LinkSocket } from '../../gateway/core/gateway-io.ts';
 import type { Gateway } from '../../gateway/core/gateway.ts';
 import type { Link } from '../../gateway/core/link.ts';
-import { ReplicaFrameReader } from '../../src/gateway-protocol/frame-reader.ts';
-import { GatewayFrameWriter } from '../../src/gateway-protocol/frame-writer.ts';
-import { encodeLinkRequest, LINK_ACCEPTED, type LinkRequest } from '../../src/gateway-protocol/handshake.ts';
-import type { TransportListener } from '../../src/resp/connection/client-transport.ts';
+import { ReplicaFrameReader } from '../../lib/gateway-protocol/frame-reader.ts';
+import { GatewayFrameWriter } from '../../lib/gateway-protocol/frame-writer.ts';
+import { encodeLinkRequest, LINK_ACCEPTED, type LinkRequest } from '../../lib/gateway-protocol/handshake.ts';
+import type { TransportListener } from '../../src/servers/resp/connection/client-transport.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Trace } from '../trace.ts';
 import type { WireEnd } from './wire.ts';

@@ -2,7 +2,7 @@
  * Runs one simulation of applications behind gateways. It has its own cluster and its own random streams, so
  * it does not affect the run of the same seed in `../run.ts`.
  */
-import { RENEW_INTERVAL_MS } from '../../src/gateway-protocol/limits.ts';
+import { RENEW_INTERVAL_MS } from '../../lib/gateway-protocol/limits.ts';
 import { SESSION_LIMITS } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { History } from '../checkers/history.ts';

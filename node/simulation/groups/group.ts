@@ -8,7 +8,7 @@ import type { Observer } from '../../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
-import type { SnapshotSizes } from '../../src/snapshot/keeper.ts';
+import type { SnapshotSizes } from '../../src/storage/snapshot/keeper.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { ClusterOptions } from '../cluster/cluster-options.ts';
 import { Machine, type MachineOwner } from '../cluster/machine.ts';

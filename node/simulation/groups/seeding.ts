@@ -1,10 +1,10 @@
 /** Writes the disks of a new group. A backup is read while its source keeps serving. */
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
-import type { OpenBackup } from '../../src/snapshot/backup.ts';
-import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
-import { SnapshotRewriter, standbyHeader } from '../../src/snapshot/format/standby-seed.ts';
-import { Snapshots } from '../../src/snapshot/snapshots.ts';
+import type { OpenBackup } from '../../src/storage/snapshot/backup.ts';
+import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts';
+import { SnapshotRewriter, standbyHeader } from '../../src/storage/snapshot/format/standby-seed.ts';
+import { Snapshots } from '../../src/storage/snapshot/snapshots.ts';
 import type { Done, Files } from '../../src/storage/files/files.ts';
 import { WriteAheadLog } from '../../src/storage/write-ahead-log.ts';
 import { Process } from '../cluster/process.ts';

@@ -1,5 +1,5 @@
 /** Takes one backup at a time, and reads it only after a delay, during which its source changes. */
-import type { OpenBackup } from '../../src/snapshot/backup.ts';
+import type { OpenBackup } from '../../src/storage/snapshot/backup.ts';
 import type { Machine } from '../cluster/machine.ts';
 import type { Time } from '../cluster/time.ts';
 import type { Random } from '../random.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
-import { contentDigestOf } from '../../src/snapshot/format/content-digest.ts';
+import { contentDigestOf } from '../../src/storage/snapshot/format/content-digest.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Group } from './group.ts';
 import type { World } from './world.ts';

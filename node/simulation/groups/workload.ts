@@ -5,8 +5,8 @@
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { encodeTransaction } from '../../src/kv/wrappers/multi-exec.ts';
 import { encodeOnce } from '../../src/kv/wrappers/session-command.ts';
-import { keySlot } from '../../src/redis/key-slot.ts';
-import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
+import { keySlot } from '../../lib/redis/key-slot.ts';
+import { ErrorReply, OK, type Reply } from '../../lib/redis/reply.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { Uploader } from '../../src/replica/writes/uploader.ts';

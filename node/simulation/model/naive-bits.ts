@@ -2,8 +2,8 @@
  * Substrings, bitmaps and HyperLogLogs of the naive store. All are strings, which watchers get byte for byte.
  */
 import { observe, REGISTER_BITS } from '../../src/kv/commands/hyperloglog/murmur-hash.ts';
-import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
-import { xxh3 } from '../../src/redis/xxh3.ts';
+import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
+import { xxh3 } from '../../lib/redis/xxh3.ts';
 
 export const BIT_COMMANDS: ReadonlyMap<number, string> = new Map([
   [16, 'SETRANGE'],

@@ -3,7 +3,7 @@
  * sends.
  */
 import assert from 'node:assert/strict';
-import type { Reply } from '../../src/redis/reply.ts';
+import type { Reply } from '../../lib/redis/reply.ts';
 
 /**
  * Either a member and its score (0 in a set), or the id of a stream entry and the value of its only field.

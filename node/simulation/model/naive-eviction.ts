@@ -1,7 +1,7 @@
 /**
  * The eviction settings, and which keys they allow to be evicted. The real store chooses among those keys.
  */
-import { OK, type Reply } from '../../src/redis/reply.ts';
+import { OK, type Reply } from '../../lib/redis/reply.ts';
 
 /** The overhead of a setting in addition to its name and value. */
 const SETTING_BYTES = 96;

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import type { SessionTag } from '../../src/codec/session-tag.ts';
 import { Store } from '../../src/kv/store.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import { commandOf } from '../../src/replica/testing/resumable-client.ts';
-import { restored, snapshotOf } from '../../src/snapshot/format/testing/store-snapshots.ts';
-import { THOROUGH } from '../../src/testing/thorough.ts';
+import { restored, snapshotOf } from '../../src/storage/snapshot/format/testing/store-snapshots.ts';
+import { THOROUGH } from '../../lib/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { NaiveStore } from './naive-store.ts';
 

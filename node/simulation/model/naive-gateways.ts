@@ -1,6 +1,6 @@
 /** The sessions of resumable connections, as one list that is searched and summed up for every question. */
 import type { SessionTag } from '../../src/codec/session-tag.ts';
-import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../lib/redis/reply.ts';
 import { textBytes } from './naive-sessions.ts';
 
 export const FIRST_GATEWAY_CODE = 234;

@@ -3,7 +3,7 @@
  * so on. The workload creates the group and reads from it in one transaction, so the consumer always exists.
  */
 import assert from 'node:assert/strict';
-import { ErrorReply, KeyedReply, OK, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, KeyedReply, OK, type Reply } from '../../lib/redis/reply.ts';
 import {
   type Element,
   entryBytes,

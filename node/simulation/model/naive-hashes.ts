@@ -1,5 +1,5 @@
 /** Small hashes of the naive store, with field expiry. */
-import type { Reply } from '../../src/redis/reply.ts';
+import type { Reply } from '../../lib/redis/reply.ts';
 
 interface Field {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** The workload's only script, and an independent implementation of its behavior without Lua. */
 import { hash } from 'node:crypto';
-import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../lib/redis/reply.ts';
 import { NaiveSubscribers } from './naive-subscribers.ts';
 
 /**

@@ -3,7 +3,7 @@
  * least recently used session first, and is searched linearly.
  */
 import { isGrowthRefusal } from '../../src/kv/error-replies.ts';
-import { ErrorReply, KeyedReply, NULL_ARRAY, type Reply, Status } from '../../src/redis/reply.ts';
+import { ErrorReply, KeyedReply, NULL_ARRAY, type Reply, Status } from '../../lib/redis/reply.ts';
 import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
 
 interface Session {

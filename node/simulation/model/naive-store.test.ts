@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
-import { ErrorReply, OK } from '../../src/redis/reply.ts';
+import { ErrorReply, OK } from '../../lib/redis/reply.ts';
 import { Store } from '../../src/kv/store.ts';
 import { encodeTransaction } from '../../src/kv/wrappers/multi-exec.ts';
-import * as fc from '../../src/testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { type NaiveCommand, NaiveStore } from './naive-store.ts';
 
 function performer(store: NaiveStore) {

@@ -12,7 +12,7 @@ import type { SessionTag } from '../../src/codec/session-tag.ts';
 import { DISK_FULL, OUT_OF_MEMORY, OVER_CEILING } from '../../src/kv/error-replies.ts';
 import { knownCommand } from '../../src/kv/execution/registry.ts';
 import { rulesOf } from '../../src/kv/rules/selection.ts';
-import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../lib/redis/reply.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { BIT_COMMANDS, combineBits, digestOf, executeOnBits } from './naive-bits.ts';

@@ -1,5 +1,5 @@
 /** Subscriber counts by kind and name. The patterns of the simulator are prefixes with a final star. */
-import { OK, type Reply } from '../../src/redis/reply.ts';
+import { OK, type Reply } from '../../lib/redis/reply.ts';
 
 export class NaiveSubscribers {
   readonly #counts = new Map<string, number>();

@@ -1,7 +1,7 @@
 /**
  * A minimal model of requests that are uploaded in pieces: a list of strings to which pieces are appended.
  */
-import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../lib/redis/reply.ts';
 
 export const BEGIN_UPLOAD_CODE = 230;
 const PIECE_CODE = 231;

@@ -1,7 +1,7 @@
 /** Bugs that show only after the clocks of one group were far ahead for a moment. */
 import type { Mutant } from './mutant.ts';
 
-const READINESS = 'src/replication-plan/readiness.ts';
+const READINESS = 'src/replication/plan/readiness.ts';
 
 export const CLOCK_MUTANTS: readonly Mutant[] = [
   {

@@ -6,7 +6,7 @@ import type { Mutant } from './mutant.ts';
 
 const PAXOS = 'src/paxos/paxos.ts';
 const LEADER = 'src/paxos/leader.ts';
-const MONITOR = 'src/liveness/activity-monitor.ts';
+const MONITOR = 'src/link/liveness/activity-monitor.ts';
 const STORIES = 'simulation/cluster/busy.test.ts';
 const UNITS = 'src/paxos/busy-replicas.test.ts';
 

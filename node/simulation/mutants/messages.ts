@@ -91,7 +91,7 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     why: 'clients get no invalidations for the slots that the snapshot skips',
     // A replica that needs a snapshot has usually flushed the caches already, because it was lagging.
     seenBy: {
-      file: 'src/resp/client/pushes.test.ts',
+      file: 'src/servers/resp/client/pushes.test.ts',
       name: 'a snapshot of a peer empties caches and disconnects subscribers',
     },
   },

@@ -66,12 +66,12 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'sessions left out of what is restored',
-    file: 'src/snapshot/format/sessions-section.ts',
+    file: 'src/storage/snapshot/format/sessions-section.ts',
     replace: '  restorer.restoreSessions(sessions);',
     by: '',
     why: 'a retry after a snapshot was installed is refused, or executed twice',
     seenBy: {
-      file: 'src/snapshot/format/sessions-section.test.ts',
+      file: 'src/storage/snapshot/format/sessions-section.test.ts',
       name: 'sessions come back from their chunks as they were, in their order',
     },
   },

@@ -2,9 +2,9 @@
 import type { Mutant } from './mutant.ts';
 
 const STEPS = 'src/replication/sharding/shard-steps.ts';
-const COMMON_PLAN = 'src/replication-plan/handover-steps.ts';
-const PLAN = 'src/replication-plan/next-split-step.ts';
-const FINISHING = 'src/replication-plan/finishing.ts';
+const COMMON_PLAN = 'src/replication/plan/handover-steps.ts';
+const PLAN = 'src/replication/plan/next-split-step.ts';
+const FINISHING = 'src/replication/plan/finishing.ts';
 const JOIN_PLAN = 'lib/sharding/join-plan.ts';
 const GUARD = 'src/sharding/displacement-guard.ts';
 const SEARCH = 'src/sharding/owner-search.ts';
@@ -156,7 +156,7 @@ const SPLITS: readonly Mutant[] = [
   },
   {
     name: 'give ignores the clocks',
-    file: 'src/replication-plan/readiness.ts',
+    file: 'src/replication/plan/readiness.ts',
     replace: 'return peer.status.timeMs - primary.timeMs + doubtMs > CLOCK_DIFFERENCE_MS_MAX;',
     by: 'return false;',
     why: 'a target whose clock is ahead ends locks early',
@@ -395,7 +395,7 @@ const GATEWAYS: readonly Mutant[] = [
   },
   {
     name: 'id of a resumed connection assigned again',
-    file: 'src/resp/port.ts',
+    file: 'src/servers/resp/port.ts',
     replace: 'while (this.clusterClients.local.has(id))',
     by: 'while (false)',
     why: 'a new client replaces the resumed one in the list of clients, so its request is never released',

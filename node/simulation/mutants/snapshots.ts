@@ -5,10 +5,10 @@
 import type { Mutant } from './mutant.ts';
 
 const ACCEPTOR = 'src/paxos/acceptor.ts';
-const KEEPER = 'src/snapshot/keeper.ts';
+const KEEPER = 'src/storage/snapshot/keeper.ts';
 const REPLICA = 'src/replica/replica.ts';
-const SNAPSHOTS = 'src/snapshot/snapshots.ts';
-const TAKER = 'src/snapshot/taker.ts';
+const SNAPSHOTS = 'src/storage/snapshot/snapshots.ts';
+const TAKER = 'src/storage/snapshot/taker.ts';
 const TRIMMER = 'src/storage/log-trimmer.ts';
 
 export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
@@ -42,7 +42,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'version of a key changed by a restore',
-    file: 'src/snapshot/format/records-section.ts',
+    file: 'src/storage/snapshot/format/records-section.ts',
     replace: 'version: readUint48(fields, offset + 20),',
     by: 'version: readUint48(fields, offset + 20) + 1,',
     why: 'replicas store different data, although no reply of the workload shows it',
@@ -85,12 +85,12 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'frame of a piece used again before it has left',
-    file: 'src/snapshot/server.ts',
+    file: 'src/storage/snapshot/server.ts',
     replace: 'if (!outbox.sendPiece(reader.peer, whole, slot, offset, free)) free();',
     by: 'outbox.sendPiece(reader.peer, whole, slot, offset, () => {});\n        free();',
     why: 'the next piece overwrites a frame in flight, so no replica can catch up from this one',
     seenBy: {
-      file: 'src/snapshot/transfer.test.ts',
+      file: 'src/storage/snapshot/transfer.test.ts',
       name: 'a snapshot arrives whole over links that lose, repeat and reorder frames',
     },
   },
@@ -116,7 +116,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     by: 'this.#publications.at(-1)?.();',
     why: 'a local snapshot that finishes after a newer one was installed replaces the newer one',
     seenBy: {
-      file: 'src/snapshot/snapshots.test.ts',
+      file: 'src/storage/snapshot/snapshots.test.ts',
       name: 'of two that are ready at the same time the one that goes furthest stays',
     },
   },

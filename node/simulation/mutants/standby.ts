@@ -4,8 +4,8 @@ import type { Mutant } from './mutant.ts';
 const STEPS = 'src/replication/steps.ts';
 const TRANSITIONS = 'src/replication/transitions.ts';
 const RUNS = 'src/replication/runs.ts';
-const COMMON_PLAN = 'src/replication-plan/handover-steps.ts';
-const PLAN = 'src/replication-plan/next-step.ts';
+const COMMON_PLAN = 'src/replication/plan/handover-steps.ts';
+const PLAN = 'src/replication/plan/next-step.ts';
 const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
 const EXECUTOR = 'src/replica/apply/batch-executor.ts';
 const RESUME = 'src/replica/standby/resume-store.ts';
@@ -230,14 +230,14 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
   },
   {
     name: 'give ignores the clocks',
-    file: 'src/replication-plan/readiness.ts',
+    file: 'src/replication/plan/readiness.ts',
     replace: 'return peer.status.timeMs - primary.timeMs + doubtMs > CLOCK_DIFFERENCE_MS_MAX;',
     by: 'return false;',
     why: 'a primary whose clock is ahead ends locks early',
   },
   {
     name: 'give refuses a standby that is behind',
-    file: 'src/replication-plan/readiness.ts',
+    file: 'src/replication/plan/readiness.ts',
     replace: '!isCurrent && status.target !== null && -differenceMs',
     by: '-differenceMs',
     why: 'no switchover succeeds for hours after the clocks of the primary were ahead',

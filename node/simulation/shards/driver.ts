@@ -2,7 +2,7 @@
 import type { Handover } from '../../lib/admin-api/replication.ts';
 import { planJoin } from '../../lib/sharding/join-plan.ts';
 import { nextSplit } from '../../lib/sharding/layout.ts';
-import { mayDiscard, splittingStep } from '../../src/replication-plan/next-split-step.ts';
+import { mayDiscard, splittingStep } from '../../src/replication/plan/next-split-step.ts';
 import type { AdminLink } from '../groups/admin-link.ts';
 import type { Group } from '../groups/group.ts';
 import { seedGroup } from '../groups/seeding.ts';

@@ -1,5 +1,5 @@
 /** The hash slots that clients use. Each of four shards gets one, at an end of its range. */
-import { keySlot } from '../../src/redis/key-slot.ts';
+import { keySlot } from '../../lib/redis/key-slot.ts';
 
 export const HASH_TAGS: readonly string[] = [0, 8_191, 8_192, 16_383].map(tagOf);
 

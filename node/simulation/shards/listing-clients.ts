@@ -1,6 +1,6 @@
 /** Clients that write keys in all hash slots, and use `SCAN`, `KEYS` and `FLUSHDB` at single shards. */
 import { containsSlot } from '../../lib/sharding/ownership.ts';
-import { keySlot } from '../../src/redis/key-slot.ts';
+import { keySlot } from '../../lib/redis/key-slot.ts';
 import { Violation } from '../checkers/violation.ts';
 import { call } from '../clients/collection-calls.ts';
 import type { Group } from '../groups/group.ts';

@@ -6,8 +6,8 @@
 import { isFenced } from '../../lib/sharding/displacement.ts';
 import { planJoin } from '../../lib/sharding/join-plan.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
-import { keySlot } from '../../src/redis/key-slot.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { keySlot } from '../../lib/redis/key-slot.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure } from '../../src/replica/replica-api.ts';
 import { recoveredState, restoredState } from '../../src/replication/seeds.ts';

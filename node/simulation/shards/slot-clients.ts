@@ -1,6 +1,6 @@
 /** The clients of one hash slot, which must behave like a whole store wherever it moves. */
-import { keySlot } from '../../src/redis/key-slot.ts';
-import { ErrorReply } from '../../src/redis/reply.ts';
+import { keySlot } from '../../lib/redis/key-slot.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure } from '../../src/replica/replica-api.ts';
 import { Violation } from '../checkers/violation.ts';

@@ -1,6 +1,6 @@
 /** The leader of a source or a target after `give`. It logs steps only in its own group. */
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
-import { finishingOf } from '../../src/replication-plan/finishing.ts';
+import { finishingOf } from '../../src/replication/plan/finishing.ts';
 import { Mover, type Observed, type PlannedStep } from '../groups/mover.ts';
 
 export class SplitFinisher extends Mover {

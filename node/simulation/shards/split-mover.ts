@@ -1,6 +1,6 @@
 /** The mover of a split target. It logs steps in both groups. */
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
-import { nextSplitStep } from '../../src/replication-plan/next-split-step.ts';
+import { nextSplitStep } from '../../src/replication/plan/next-split-step.ts';
 import { Mover, type Observed, type PlannedStep } from '../groups/mover.ts';
 
 export class SplitMover extends Mover {

@@ -1,6 +1,6 @@
 /** Steps that no mover has planned: those of a person who cancels a split, and of confused senders. */
 import type { ReplicationStep } from '../../lib/admin-api/replication.ts';
-import { nextSplitStep } from '../../src/replication-plan/next-split-step.ts';
+import { nextSplitStep } from '../../src/replication/plan/next-split-step.ts';
 import type { AdminLink } from '../groups/admin-link.ts';
 import type { Group } from '../groups/group.ts';
 import type { Random } from '../random.ts';

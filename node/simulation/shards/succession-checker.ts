@@ -3,7 +3,7 @@
  * and restores notice a violation only if they hit the few milliseconds around a step.
  */
 import { containsSlot, type SlotRange } from '../../lib/sharding/ownership.ts';
-import { keySlot } from '../../src/redis/key-slot.ts';
+import { keySlot } from '../../lib/redis/key-slot.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { decodeReceipt } from '../../src/replication/receipt.ts';
 import { Violation } from '../checkers/violation.ts';

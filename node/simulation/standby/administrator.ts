@@ -1,6 +1,6 @@
 /** The person who seeds standbys, requests and cancels switchovers, and forces a promotion. */
 import { isInProgress, type ReplicationStep } from '../../lib/admin-api/replication.ts';
-import { nextStep, openingStep } from '../../src/replication-plan/next-step.ts';
+import { nextStep, openingStep } from '../../src/replication/plan/next-step.ts';
 import type { AdminLink } from '../groups/admin-link.ts';
 import type { Group } from '../groups/group.ts';
 import { seedGroup } from '../groups/seeding.ts';

@@ -1,6 +1,6 @@
 /** The replicator of a primary or a standby. It logs steps only in its own group. */
 import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
-import { nextStep } from '../../src/replication-plan/next-step.ts';
+import { nextStep } from '../../src/replication/plan/next-step.ts';
 import { Mover, type Observed, type PlannedStep } from '../groups/mover.ts';
 
 export class SwitchoverMover extends Mover {

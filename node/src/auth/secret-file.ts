@@ -4,8 +4,8 @@
  */
 import { counted } from '../../lib/counted.ts';
 import { InvalidInput } from '../../lib/errors.ts';
-import { FileReloader, type Report } from '../config-files/file-reloader.ts';
-import { readSmallFile } from '../config-files/small-files.ts';
+import { FileReloader, type Report } from '../../lib/config-files/file-reloader.ts';
+import { readSmallFile } from '../../lib/config-files/small-files.ts';
 import { matchingSecret, Secret } from './secret.ts';
 import { givenSecret, secretLines, type SecretLine } from './secret-lines.ts';
 

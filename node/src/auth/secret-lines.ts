@@ -1,5 +1,5 @@
 /** Reads the lines of a secret file, for replicas and paxosctl. Texts have one character per byte. */
-import { BYTE_ORDER_MARK, LINE_END, requireUtf8 } from '../config-files/small-files.ts';
+import { BYTE_ORDER_MARK, LINE_END, requireUtf8 } from '../../lib/config-files/small-files.ts';
 
 export interface SecretLine {
   /** The line number, starting at 1. */

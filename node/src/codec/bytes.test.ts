@@ -1,7 +1,7 @@
 /** Integers as bytes. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { readUint16, readUint32, readUint48, writeUint16, writeUint32, writeUint48 } from './bytes.ts';
 import { uint32, uint48 } from './codec.arbitrary.ts';
 

@@ -3,7 +3,7 @@ import { VERSION } from '../paxos/cluster-version.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Configuration } from '../paxos/configuration.ts';
 import { type Entry, NOOP, type Value } from '../paxos/entry.ts';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { BundleWriter } from './command-batch.ts';
 import type { PeerMessage } from './peer-message.ts';
 import { SUBSCRIPTION_KINDS } from './pubsub-message.ts';

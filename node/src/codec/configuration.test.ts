@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Corruption, NewerData } from '../../lib/errors.ts';
 import { VERSION } from '../paxos/cluster-version.ts';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { someConfiguration } from './codec.arbitrary.ts';
 import { decodeConfiguration, encodeConfiguration } from './configuration.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Corruption } from '../../lib/errors.ts';
 import { BALLOT_NONE } from '../paxos/ballot.ts';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { someMessage } from './codec.arbitrary.ts';
 import { decodeMessage, encodeInParts, encodeMessage } from './message.ts';
 import type { PeerMessage } from './peer-message.ts';

@@ -1,7 +1,7 @@
 /**
  * A query from one replica to another, and its answer. Each is id 6 · words, where a word is length 4 ·
- * bytes. The words mean nothing to the replica: `resp/client/cluster-clients.ts` and
- * `sentinel/master-agreement.ts` define them.
+ * bytes. The words mean nothing to the replica: `servers/resp/client/cluster-clients.ts` and
+ * `servers/sentinel/master-agreement.ts` define them.
  */
 import type { FrameReader, FrameWriter } from './frame.ts';
 

@@ -6,7 +6,7 @@
  *                     ▲                                                      │
  *                     └───────────── CostModel ◄───── work done ◄────────────┘
  */
-import type { MemoryPressure } from '../memory/pressure.ts';
+import type { MemoryPressure } from './guard/pressure.ts';
 import { type CostModel, costOfBytes, sizeOf } from './cost-model.ts';
 import { type Admission, FairQueue } from './fair-queue.ts';
 import { COST_BYTES, PRESSURE_FACTOR, WINDOW_COST, WINDOW_FACTOR_MAX, WINDOW_MS } from './limits.ts';

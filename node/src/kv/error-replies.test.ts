@@ -7,8 +7,8 @@ import { test } from 'node:test';
 import { queued } from './testing/commands.arbitrary.ts';
 import { INTERNAL } from './wrappers/internal-codes.ts';
 import { isGrowthRefusal } from './error-replies.ts';
-import { ErrorReply, OK } from '../redis/reply.ts';
-import type { Reply } from '../redis/reply.ts';
+import { ErrorReply, OK } from '../../lib/redis/reply.ts';
+import type { Reply } from '../../lib/redis/reply.ts';
 import { Store } from './store.ts';
 import { encodeTxn } from './wrappers/conditional-txn.ts';
 

@@ -1,6 +1,6 @@
 /** Errors that several commands share. Those that Redis 7.0 also has use its texts. */
 import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX } from './limits.ts';
-import { ErrorReply, limitError } from '../redis/reply.ts';
+import { ErrorReply, limitError } from '../../lib/redis/reply.ts';
 
 export const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
 export const NOT_AN_INTEGER = new ErrorReply('ERR value is not an integer or out of range');

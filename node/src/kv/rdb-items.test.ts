@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FileSurvey, FileWriter } from '../redis/rdb/encoder/file.ts';
+import { FileSurvey, FileWriter } from '../../lib/redis/rdb/encoder/file.ts';
 import { itemsOfView } from './rdb-items.ts';
 import { Caller } from './testing/caller.ts';
 

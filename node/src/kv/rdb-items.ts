@@ -1,6 +1,6 @@
 /** Presents the records and the function libraries of a store as the items of an RDB file. */
-import type { FileItem } from '../redis/rdb/encoder/file.ts';
-import type { SourceValue } from '../redis/rdb/encoder/source-value.ts';
+import type { FileItem } from '../../lib/redis/rdb/encoder/file.ts';
+import type { SourceValue } from '../../lib/redis/rdb/encoder/source-value.ts';
 import { contentsOfValue } from './collections/collection-value.ts';
 import type { StoreView } from './database/store-view.ts';
 import { piecesPlace, StringPieces } from './database/strings/string-pieces.ts';

@@ -3,7 +3,7 @@
  * nothing is rolled back.
  */
 import { WRONG_TYPE } from './error-replies.ts';
-import type { ErrorReply } from '../redis/reply.ts';
+import type { ErrorReply } from '../../lib/redis/reply.ts';
 
 export class RefusedCommand extends Error {
   readonly reply: ErrorReply;

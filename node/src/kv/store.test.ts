@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { START_MS, logArbitrary, queued } from './testing/commands.arbitrary.ts';
 import type { LogStep } from './testing/commands.arbitrary.ts';
 import { commandByCode } from './execution/registry.ts';
 import { INTERNAL } from './wrappers/internal-codes.ts';
 import type { RecordImage } from './heap/key-record.ts';
 import { NaiveStore } from './testing/naive-store.ts';
-import { OK } from '../redis/reply.ts';
-import type { Reply } from '../redis/reply.ts';
+import { OK } from '../../lib/redis/reply.ts';
+import type { Reply } from '../../lib/redis/reply.ts';
 import { StoreRestorer } from './store-restorer.ts';
 import { Store } from './store.ts';
 import { decodeTransaction, encodeTransaction } from './wrappers/multi-exec.ts';

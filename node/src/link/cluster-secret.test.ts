@@ -24,7 +24,7 @@ import {
 import type { Replica } from './testing/loopback-links.ts';
 import { encodeProofs } from './secret-challenge.ts';
 import type { Hello } from './hello.ts';
-import { eventually } from '../testing/eventually.ts';
+import { eventually } from '../../lib/testing/eventually.ts';
 
 const NO_CHANNEL = new Uint8Array(0);
 const NONCE = '5e'.repeat(32);

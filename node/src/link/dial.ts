@@ -10,14 +10,14 @@ import type { ConnectionOptions } from 'node:tls';
 import { type ClientOptions, WebSocket } from 'ws';
 
 import type { Secret } from '../auth/secret.ts';
-import type { Tls } from '../tls/tls.ts';
+import type { Tls } from '../../lib/tls/tls.ts';
 import { receiveFirstFrame, receiveProofs } from './handshake-frames.ts';
 import type { FirstFrameOutcome } from './handshake-frames.ts';
 import { encodeHello, mismatchOf } from './hello.ts';
 import type { Hello } from './hello.ts';
 import { channelOf, encodeProofs, secretsProven } from './secret-challenge.ts';
 import type { Transcript } from './secret-challenge.ts';
-import { resolveHost } from '../net/resolve-host.ts';
+import { resolveHost } from '../../lib/net/resolve-host.ts';
 import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS, discard, zeroMask } from './web-socket-options.ts';
 
 export interface DialTarget {

@@ -10,7 +10,7 @@
  */
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
-import { readIntoBuffers, type SocketReader } from '../net/shared-read-buffer.ts';
+import { readIntoBuffers, type SocketReader } from '../../lib/net/shared-read-buffer.ts';
 import { readHeader } from './frame-header.ts';
 import { FRAME_BYTES_MAX } from './web-socket-options.ts';
 

@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import { bytesOf } from '../codec/bytes.ts';
-import { DirectWriter } from '../net/direct-writer.ts';
+import { DirectWriter } from '../../lib/net/direct-writer.ts';
 import { HEADER_BYTES_MAX, writeHeader } from './frame-header.ts';
 
 /** Copying more than this would cost as much as a separate system call. */

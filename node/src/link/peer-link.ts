@@ -14,10 +14,10 @@ import type { WebSocket } from 'ws';
 
 import type { Secret } from '../auth/secret.ts';
 import type { Observer } from '../events/replica-events.ts';
-import { samePeer } from '../net/peer-address.ts';
+import { samePeer } from '../../lib/net/peer-address.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { replicaText } from '../paxos/ballot.ts';
-import type { Tls } from '../tls/tls.ts';
+import type { Tls } from '../../lib/tls/tls.ts';
 import { Connection } from './connection.ts';
 import type { ConnectionOwner } from './connection.ts';
 import { dial } from './dial.ts';

@@ -12,8 +12,8 @@ import type { TLSSocket } from 'node:tls';
 import { WebSocketServer } from 'ws';
 import type { WebSocket } from 'ws';
 
-import { PULSE_PATH, TICKET_HEADER } from '../liveness/pulse-format.ts';
-import type { Tls } from '../tls/tls.ts';
+import { PULSE_PATH, TICKET_HEADER } from './liveness/pulse-format.ts';
+import type { Tls } from '../../lib/tls/tls.ts';
 import { receiveFirstFrame } from './handshake-frames.ts';
 import { HELLO_BYTES_MAX } from './hello.ts';
 import type { Hello } from './hello.ts';

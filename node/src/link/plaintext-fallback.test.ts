@@ -5,11 +5,11 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { test, type TestContext } from 'node:test';
 
 import { SECRET, secretsOf } from '../auth/testing/secret-files.ts';
-import type { PulseTarget } from '../liveness/thread-protocol.ts';
-import { eventually } from '../testing/eventually.ts';
-import { Authority, withoutOpenssl } from '../tls/testing/certificates.ts';
-import type { TlsFileNames } from '../tls/tls-files.ts';
-import { Tls } from '../tls/tls.ts';
+import type { PulseTarget } from './liveness/thread-protocol.ts';
+import { eventually } from '../../lib/testing/eventually.ts';
+import { Authority, withoutOpenssl } from '../../lib/tls/testing/certificates.ts';
+import type { TlsFileNames } from '../../lib/tls/tls-files.ts';
+import { Tls } from '../../lib/tls/tls.ts';
 import { linked, type Replica, start } from './testing/loopback-links.ts';
 
 const skip = withoutOpenssl;

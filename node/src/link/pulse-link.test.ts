@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import { pulseRequest } from '../liveness/pulse-format.ts';
-import { PulseSender } from '../liveness/pulse-sender.ts';
-import { eventually } from '../testing/eventually.ts';
+import { pulseRequest } from './liveness/pulse-format.ts';
+import { PulseSender } from './liveness/pulse-sender.ts';
+import { eventually } from '../../lib/testing/eventually.ts';
 import type { PulseDialler } from './pulse-link.ts';
 import { count, introduce, linked, QUICK, type Replica, start } from './testing/loopback-links.ts';
 

@@ -9,10 +9,10 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
 
-import type { LivenessThread } from '../liveness/liveness-thread.ts';
-import { type Pulse, PULSE_ACCEPTED, PULSE_KEEP_ALIVE_MS, pulseReader } from '../liveness/pulse-format.ts';
-import { resolveHost } from '../net/resolve-host.ts';
-import type { Tls } from '../tls/tls.ts';
+import type { LivenessThread } from './liveness/liveness-thread.ts';
+import { type Pulse, PULSE_ACCEPTED, PULSE_KEEP_ALIVE_MS, pulseReader } from './liveness/pulse-format.ts';
+import { resolveHost } from '../../lib/net/resolve-host.ts';
+import type { Tls } from '../../lib/tls/tls.ts';
 import { TICKET_BYTES } from './connection.ts';
 import type { LinkTiming } from './link-timing.ts';
 import { nextRoute } from './location.ts';

@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
 import { Secret } from '../auth/secret.ts';
 import { NodeError } from '../../lib/errors.ts';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { encodeProofs, parseProofs, secretsProven, type Role, type Transcript } from './secret-challenge.ts';
 
 const transcripts: fc.Arbitrary<Transcript> = fc.record({

@@ -7,13 +7,13 @@ import type { TestContext } from 'node:test';
 import { connect as connectSecurely } from 'node:tls';
 
 import { OTHER_SECRET, readAgain, SECRET, secretsOf } from '../auth/testing/secret-files.ts';
-import { Authority, withoutOpenssl } from '../tls/testing/certificates.ts';
-import type { TlsFileNames } from '../tls/tls-files.ts';
-import { Tls } from '../tls/tls.ts';
+import { Authority, withoutOpenssl } from '../../lib/tls/testing/certificates.ts';
+import type { TlsFileNames } from '../../lib/tls/tls-files.ts';
+import { Tls } from '../../lib/tls/tls.ts';
 import { QUICK, introduce, linked, refusals, start } from './testing/loopback-links.ts';
 import type { Replica } from './testing/loopback-links.ts';
 import { PENDING_CONNECTIONS_MAX } from './peer-server.ts';
-import { eventually } from '../testing/eventually.ts';
+import { eventually } from '../../lib/testing/eventually.ts';
 
 const skip = withoutOpenssl;
 

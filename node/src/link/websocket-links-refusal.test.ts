@@ -19,7 +19,7 @@ import {
   start,
 } from './testing/loopback-links.ts';
 import { FRAME_BYTES_MAX } from './web-socket-options.ts';
-import { eventually } from '../testing/eventually.ts';
+import { eventually } from '../../lib/testing/eventually.ts';
 
 test('a replica of another cluster is refused, and both ends say why, once', async (context) => {
   const one = await start(context, { id: 1, cluster: 'c1c1c1c1c1c1c1c1c1c1c1c1c1c1c1c1' });

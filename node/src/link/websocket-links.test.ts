@@ -8,7 +8,7 @@ import type { ReplicaId } from '../paxos/ballot.ts';
 import { QUEUE_BYTES_MAX } from './connection.ts';
 import { QUICK, count, helloOf, introduce, linked, rawPeer, start } from './testing/loopback-links.ts';
 import { FRAME_BYTES_MAX } from './web-socket-options.ts';
-import { eventually } from '../testing/eventually.ts';
+import { eventually } from '../../lib/testing/eventually.ts';
 
 test('three replicas link up and exchange frames in the order in which they were sent', async (context) => {
   const replicas = [

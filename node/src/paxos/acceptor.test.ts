@@ -1,7 +1,7 @@
 /** What an acceptor remembers, and what it may report. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { Acceptor } from './acceptor.ts';
 import { compareBallots, type Slot } from './ballot.ts';
 import type { Entry } from './entry.ts';

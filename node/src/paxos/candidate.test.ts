@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId, type Slot } from './ballot.ts';
 import { addPromise, beginPreparing, highestChosen, type Preparing, recoveredValues } from './candidate.ts';
 import type { Entry } from './entry.ts';

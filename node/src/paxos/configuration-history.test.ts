@@ -1,7 +1,7 @@
 /** Which configuration applies to which slot, compared with an oracle that goes slot by slot. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { ConfigurationHistory } from './configuration-history.ts';
 import { A, B, C, configuration, D, E } from './testing/members.ts';
 

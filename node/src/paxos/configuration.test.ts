@@ -1,7 +1,7 @@
 /** Checks quorum arithmetic against naive reference implementations. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { type Configuration, isQuorum, quorumMark } from './configuration.ts';
 import { A, B, C, configuration, D, member } from './testing/members.ts';
 

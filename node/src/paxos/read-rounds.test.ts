@@ -1,7 +1,7 @@
 /** Tests which round may confirm which read. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { ReadRounds } from './read-rounds.ts';
 import { StepBuilder } from './step.ts';
 import { B } from './testing/members.ts';

@@ -1,7 +1,7 @@
 /** Which part of the log is held in memory. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import type { Slot } from './ballot.ts';
 import { type Entry, valueBytes } from './entry.ts';
 import { A, ballot, entry, textOf } from './testing/members.ts';

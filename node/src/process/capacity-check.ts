@@ -8,8 +8,8 @@
 import type { Store } from '../kv/store.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import type { MemoryBudget } from '../../lib/memory/budget.ts';
-import { KERNEL_BYTES } from '../memory/guard.ts';
-import type { ProcessMemory } from '../memory/process-memory.ts';
+import { KERNEL_BYTES } from '../flow/guard/guard.ts';
+import type { ProcessMemory } from '../flow/guard/process-memory.ts';
 import type { ApplyGate, ApplyStep } from '../replica/apply/apply-failure.ts';
 import { mebibytesText } from '../replica/writes/memory-agreement.ts';
 

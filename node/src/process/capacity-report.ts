@@ -4,7 +4,7 @@ import { memberName } from '../../lib/admin-api/member-name.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 import { type ReplicaId, replicaText } from '../paxos/ballot.ts';
 import type { DataStatus, FullDatabase, ReplicaStatus } from '../replica/replica-api.ts';
-import type { SnapshotHistory } from '../snapshot/taker.ts';
+import type { SnapshotHistory } from '../storage/snapshot/taker.ts';
 
 export interface MachineUsage {
   readonly memoryBytes: number;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { descriptorsMax } from '../net/descriptor-limit.ts';
+import { descriptorsMax } from '../../lib/net/descriptor-limit.ts';
 import { DESCRIPTORS_MIN, shareDescriptors } from './descriptors.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 

@@ -6,7 +6,7 @@ import { FaultTracker } from '../../lib/logging/fault-tracker.ts';
 import type { NoticeName } from '../events/replica-events.ts';
 import type { Ends, Hello, ObjectionKind, Refusal } from '../link/hello.ts';
 import type { WebSocketLinks } from '../link/websocket-links.ts';
-import { type PeerAddress, peerText } from '../net/peer-address.ts';
+import { type PeerAddress, peerText } from '../../lib/net/peer-address.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { AssembledReplica } from '../replica/assemble.ts';
 import type { Contest, Verdict } from '../replica/peers/peer-registry.ts';

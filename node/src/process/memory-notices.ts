@@ -1,6 +1,6 @@
 /** The log messages about the memory of a replica. */
 import { LogThrottle } from '../../lib/logging/log-throttle.ts';
-import type { MemoryGuardOptions } from '../memory/guard.ts';
+import type { MemoryGuardOptions } from '../flow/guard/guard.ts';
 import { mebibytesText } from '../replica/writes/memory-agreement.ts';
 import type { MemoryBudget } from '../../lib/memory/budget.ts';
 

@@ -5,7 +5,7 @@
  * which displace no link.
  */
 import type { Ends, Hello } from '../link/hello.ts';
-import { type PeerAddress, peerText, samePeer } from '../net/peer-address.ts';
+import { type PeerAddress, peerText, samePeer } from '../../lib/net/peer-address.ts';
 import { type ReplicaId, replicaText } from '../paxos/ballot.ts';
 import type { Member } from '../paxos/configuration.ts';
 

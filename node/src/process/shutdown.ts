@@ -11,9 +11,9 @@
  * Each step has a time limit. Steps 1 and 3 wait longer while a replica is busy, but only as long as a
  * supervisor can be expected to wait. A second signal skips the waiting.
  */
-import { startRealTimer, type StartTimer } from '../net/patient-timer.ts';
+import { startRealTimer, type StartTimer } from '../../lib/net/patient-timer.ts';
 import { TICK_MS } from '../replica/limits.ts';
-import { CLOSING_SERVICE_MS_MAX } from '../resp/limits.ts';
+import { CLOSING_SERVICE_MS_MAX } from '../servers/resp/limits.ts';
 
 /**
  * The time for steps 3 and 4. The last request gets longer than an election takes, so if it has not finished

@@ -1,7 +1,7 @@
 /** Manages memory while the snapshot is loaded and the log is replayed, before the replica's ticks start. */
 import { setFlagsFromString } from 'node:v8';
 import type { MemoryBudget } from '../../lib/memory/budget.ts';
-import type { MemoryGuard } from '../memory/guard.ts';
+import type { MemoryGuard } from '../flow/guard/guard.ts';
 import { TICK_MS } from '../replica/limits.ts';
 
 /** With this flag, V8 collects when buffers have grown by a factor, instead of after every 64 MiB. */

@@ -6,8 +6,8 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import path from 'node:path';
 import { Corruption } from '../../lib/errors.ts';
-import { isWrittenName, receivedSlot, snapshotName, snapshotSlot } from '../snapshot/file-name.ts';
-import { SnapshotVerifier } from '../snapshot/format/snapshot.ts';
+import { isWrittenName, receivedSlot, snapshotName, snapshotSlot } from '../storage/snapshot/file-name.ts';
+import { SnapshotVerifier } from '../storage/snapshot/format/snapshot.ts';
 import { isUnfinishedSegment, segmentName, segmentNumber } from '../storage/segments/segment.ts';
 import { scanSegment } from '../storage/segments/segment-scan.ts';
 import { TRAIL_NAME } from './apply-trail.ts';

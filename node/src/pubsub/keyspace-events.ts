@@ -7,7 +7,7 @@ import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Effect, KeyChange } from '../kv/database/changes/effects.ts';
 import { knownCommand } from '../kv/execution/registry.ts';
 import { qualifiedKey } from '../kv/keyspace/qualified-key.ts';
-import { ErrorReply } from '../redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 
 type KeyPlace = Pick<KeyChange, 'database' | 'key'>;

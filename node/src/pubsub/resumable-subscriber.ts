@@ -4,7 +4,7 @@
  */
 import { matchesChannel } from '../kv/commands/pubsub/channel-patterns.ts';
 import { type ChannelMessage, TOPIC_KINDS, type TopicKind } from '../kv/keyspace/channel-message.ts';
-import type { Glob } from '../redis/glob.ts';
+import type { Glob } from '../../lib/redis/glob.ts';
 import type { Broker } from './broker.ts';
 import { REPLAY_STEPS_MAX, SAVED_NAMES_BYTES_MAX } from './limits.ts';
 import type { HistoryReader } from './logged-messages.ts';

@@ -3,7 +3,7 @@ import type { SubscriptionKind } from '../codec/pubsub-message.ts';
 import { matchesChannel } from '../kv/commands/pubsub/channel-patterns.ts';
 import type { ChannelMessage, TopicKind } from '../kv/keyspace/channel-message.ts';
 import type { SubscriberCounts } from '../kv/state/subscriber-counts.ts';
-import { Glob, globBytes } from '../redis/glob.ts';
+import { Glob, globBytes } from '../../lib/redis/glob.ts';
 import { ENTRY_BYTES } from './limits.ts';
 import { isUnloggedChannel, mayMatchUnloggedChannel } from './unlogged-channels.ts';
 

@@ -1,8 +1,8 @@
 /** The parts that the loop in `replica.ts` drives, and the options that it uses itself. */
 import type { Links } from '../link/links.ts';
 import type { Paxos } from '../paxos/paxos.ts';
-import type { Backups } from '../snapshot/backup.ts';
-import type { SnapshotKeeper } from '../snapshot/keeper.ts';
+import type { Backups } from '../storage/snapshot/backup.ts';
+import type { SnapshotKeeper } from '../storage/snapshot/keeper.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { Applier } from './apply/applier.ts';
 import type { ApplyLoop } from './apply/apply-loop.ts';

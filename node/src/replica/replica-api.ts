@@ -15,12 +15,12 @@ import type {
 import type { Ownership, SplitTarget } from '../../lib/sharding/ownership.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
-import { ErrorReply, type Reply } from '../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Broker } from '../pubsub/broker.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
-import type { SnapshotFigures } from '../snapshot/keeper.ts';
+import type { SnapshotFigures } from '../storage/snapshot/keeper.ts';
 import type { Handovers } from './blocking/handovers.ts';
 
 /**

@@ -4,15 +4,15 @@
 import type { StoreListener } from '../kv/store.ts';
 import type { Links } from '../link/links.ts';
 import type { MemoryBudget } from '../../lib/memory/budget.ts';
-import type { MemoryPressure } from '../memory/pressure.ts';
+import type { MemoryPressure } from '../flow/guard/pressure.ts';
 import type { Restored } from '../paxos/acceptor.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Timing } from '../paxos/timing.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
-import type { SnapshotParts } from '../snapshot/parts.ts';
-import type { Snapshots } from '../snapshot/snapshots.ts';
-import type { LogGrowth } from '../snapshot/taker.ts';
+import type { SnapshotParts } from '../storage/snapshot/parts.ts';
+import type { Snapshots } from '../storage/snapshot/snapshots.ts';
+import type { LogGrowth } from '../storage/snapshot/taker.ts';
 import type { Applier } from './apply/applier.ts';
 import type { LargeScripts } from './writes/large-scripts.ts';
 import type { ApplyFailure } from './apply/apply-failure.ts';
@@ -20,7 +20,7 @@ import type { ReadFailed } from './reads/read-guard.ts';
 import type { ProposalOptions } from './writes/proposer.ts';
 import type { CopiedDirectory } from './members/quarantine-monitor.ts';
 import type { PendingWrites } from './writes/pending-writes.ts';
-import type { SnapshotSizes } from '../snapshot/keeper.ts';
+import type { SnapshotSizes } from '../storage/snapshot/keeper.ts';
 
 export interface ReplicaOptions extends ProposalOptions {
   /** The addresses at which peers and clients reach this replica. */

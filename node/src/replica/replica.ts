@@ -20,7 +20,7 @@ import type { PeerMessage } from '../codec/peer-message.ts';
 import type { Store } from '../kv/store.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';
 import type { Envelope, Event } from '../paxos/message.ts';
-import type { SnapshotHeader } from '../snapshot/format/header.ts';
+import type { SnapshotHeader } from '../storage/snapshot/format/header.ts';
 import { UNSYNCED_TURNS_MAX } from './limits.ts';
 import type { LoopOptions, LoopParts } from './loop-parts.ts';
 import { withoutSuperseded } from './peers/outbox.ts';

@@ -14,7 +14,7 @@ import {
 } from '../kv/limits.ts';
 import { rulesOf } from '../kv/rules/selection.ts';
 import type { StoreRules } from '../kv/scope/store-scope.ts';
-import { ErrorReply } from '../redis/reply.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
 import { VERSION_OLDEST } from '../paxos/cluster-version.ts';
 import type { LimitInputs, ReplicaApi } from './replica-api.ts';
 

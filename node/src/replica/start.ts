@@ -13,8 +13,8 @@ import { SINCE } from '../paxos/cluster-version.ts';
 import type { Done, Files } from '../storage/files/files.ts';
 import { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { WalOptions, Recovered } from '../storage/write-ahead-log.ts';
-import { snapshotName } from '../snapshot/file-name.ts';
-import { Snapshots } from '../snapshot/snapshots.ts';
+import { snapshotName } from '../storage/snapshot/file-name.ts';
+import { Snapshots } from '../storage/snapshot/snapshots.ts';
 import { Applier } from './apply/applier.ts';
 import type { ApplyFailure, ApplyGate } from './apply/apply-failure.ts';
 import { LargeScripts, type LargeScriptsOptions } from './writes/large-scripts.ts';
@@ -22,7 +22,7 @@ import { REPLAY_BYTES } from './limits.ts';
 import { type AssembledReplica, assembleReplica } from './assemble.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import { PendingWrites } from './writes/pending-writes.ts';
-import { restoreSnapshot } from '../snapshot/restore.ts';
+import { restoreSnapshot } from '../storage/snapshot/restore.ts';
 
 export type StartOptions = Omit<
   ReplicaOptions,

@@ -1,7 +1,7 @@
 /** The only way in which the parts of a replica call back into its loop. `Replica` implements it. */
 import type { Store } from '../kv/store.ts';
 import type { Event } from '../paxos/message.ts';
-import type { SnapshotHeader } from '../snapshot/format/header.ts';
+import type { SnapshotHeader } from '../storage/snapshot/format/header.ts';
 import type { PermanentExit } from './peers/peer-registry.ts';
 
 export interface Turn {

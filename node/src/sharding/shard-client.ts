@@ -3,7 +3,7 @@ import { HttpClient, type HttpRequest, type HttpResponse } from '../../lib/admin
 import { sendToPeer } from '../../lib/admin-api/peer-request.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import { RELAYED_MESSAGE_BYTES_MAX } from '../pubsub/limits.ts';
-import type { Tls } from '../tls/tls.ts';
+import type { Tls } from '../../lib/tls/tls.ts';
 
 /** The largest response is a pub/sub message with its cursors. */
 const BODY_BYTES_MAX = RELAYED_MESSAGE_BYTES_MAX + 1024;

@@ -11,7 +11,7 @@ import { LogThrottle } from '../../lib/logging/log-throttle.ts';
 import { decodeEntries } from '../codec/entry-records.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { Failure, type ReplicationApi } from '../replica/replica-api.ts';
-import { type Finishing, finishingOf, splitPartner } from '../replication-plan/finishing.ts';
+import { type Finishing, finishingOf, splitPartner } from '../replication/plan/finishing.ts';
 import { type Excerpt, runsOf } from '../replication/excerpts.ts';
 import type { PollingDirectory } from './polling-directory.ts';
 import { RefusedByShard } from './shard-client.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { BATCH_RECORD_BYTES, entryRecord } from '../codec/wal-record.ts';
 import { MemoryFiles } from './files/memory-files.ts';
 import { appended, BALLOT, closed, durable, entry, opened, SEGMENT_BYTES } from './log-under-test.ts';
-import { eventually } from '../testing/eventually.ts';
+import { eventually } from '../../lib/testing/eventually.ts';
 import { batchStart } from './segments/sectors.ts';
 import type { WriteAheadLog } from './write-ahead-log.ts';
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as settle } from 'node:timers/promises';
 import { Corruption } from '../../lib/errors.ts';
-import { eventually } from '../testing/eventually.ts';
+import { eventually } from '../../lib/testing/eventually.ts';
 import { DiskFiles } from './files/disk-files.ts';
 import { supportsPreallocation } from './files/file-system.ts';
 import type { Files } from './files/files.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeRecord, isBatchRecord } from '../codec/wal-record.ts';
 import type { LogWrite } from '../paxos/message.ts';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { WriteBatch } from './write-batch.ts';
 import { toPromise } from './to-promise.ts';
 import { appended, closed, entry, opened, readAll, REPLICA, text } from './log-under-test.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeRecord, encodeRecord, entryRecord } from '../codec/wal-record.ts';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { WriteBatch } from './write-batch.ts';
 import { SECTOR_BYTES, zeroSectors } from './segments/sectors.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { ChangeEvent } from './change-event.ts';
 import { ChangeHistory } from './change-history.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import { PrefixTree } from './prefix-tree.ts';
 
 function matches(tree: PrefixTree<number>, key: string): number[] {

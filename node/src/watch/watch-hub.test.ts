@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreRestorer } from '../kv/store-restorer.ts';
 import { Store } from '../kv/store.ts';
-import * as fc from '../testing/fast-check.ts';
+import * as fc from '../../lib/testing/fast-check.ts';
 import type { ChangeEvent } from './change-event.ts';
 import { CHANGES_PER_TURN_MAX } from './limits.ts';
 import { Recorder } from './testing/recorder.ts';

@@ -1,6 +1,6 @@
 /** One watch: its request, its subscriber, its progress, and its queued events. Only the hub modifies it. */
 import { containsSlot, type SlotRange } from '../../lib/sharding/ownership.ts';
-import { keySlot } from '../redis/key-slot.ts';
+import { keySlot } from '../../lib/redis/key-slot.ts';
 import type { ChangeEvent } from './change-event.ts';
 
 export interface WatchRequest {

@@ -1,7 +1,7 @@
 /** What happens to generated Secrets that are deleted while the controller runs a cluster. */
 import assert from 'node:assert/strict';
 import { after, before, suite, test } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { ControlledCluster } from './testing/controlled-cluster.ts';
 
 suite('a generated Secret that is deleted', () => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
 import { prunedByArgoCd } from '../../testing/argo-cd.ts';
 import { earlierObjects } from '../../testing/earlier-objects.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { healthy } from '../../testing/observed-example.ts';
 import { Refused } from '../../testing/refused.ts';

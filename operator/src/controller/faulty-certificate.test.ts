@@ -1,8 +1,8 @@
 /** A new cluster whose issuer delivers less than the replicas need. */
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
-import { Authority, withoutOpenssl } from '../../../node/src/tls/testing/certificates.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
+import { Authority, withoutOpenssl } from '../../../node/lib/tls/testing/certificates.ts';
 import { ControlledCluster } from './testing/controlled-cluster.ts';
 
 for (const [omitted, condition, message] of [

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { Authority, withoutOpenssl } from '../../../node/src/tls/testing/certificates.ts';
+import { Authority, withoutOpenssl } from '../../../node/lib/tls/testing/certificates.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import { KubeApi } from '../kube/kube-api.ts';

@@ -1,7 +1,7 @@
 /** The gateways of a cluster that the real controller runs in a simulated world. */
 import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { Refused } from '../../testing/refused.ts';
 import {
   DAEMON_SET,

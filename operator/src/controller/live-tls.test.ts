@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
-import { Authority, withoutOpenssl } from '../../../node/src/tls/testing/certificates.ts';
+import { Authority, withoutOpenssl } from '../../../node/lib/tls/testing/certificates.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { desiredObjects } from '../desired/desired-objects.ts';
 import { podTemplate } from '../desired/pod-template.ts';

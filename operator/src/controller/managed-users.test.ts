@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import { Informer } from '../kube/informer.ts';

@@ -1,7 +1,7 @@
 /** Kinds that appear and disappear while the operator runs. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { Refused } from '../../testing/refused.ts';
 import type { SeenRequest } from '../../testing/requests.ts';

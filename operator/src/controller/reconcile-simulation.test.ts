@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { calmDown, runStep, type ScenarioStep } from '../../testing/scenario-steps.ts';
 import {
   CALM,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { AskedPermissions, permissionNames } from '../../testing/asked-permissions.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { type EndpointSlice, refusingSlices } from '../desired/gateway/refusing-slices.ts';

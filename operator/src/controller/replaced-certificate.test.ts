@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
-import { Authority, withoutOpenssl } from '../../../node/src/tls/testing/certificates.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
+import { Authority, withoutOpenssl } from '../../../node/lib/tls/testing/certificates.ts';
 import { ControlledCluster } from './testing/controlled-cluster.ts';
 
 async function strandedCluster(t: TestContext): Promise<ControlledCluster> {

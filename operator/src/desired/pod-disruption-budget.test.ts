@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { podDisruptionBudget, unavailableMax } from './pod-disruption-budget.ts';
 import { specOf, inputExample } from './testing/input-example.ts';
 

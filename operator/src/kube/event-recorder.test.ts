@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { Refused } from '../../testing/refused.ts';
 import { CONFIG_MAP, EVENT, NAMESPACE } from './builtin-kinds.ts';

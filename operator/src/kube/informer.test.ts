@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { FakeApiServer, listOf, watchOf } from '../../testing/fake-api-server.ts';
 import { FakeListener } from '../../testing/fake-listener.ts';
 import { Refused } from '../../testing/refused.ts';

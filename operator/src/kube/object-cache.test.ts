@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { keyOf, nameOfKey, type Live } from './kube-object.ts';
 import { hasLabels } from './labels.ts';
 import { ObjectCache } from './object-cache.ts';

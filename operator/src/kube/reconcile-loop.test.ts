@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { ReconcileLoop, type ReconcileLoopOptions } from './reconcile-loop.ts';
 import type { RuntimeEvent } from './runtime-event.ts';
 

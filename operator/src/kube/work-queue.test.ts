@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { WorkQueue } from './work-queue.ts';
 
 async function taken(queue: WorkQueue): Promise<string | undefined> {

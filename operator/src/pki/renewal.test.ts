@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, test } from 'node:test';
 import { connect, createServer } from 'node:tls';
-import { withoutOpenssl } from '../../../node/src/tls/testing/certificates.ts';
+import { withoutOpenssl } from '../../../node/lib/tls/testing/certificates.ts';
 import type { PemFiles } from './certificates.ts';
 import { carryOut } from './issuer.ts';
 import { nextStep, type PkiState } from './renewal.ts';

@@ -4,7 +4,7 @@ import http, { type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { suite, test, type TestContext } from 'node:test';
 import { BUSY_HEADER } from '../../../node/lib/admin-api/busy-header.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { ReplicaBusy, ReplicaClient, type ReplicaTimeouts } from './replica-client.ts';
 
 const ID = 'a'.repeat(12);

@@ -2,10 +2,14 @@
  * The source of `docs/openapi.yaml`. The routes define their query parameters and limits, and this file adds
  * the descriptions.
  */
-import { DELETE_PARAMETERS, GET_PARAMETERS, PUT_PARAMETERS } from '../../../node/src/http/keys/kv-routes.ts';
-import { LISTING_PARAMETERS, PAGE_KEYS_MAX } from '../../../node/src/http/keys/listing.ts';
-import { TXN_PARAMETERS } from '../../../node/src/http/keys/txn-route.ts';
-import { WATCH_PARAMETERS, WATCH_PATH } from '../../../node/src/http/watch/watch-route.ts';
+import {
+  DELETE_PARAMETERS,
+  GET_PARAMETERS,
+  PUT_PARAMETERS,
+} from '../../../node/src/servers/http/keys/kv-routes.ts';
+import { LISTING_PARAMETERS, PAGE_KEYS_MAX } from '../../../node/src/servers/http/keys/listing.ts';
+import { TXN_PARAMETERS } from '../../../node/src/servers/http/keys/txn-route.ts';
+import { WATCH_PARAMETERS, WATCH_PATH } from '../../../node/src/servers/http/watch/watch-route.ts';
 import { DATABASES_MAX } from '../../../node/src/kv/limits.ts';
 import { PAXOSKV_VERSION } from '../../../node/lib/release.ts';
 import { BOOLEAN, DEADLINE, INTEGER, named, object, type Schema, SCHEMAS, TEXT, TTL } from './schemas.ts';

@@ -1,5 +1,5 @@
 /** The JSON of the HTTP API, as JSON Schema. */
-import { TXN_ITEMS_MAX } from '../../../node/src/http/keys/txn-body.ts';
+import { TXN_ITEMS_MAX } from '../../../node/src/servers/http/keys/txn-body.ts';
 import { VALUE_TYPES } from '../../../node/src/kv/heap/value-type.ts';
 
 export interface Schema {

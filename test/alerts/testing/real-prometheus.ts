@@ -10,7 +10,7 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ruleGroups } from '../../../monitoring/alerts/rules.ts';
-import { freePort } from '../../../node/src/net/free-port.ts';
+import { freePort } from '../../../node/lib/net/free-port.ts';
 import { poll } from '../../testing/poll.ts';
 
 /** A minute becomes a second, which is also the scrape and evaluation interval. */

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { freePort } from '../../../node/src/net/free-port.ts';
+import { freePort } from '../../../node/lib/net/free-port.ts';
 import type { Environment } from '../../../scripts/check/stage.ts';
 import { poll } from '../../testing/poll.ts';
 import { scratchDirectory } from '../../testing/scratch-directory.ts';

@@ -23,7 +23,7 @@ export async function startCarelessClients(namespace: Namespace): Promise<Carele
       'test/e2e/testing/careless-pod.ts',
       'test/e2e/testing/load-protocol.ts',
       'test/testing/resp-connection.ts',
-      'node/src/testing/eventually.ts',
+      'node/lib/testing/eventually.ts',
     ],
     env: [fromGatewayBinding('REDIS_URL', 'uri')],
     readiness: { path: '/report', port: CONTROL_PORT },

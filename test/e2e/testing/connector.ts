@@ -24,7 +24,7 @@ export async function startConnector({ namespace, name }: Cluster): Promise<Conn
       'test/e2e/testing/connector-pod.ts',
       'test/e2e/testing/load-protocol.ts',
       'test/testing/resp-connection.ts',
-      'node/src/testing/eventually.ts',
+      'node/lib/testing/eventually.ts',
     ],
     env: [
       { name: 'CONNECTOR_SERVICES', value: `${name},${name}-leader,${name}-read` },

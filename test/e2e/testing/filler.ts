@@ -21,7 +21,7 @@ export async function startFiller({ namespace, name }: Cluster): Promise<Filler>
       'test/e2e/testing/filler-pod.ts',
       'test/e2e/testing/load-protocol.ts',
       'test/testing/resp-connection.ts',
-      'node/src/testing/eventually.ts',
+      'node/lib/testing/eventually.ts',
     ],
     env: [
       { name: 'LOAD_HOST', value: name },

@@ -12,7 +12,7 @@ const PROGRAM: readonly [string, ...string[]] = [
   'test/e2e/testing/load-pod.ts',
   'test/e2e/testing/load-protocol.ts',
   'test/testing/resp-connection.ts',
-  'node/src/testing/eventually.ts',
+  'node/lib/testing/eventually.ts',
 ];
 /** A cluster that does not reply within this time counts as unavailable. */
 const PROGRESS_MS = 60_000;

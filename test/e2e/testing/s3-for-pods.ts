@@ -7,7 +7,7 @@ import { networkInterfaces } from 'node:os';
 import { pipeline } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { createServer } from 'node:tls';
-import type { Authority } from '../../../node/src/tls/testing/certificates.ts';
+import type { Authority } from '../../../node/lib/tls/testing/certificates.ts';
 import { mustKubectl } from '../../crd/api-server.ts';
 import { type S3Server, startS3 } from '../../testing/s3-server.ts';
 

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
-import { THOROUGH } from '../../../node/src/testing/thorough.ts';
+import { THOROUGH } from '../../../node/lib/testing/thorough.ts';
 import { applyDefinition, mustKubectl, NO_CLUSTER, useTestCluster } from '../../crd/api-server.ts';
 import { hasFailed } from '../../testing/has-failed.ts';
 import { Cluster } from './cluster.ts';

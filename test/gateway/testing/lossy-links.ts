@@ -6,10 +6,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { TestContext } from 'node:test';
-import { ReplicaFrameReader } from '../../../node/src/gateway-protocol/frame-reader.ts';
-import { ReplicaFrameWriter } from '../../../node/src/gateway-protocol/frame-writer.ts';
-import type { Checkpoint, LinkStatus } from '../../../node/src/gateway-protocol/frames.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { ReplicaFrameReader } from '../../../node/lib/gateway-protocol/frame-reader.ts';
+import { ReplicaFrameWriter } from '../../../node/lib/gateway-protocol/frame-writer.ts';
+import type { Checkpoint, LinkStatus } from '../../../node/lib/gateway-protocol/frames.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 
 export class LossyLinks {
   readonly ports: number[] = [];

@@ -1,6 +1,6 @@
 /** A cluster and a gateway with `LossyLinks` between them, which the cases of one test use in turn. */
 import type { TestContext } from 'node:test';
-import { RawClient } from '../../../node/src/resp/testing/raw-client.ts';
+import { RawClient } from '../../../node/src/servers/resp/testing/raw-client.ts';
 import { poll } from '../../testing/poll.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { RealGateway } from '../../testing/real-gateway.ts';

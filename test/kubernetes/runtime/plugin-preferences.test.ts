@@ -10,7 +10,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { Authority } from '../../../node/src/tls/testing/certificates.ts';
+import { Authority } from '../../../node/lib/tls/testing/certificates.ts';
 import { succeeded } from '../../testing/paxosctl.ts';
 import { scratchFolder, type Started, startIn } from '../../testing/plugin.ts';
 import { demo } from '../../testing/stand-in-kubectl.ts';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
-import { eventually, inTime } from '../../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../../node/lib/testing/eventually.ts';
 import { hasFailed } from '../../testing/has-failed.ts';
 
 export const PROGRAM = path.join(import.meta.dirname, '../../../node/local/main.ts');

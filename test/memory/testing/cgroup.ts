@@ -3,7 +3,7 @@
  */
 import { existsSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { THOROUGH } from '../../../node/src/testing/thorough.ts';
+import { THOROUGH } from '../../../node/lib/testing/thorough.ts';
 import { cgroupFigure, CgroupUnavailable, createCgroup } from '../../testing/own-cgroup.ts';
 
 const FILES = {

@@ -9,7 +9,7 @@ import { freePortBase } from '../../../node/local/free-ports.ts';
 import { addressesOf } from '../../../node/local/options.ts';
 import { REPLICA_PROGRAM } from '../../../node/local/supervisor.ts';
 import type { Addresses } from '../../../node/src/paxos/configuration.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { MemoryCgroup } from './cgroup.ts';
 
 const ROOT = path.join(import.meta.dirname, '../../..');

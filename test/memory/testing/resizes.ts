@@ -1,6 +1,6 @@
 /** Changes the limits of running replicas, as an in-place resize of their pods does. */
 import assert from 'node:assert/strict';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import type { LimitedCluster, LimitedReplica } from './limited-cluster.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type * as Library from '../../../node/client/client.ts';
 import { runProxy } from '../../../node/client/testing/proxy.ts';
-import { runHttpServer } from '../../../node/src/http/testing/running-server.ts';
+import { runHttpServer } from '../../../node/src/servers/http/testing/running-server.ts';
 import { OpenPage, startBrowser, withoutBrowser } from './browser.ts';
 
 test(

@@ -1,7 +1,7 @@
 /** The console and keys of every type, in a real browser. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { execute, writeAllTypes } from '../../testing/keys-of-all-types.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { PHONE, startBrowser, withoutBrowser } from './browser.ts';

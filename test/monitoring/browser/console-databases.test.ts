@@ -1,7 +1,7 @@
 /** The console and numbered databases, in a real browser. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { PHONE, startBrowser, withoutBrowser } from './browser.ts';
 import { openConsole, sentence } from './testing/console-page.ts';

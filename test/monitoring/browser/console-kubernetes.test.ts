@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import express from 'express';
-import { type FeedMessage, feedMessageOf } from '../../../node/src/admin/console/feed-message.ts';
-import { PageFiles } from '../../../node/src/admin/console/page-files.ts';
+import { type FeedMessage, feedMessageOf } from '../../../node/src/servers/admin/console/feed-message.ts';
+import { PageFiles } from '../../../node/src/servers/admin/console/page-files.ts';
 import {
   A,
   answers,
@@ -16,7 +16,7 @@ import {
   status,
   USAGE,
   viewWith,
-} from '../../../node/src/admin/testing/console-world.ts';
+} from '../../../node/src/servers/admin/testing/console-world.ts';
 import { DESKTOP, OpenPage, startBrowser, withoutBrowser } from './browser.ts';
 import { sentence } from './testing/console-page.ts';
 

@@ -1,7 +1,7 @@
 /** The console of a sharded cluster, in a real browser. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { ShardedCluster } from '../../testing/sharded-cluster.ts';
 import { startBrowser, withoutBrowser } from './browser.ts';
 import { openConsole } from './testing/console-page.ts';

@@ -1,7 +1,7 @@
 /** The console of a standby, in a real browser. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { succeeded } from '../../testing/paxosctl.ts';
 import { StandbyPair } from '../../testing/standby.ts';
 import { startBrowser, withoutBrowser } from './browser.ts';

@@ -1,7 +1,7 @@
 /** The console in a real browser, with TLS both to the browser and between the replicas. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Authority, withoutOpenssl } from '../../../node/src/tls/testing/certificates.ts';
+import { Authority, withoutOpenssl } from '../../../node/lib/tls/testing/certificates.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { OpenPage, startBrowser, withoutBrowser } from './browser.ts';
 import { addressOf, sentence } from './testing/console-page.ts';

@@ -20,7 +20,7 @@ import {
   untouched,
 } from './testing/console-page.ts';
 import { lowContrasts } from './contrast.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 

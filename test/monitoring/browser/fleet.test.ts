@@ -18,7 +18,7 @@ import { POD, SECRET } from '../../../operator/src/kube/builtin-kinds.ts';
 import type { Informer } from '../../../operator/src/kube/informer.ts';
 import type { Kind } from '../../../operator/src/kube/kind.ts';
 import { ObjectCache } from '../../../operator/src/kube/object-cache.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { DESKTOP, OpenPage, PHONE, startBrowser, withoutBrowser } from './browser.ts';
 import { lowContrasts } from './contrast.ts';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { eventually, inTime } from '../../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../../node/lib/testing/eventually.ts';
 
 const COMMAND_MS_MAX = 300_000;
 /** By default, npm retries a stalled request only after five minutes, when the command has timed out. */

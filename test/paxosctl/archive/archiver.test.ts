@@ -3,8 +3,8 @@ import { cpSync, existsSync, readdirSync, rmSync, utimesSync, writeFileSync } fr
 import path from 'node:path';
 import { test } from 'node:test';
 import { freePortBase } from '../../../node/local/free-ports.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
-import { Authority, withoutOpenssl } from '../../../node/src/tls/testing/certificates.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
+import { Authority, withoutOpenssl } from '../../../node/lib/tls/testing/certificates.ts';
 import { execute } from '../../testing/keys-of-all-types.ts';
 import { RealOperator } from '../../testing/operator.ts';
 import { paxosctlAt, succeeded } from '../../testing/paxosctl.ts';

@@ -10,7 +10,7 @@ import { buffer } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { type Destination, MissingFile } from '../../../node/ctl/archive/destination.ts';
 import { inOrder } from '../../../node/ctl/archive/in-order.ts';
-import { Authority, withoutOpenssl } from '../../../node/src/tls/testing/certificates.ts';
+import { Authority, withoutOpenssl } from '../../../node/lib/tls/testing/certificates.ts';
 import { execute } from '../../testing/keys-of-all-types.ts';
 import { paxosctl, succeeded } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';

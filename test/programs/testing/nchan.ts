@@ -6,8 +6,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { freePort } from '../../../node/src/net/free-port.ts';
-import { eventually, inTime } from '../../../node/src/testing/eventually.ts';
+import { freePort } from '../../../node/lib/net/free-port.ts';
+import { eventually, inTime } from '../../../node/lib/testing/eventually.ts';
 
 const MODULE = '/usr/lib/nginx/modules/ngx_nchan_module.so';
 

@@ -1,6 +1,6 @@
 /** A program under a steady load, and the history of what it did. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually, inTime } from '../../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../../node/lib/testing/eventually.ts';
 import { ApplicationProcess } from './application-process.ts';
 import { type Answer, type History, missing } from './guarantees.ts';
 import { type CommandLine, folderOf } from './languages.ts';

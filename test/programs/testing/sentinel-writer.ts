@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { ApplicationProcess } from './application-process.ts';
 import {

@@ -9,7 +9,7 @@ import { networkInterfaces, tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { ApplicationProcess } from './application-process.ts';
 import { folderOf } from './languages.ts';

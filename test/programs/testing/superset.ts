@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
-import { freePort } from '../../../node/src/net/free-port.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
+import { freePort } from '../../../node/lib/net/free-port.ts';
 import { CACHE, installPythonPackages, pythonOf, runIn } from '../../testing/installation.ts';
 import { ApplicationProcess } from './application-process.ts';
 

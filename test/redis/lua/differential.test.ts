@@ -7,9 +7,9 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import { evaluate } from '../../../node/src/lua/testing/evaluate.ts';
-import { REDIS, startRedis } from '../../../node/src/resp/testing/redis-server.ts';
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import { evaluate } from '../../../node/src/kv/lua/testing/evaluate.ts';
+import { REDIS, startRedis } from '../../../node/src/servers/resp/testing/redis-server.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { literal, SCRIPTS } from './scripts.arbitrary.ts';
 

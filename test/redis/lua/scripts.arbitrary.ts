@@ -1,5 +1,5 @@
 /** Random scripts, grouped by the part of Lua that they exercise. All of them terminate. */
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 
 type Code = fc.Arbitrary<string>;
 

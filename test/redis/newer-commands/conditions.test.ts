@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreReplica } from '../../../node/src/replica/testing/store-replica.ts';
-import { runServer } from '../../../node/src/resp/testing/running-server.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import { runServer } from '../../../node/src/servers/resp/testing/running-server.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import { compareWith, needs, type Request, requestsIn, startReference } from './testing/comparison.ts';
 

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { EVICTION_POLICIES } from '../../../node/src/kv/state/eviction-settings.ts';
 import { StoreReplica } from '../../../node/src/replica/testing/store-replica.ts';
-import { runServer } from '../../../node/src/resp/testing/running-server.ts';
+import { runServer } from '../../../node/src/servers/resp/testing/running-server.ts';
 import { RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { compareWith, needs, startReference } from './testing/comparison.ts';
 

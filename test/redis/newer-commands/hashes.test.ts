@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { StoreReplica } from '../../../node/src/replica/testing/store-replica.ts';
-import { runServer } from '../../../node/src/resp/testing/running-server.ts';
+import { runServer } from '../../../node/src/servers/resp/testing/running-server.ts';
 import { PushClient } from '../../testing/push-client.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import { compareWith, needs, type Request, requestsIn, startReference } from './testing/comparison.ts';

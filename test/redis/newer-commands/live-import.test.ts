@@ -1,7 +1,7 @@
 /** `paxosctl import --from` follows a Redis 8 or a Valkey whose clients use the newer commands. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { assertSameContents, call, connectTo, LATER_MS, LIBRARY } from '../../testing/redis-contents.ts';

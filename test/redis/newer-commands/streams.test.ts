@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreReplica } from '../../../node/src/replica/testing/store-replica.ts';
-import { runServer } from '../../../node/src/resp/testing/running-server.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { runServer } from '../../../node/src/servers/resp/testing/running-server.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { connectTo } from '../../testing/redis-contents.ts';
 import { compareWith, needs, requestsIn, startReference } from './testing/comparison.ts';
 

@@ -16,7 +16,7 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { RunningArchiver } from '../../paxosctl/archive/testing/running-archiver.ts';
 import { writeSources } from '../../testing/commit-sources.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { programsIn, releaseNamed } from '../../testing/releases.ts';

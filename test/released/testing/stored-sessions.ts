@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import type { TestContext } from 'node:test';
-import { ReplicaFrameReader } from '../../../node/src/gateway-protocol/frame-reader.ts';
-import { type RecordedFrame, recorder } from '../../../node/src/gateway-protocol/testing/recorder.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { ReplicaFrameReader } from '../../../node/lib/gateway-protocol/frame-reader.ts';
+import { type RecordedFrame, recorder } from '../../../node/lib/gateway-protocol/testing/recorder.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { LossyLinks } from '../../gateway/testing/lossy-links.ts';
 import { replyOf } from '../../standby/testing/single-requests.ts';
 import { succeeded } from '../../testing/paxosctl.ts';

@@ -6,7 +6,7 @@ import { ReplicaState } from '../../../node/ctl/offline/replica-state.ts';
 import { BatchReader } from '../../../node/src/codec/command-batch.ts';
 import type { QueuedCommand } from '../../../node/src/kv/wrappers/multi-exec.ts';
 import type { Entry } from '../../../node/src/paxos/entry.ts';
-import { snapshotName, snapshotSlot } from '../../../node/src/snapshot/file-name.ts';
+import { snapshotName, snapshotSlot } from '../../../node/src/storage/snapshot/file-name.ts';
 
 export function newestSnapshotIn(directory: string): string {
   return snapshotName(Math.max(...readdirSync(directory).map((name) => snapshotSlot(name) ?? 0)));

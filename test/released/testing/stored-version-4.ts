@@ -1,6 +1,6 @@
 /** What a release stores from 0.3.0 on, in addition to `stored-types.ts`. */
 import assert from 'node:assert/strict';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import type { RealCluster } from '../../testing/real-cluster.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import { requests } from './redis-program.ts';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually, inTime } from '../../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../../node/lib/testing/eventually.ts';
 import { type Call, type Operation, whyNotLinearizable } from '../../testing/linearizability.ts';
 import type { RealCluster } from '../../testing/real-cluster.ts';
 import { RespConnection, valueOf } from '../../testing/resp-connection.ts';

@@ -1,7 +1,7 @@
 /** Splits whose leaders and movers are killed after each step. */
 import type { TestContext } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
-import { THOROUGH } from '../../../node/src/testing/thorough.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
+import { THOROUGH } from '../../../node/lib/testing/thorough.ts';
 import { ShardedCluster } from '../../testing/sharded-cluster.ts';
 import type { SteppedSplit } from '../../testing/stepped-split.ts';
 import { CounterLoad } from './counter-load.ts';

@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { folderOf } from '../../programs/testing/languages.ts';
 
 interface Worker extends EventEmitter {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { eventually, inTime } from '../../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../../node/lib/testing/eventually.ts';
 
 /** A request of this size travels in pieces. */
 const UPLOAD_BYTES = 1_500_000;

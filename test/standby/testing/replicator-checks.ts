@@ -1,7 +1,7 @@
 /** What the tests of the replicator and its commands ask of a cluster. */
 import assert from 'node:assert/strict';
 import type { ProblemCause } from '../../../node/lib/admin-api/replication.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import type { Said } from '../../testing/paxosctl.ts';
 import type { Site } from '../../testing/standby.ts';
 import { assertRefusesWrites, staleValue } from './single-requests.ts';

@@ -1,5 +1,5 @@
 /** Random requests for one data type, for comparison with a real Redis. */
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 
 /** A request's words; one character per byte. */
 export type Words = readonly string[];

@@ -1,4 +1,4 @@
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { type Family, integerArbitrary, keyArbitrary, one, repeated, words } from './family.ts';
 
 const text = fc.string({ unit: one('a', 'c', 'g', '\xff'), maxLength: 30, size: 'max' });

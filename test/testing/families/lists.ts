@@ -1,4 +1,4 @@
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import {
   type Family,
   integerArbitrary,

@@ -1,4 +1,4 @@
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { type Family, joined, one, optional, repeated, words, type Words } from './family.ts';
 
 /** Few names and ids, so that requests hit the pending entries of other requests. */

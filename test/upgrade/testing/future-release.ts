@@ -31,12 +31,12 @@ export const RAISES_WITHOUT_ABSENT_MEMBERS: Edit = [
 /** A snapshot trims the log after a few megabytes. */
 export const SHORT_LOG: readonly Edit[] = [
   ['main.ts', /(?<=const SEGMENT_BYTES = ).*;/, '1024 * 1024;'],
-  ['snapshot/limits.ts', /(?<=const LOG_RETAINED_BYTES = ).*;/, '0;'],
+  ['storage/snapshot/limits.ts', /(?<=const LOG_RETAINED_BYTES = ).*;/, '0;'],
 ];
 
 export const NEW_RECORD_KIND: Edit = ['codec/wal-record.ts', /(?<=const KIND_START = )\d+/, '88'];
 export const NEW_SECTION_KIND: Edit = [
-  'snapshot/format/texts-sections.ts',
+  'storage/snapshot/format/texts-sections.ts',
   /(?<=const KIND_DEFINITIONS = )\d+/,
   '77',
 ];

@@ -1,6 +1,6 @@
 /** Random commands of the log at a cluster version: every family of commands, alone and in each wrapper. */
 import { createHash } from 'node:crypto';
-import * as fc from '../../../node/src/testing/fast-check.ts';
+import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { FAMILIES } from '../../testing/families/all-families.ts';
 import {
   type Family,

@@ -4,7 +4,7 @@ import { mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { eventually } from '../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { paxosctlAt } from '../../testing/paxosctl.ts';
 import { type ClusterChoices, RealCluster } from '../../testing/real-cluster.ts';
 import { type Release, type ReleasePrograms, writePrograms } from '../../testing/releases.ts';

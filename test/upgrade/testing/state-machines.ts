@@ -11,7 +11,7 @@ import type { Configuration } from '../../../node/src/paxos/configuration.ts';
 import type { Entry } from '../../../node/src/paxos/entry.ts';
 import type * as Appliers from '../../../node/src/replica/apply/applier.ts';
 import type { PendingBundle } from '../../../node/src/replica/writes/pending-writes.ts';
-import type * as Snapshots from '../../../node/src/snapshot/format/snapshot.ts';
+import type * as Snapshots from '../../../node/src/storage/snapshot/format/snapshot.ts';
 import { modulePath } from '../../testing/module-path.ts';
 import type { Release } from '../../testing/releases.ts';
 import { codeOf, isKnown, isRead, multi, type Words } from './log-commands.ts';
@@ -27,7 +27,12 @@ export async function loadSources(
   const files = [
     modulePath(sources, 'codec/command-batch.ts', 'codec/batch.ts'),
     modulePath(sources, 'replica/apply/applier.ts', 'replica/applier.ts'),
-    modulePath(sources, 'snapshot/format/snapshot.ts', 'codec/snapshot.ts'),
+    modulePath(
+      sources,
+      'storage/snapshot/format/snapshot.ts',
+      'snapshot/format/snapshot.ts',
+      'codec/snapshot.ts',
+    ),
   ];
   const modules = await Promise.all(files.map(async (file) => (await import(file)) as object));
   return Object.assign({ name, version }, ...modules) as Sources;

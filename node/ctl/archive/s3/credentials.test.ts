@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { temporaryDirectory } from '../../../src/storage/testing/temporary-directory.ts';
-import { Authority, withoutOpenssl } from '../../../src/tls/testing/certificates.ts';
+import { Authority, withoutOpenssl } from '../../../lib/tls/testing/certificates.ts';
 import { CredentialSource } from './credentials.ts';
 import { Proxies } from './proxies.ts';
 import { type Received, startProxy, startServer } from './testing/loopback-servers.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { CommandLine } from '../../../lib/cli/command-line.ts';
-import { Authority, withoutOpenssl } from '../../../src/tls/testing/certificates.ts';
+import { Authority, withoutOpenssl } from '../../../lib/tls/testing/certificates.ts';
 import { destinationOf, S3_OPTIONS } from '../destination-options.ts';
 import type { Destination } from '../destination.ts';
 import { ENCRYPTION_OPTIONS } from './encryption.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keySlot, SLOT_COUNT } from '../../../src/redis/key-slot.ts';
+import { keySlot, SLOT_COUNT } from '../../../lib/redis/key-slot.ts';
 import { hashTagFor } from './slot-tags.ts';
 
 test('there is a hash tag for every hash slot', () => {

@@ -1,5 +1,5 @@
 /** Finds a hash tag that puts a temporary key into the hash slot of another key. */
-import { keySlot } from '../../../src/redis/key-slot.ts';
+import { keySlot } from '../../../lib/redis/key-slot.ts';
 
 const tags = new Map<number, number>();
 let next = 0;

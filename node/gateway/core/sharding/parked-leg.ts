@@ -4,7 +4,7 @@
  * this is shard 0, which answers `CLIENT LIST`.
  */
 import { backoffMs } from '../../../lib/retry/backoff.ts';
-import type { Checkpoint } from '../../../src/gateway-protocol/frames.ts';
+import type { Checkpoint } from '../../../lib/gateway-protocol/frames.ts';
 import { CarriedState } from '../carried-state.ts';
 import { isServed, isStranded, leaveStream, type Leg } from '../leg.ts';
 import { RESUME_BACKOFF, SETTLE_MS, STRANDED_MS_MAX, WINDOW_BYTES_MIN } from '../limits.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { request } from '../../../src/resp/testing/raw-client.ts';
+import { request } from '../../../src/servers/resp/testing/raw-client.ts';
 import { type RequestHead, RequestScanner } from './request-scanner.ts';
 
 function scan(input: string, chunkBytes: number): RequestHead[] {

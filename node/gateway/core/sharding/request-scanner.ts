@@ -2,7 +2,7 @@
  * Finds where requests begin, and reads their first words. It accepts everything that the replica's parser
  * does, and leaves the errors to the replica.
  */
-import { splitInlineCommand } from '../../../src/redis/inline-command.ts';
+import { splitInlineCommand } from '../../../lib/redis/inline-command.ts';
 import { ChunkQueue, copyOf } from '../chunk-queue.ts';
 import { HEAD_BYTES_MAX, HEAD_WORDS_MAX, LINE_BYTES_MAX } from '../limits.ts';
 

@@ -1,5 +1,5 @@
 /** What the routing between shards needs from a connection. */
-import type { Checkpoint, Opening } from '../../../src/gateway-protocol/frames.ts';
+import type { Checkpoint, Opening } from '../../../lib/gateway-protocol/frames.ts';
 import type { BufferBudget } from '../buffer-budget.ts';
 import type { ConnectionBuffers } from '../connection-buffers.ts';
 import type { CloseReason } from '../gateway-io.ts';

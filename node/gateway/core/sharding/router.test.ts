@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LinkStatus } from '../../../src/gateway-protocol/frames.ts';
+import type { LinkStatus } from '../../../lib/gateway-protocol/frames.ts';
 import { Gateway } from '../gateway.ts';
 import { GatewayBench, PlayedApplication, PlayedReplica } from '../testing/gateway-bench.ts';
 

@@ -3,9 +3,9 @@
  * needs another. The connection leaves a shard only when that has answered or disowned all it was sent.
  */
 import { backoffMs } from '../../../lib/retry/backoff.ts';
-import type { Checkpoint } from '../../../src/gateway-protocol/frames.ts';
-import { mergeOf, shardOfCursor } from '../../../src/gateway-protocol/shard-rules.ts';
-import { keySlot } from '../../../src/redis/key-slot.ts';
+import type { Checkpoint } from '../../../lib/gateway-protocol/frames.ts';
+import { mergeOf, shardOfCursor } from '../../../lib/gateway-protocol/shard-rules.ts';
+import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { CarriedState } from '../carried-state.ts';
 import { DRAIN_QUIET_MS, RESUME_BACKOFF } from '../limits.ts';
 import type { Shard } from '../shards.ts';

@@ -8,8 +8,8 @@ import type {
   LinkStatus,
   Opening,
   Reentry,
-} from '../../../src/gateway-protocol/frames.ts';
-import { INITIAL_CREDIT_BYTES } from '../../../src/gateway-protocol/limits.ts';
+} from '../../../lib/gateway-protocol/frames.ts';
+import { INITIAL_CREDIT_BYTES } from '../../../lib/gateway-protocol/limits.ts';
 import type { Connection } from '../connection.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, LinkSocket } from '../gateway-io.ts';
 import { Gateway } from '../gateway.ts';

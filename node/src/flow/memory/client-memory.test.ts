@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { VirtualLoop } from '../testing/virtual-loop.ts';
 import { ClientMemory, type MemoryHolder } from './client-memory.ts';
 import type { ReplyHolder } from './reply-memory.ts';

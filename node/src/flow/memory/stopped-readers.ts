@@ -1,5 +1,5 @@
 /** Distinguishes clients that have stopped reading their replies from clients that read slowly. */
-import type { TransferProgress } from '../../net/transfer-progress.ts';
+import type { TransferProgress } from '../../../lib/net/transfer-progress.ts';
 import { BUFFERING_SAMPLES_MAX, SENDING_BYTES_MIN, TIMEOUTS } from './limits.ts';
 
 export interface Reader {

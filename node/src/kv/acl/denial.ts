@@ -1,6 +1,6 @@
 /** The reasons why an ACL denies a request, with the error texts of Redis 7.2. */
 import { quotable, unknownSubcommand } from '../error-replies.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { DeniedCommand } from '../keyspace/data-rules.ts';
 
 export interface Denial {

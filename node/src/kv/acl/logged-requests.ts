@@ -5,7 +5,7 @@ import { decodeTxn } from '../wrappers/conditional-txn.ts';
 import { decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
 import { clientCommandName, hasSubcommands } from './catalog.ts';

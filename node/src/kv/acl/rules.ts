@@ -3,9 +3,9 @@
  * Passwords are already hashed when they arrive here.
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
-import { parseInteger } from '../../redis/integer.ts';
+import { parseInteger } from '../../../lib/redis/integer.ts';
 import { quotable } from '../error-replies.ts';
-import { ErrorReply, limitError } from '../../redis/reply.ts';
+import { ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { Supports } from '../keyspace/data-rules.ts';
 import { hasSubcommands, isCommandNameIn } from './catalog.ts';
 import { CATEGORIES } from '../declaration/categories.ts';

@@ -2,9 +2,9 @@
  * Checks the calls of a user's scripts. Denials are attached to the reply, so that the replica that received
  * the request can add them to its `ACL LOG`.
  */
-import { spendSteps } from '../../lua/budget.ts';
+import { spendSteps } from '../lua/budget.ts';
 import type { Command, Permissions } from '../declaration/command.ts';
-import { ErrorReply, type Reply, Status } from '../../redis/reply.ts';
+import { ErrorReply, type Reply, Status } from '../../../lib/redis/reply.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { clientCommandName } from './catalog.ts';
 import { type Denial, denialText } from './denial.ts';

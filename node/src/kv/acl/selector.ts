@@ -1,5 +1,5 @@
 /** Checks requests against one set of permitted commands, databases, keys and channels. */
-import { Glob } from '../../redis/glob.ts';
+import { Glob } from '../../../lib/redis/glob.ts';
 import { keysBySpecs } from '../declaration/command-keys.ts';
 import {
   categoriesOf,

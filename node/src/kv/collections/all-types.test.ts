@@ -1,7 +1,7 @@
 /** Properties of collections of every type, both small and large. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { OUT_OF_MEMORY } from '../error-replies.ts';
 import { elementsOf, type ReplyPart } from '../work/lazy-reply.ts';
 import { Caller } from '../testing/caller.ts';

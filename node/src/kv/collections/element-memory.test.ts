@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { VERSION } from '../../paxos/cluster-version.ts';
-import { THOROUGH_ONLY } from '../../testing/thorough.ts';
+import { THOROUGH_ONLY } from '../../../lib/testing/thorough.ts';
 import { commandByName } from '../execution/registry.ts';
 import { Store } from '../store.ts';
 

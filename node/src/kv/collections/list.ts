@@ -6,7 +6,7 @@
  *     list.insert(list.length, 'last');
  *     list.save();
  */
-import { parseInteger } from '../../redis/integer.ts';
+import { parseInteger } from '../../../lib/redis/integer.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { ElementMeter } from '../work/element-meter.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';

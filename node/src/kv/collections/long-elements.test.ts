@@ -1,20 +1,24 @@
 /** Elements that are longer than a page, a chunk of a snapshot and a slab. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply, OK } from '../../redis/reply.ts';
-import { ChunkReader } from '../../snapshot/format/chunk.ts';
-import { contentDigestOf } from '../../snapshot/format/content-digest.ts';
-import { restored, snapshotChunks, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
-import { TrialLoad } from '../../snapshot/trial-load.ts';
-import * as fc from '../../testing/fast-check.ts';
-import { THOROUGH_ONLY } from '../../testing/thorough.ts';
+import { ErrorReply, OK } from '../../../lib/redis/reply.ts';
+import { ChunkReader } from '../../storage/snapshot/format/chunk.ts';
+import { contentDigestOf } from '../../storage/snapshot/format/content-digest.ts';
+import {
+  restored,
+  snapshotChunks,
+  snapshotOf,
+} from '../../storage/snapshot/format/testing/store-snapshots.ts';
+import { TrialLoad } from '../../storage/snapshot/trial-load.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
+import { THOROUGH_ONLY } from '../../../lib/testing/thorough.ts';
 import { PausedRead } from '../execution/paused-command.ts';
 import { Caller } from '../testing/caller.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { lengthAt, lengthBytes, lengthText } from './pages/entry-text.ts';
 import { Store } from '../store.ts';
 import { setScriptMemory } from '../state/script-memory.ts';
-import { SnapshotReader } from '../../snapshot/format/snapshot.ts';
+import { SnapshotReader } from '../../storage/snapshot/format/snapshot.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

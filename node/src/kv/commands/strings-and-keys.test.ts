@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { STRING_BYTES_MAX } from '../limits.ts';
-import { ErrorReply, OK, Status } from '../../redis/reply.ts';
-import type { Reply } from '../../redis/reply.ts';
+import { ErrorReply, OK, Status } from '../../../lib/redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 import { Store } from '../store.ts';
 
 const NOW_MS = 1_800_000_000_000;

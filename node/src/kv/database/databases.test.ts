@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
-import { contentDigestOf } from '../../snapshot/format/content-digest.ts';
-import { restored, snapshotChunks, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
-import { TrialLoad } from '../../snapshot/trial-load.ts';
-import * as fc from '../../testing/fast-check.ts';
+import { ErrorReply, OK, type Reply } from '../../../lib/redis/reply.ts';
+import { contentDigestOf } from '../../storage/snapshot/format/content-digest.ts';
+import {
+  restored,
+  snapshotChunks,
+  snapshotOf,
+} from '../../storage/snapshot/format/testing/store-snapshots.ts';
+import { TrialLoad } from '../../storage/snapshot/trial-load.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { commandByName } from '../execution/registry.ts';
 import { Caller } from '../testing/caller.ts';
 import { inDatabase } from '../wrappers/in-database.ts';

@@ -1,5 +1,5 @@
 /** Measures the data, and decides whether it may grow under the bounds that the cluster has agreed on. */
-import type { ErrorReply } from '../../redis/reply.ts';
+import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import { OUT_OF_MEMORY } from '../error-replies.ts';
 import type { Ceiling } from '../keyspace/data-rules.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

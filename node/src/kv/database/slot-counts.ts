@@ -2,7 +2,7 @@
  * The number of keys in each hash slot, with which a shard excludes foreign keys from `DBSIZE`. Each replica
  * counts the existing keys at its own pace, from the newest to the oldest. No result depends on its progress.
  */
-import { keySlot, SLOT_COUNT } from '../../redis/key-slot.ts';
+import { keySlot, SLOT_COUNT } from '../../../lib/redis/key-slot.ts';
 import type { IdOrder } from '../heap/id-order.ts';
 import type { RecordHeap } from '../heap/record-heap.ts';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { START_MS, logArbitrary, queued } from '../testing/commands.arbitrary.ts';
 import type { LogStep } from '../testing/commands.arbitrary.ts';
 import { imageOf } from '../heap/key-record.ts';
 import type { RecordImage } from '../heap/key-record.ts';
 import { VIEWS_OPEN_MAX } from '../limits.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { Store } from '../store.ts';
 import type { StoreView } from './store-view.ts';
 import { PausedRead } from '../execution/paused-command.ts';

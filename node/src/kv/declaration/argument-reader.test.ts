@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { argumentAt, ArgumentReader, catchRefusal, flag, readInteger, readText } from './argument-reader.ts';
 
 const OPTIONS = { NX: flag, XX: flag, COUNT: readInteger, MATCH: readText };

@@ -4,11 +4,12 @@
  * changes anything.
  *
  *     const reader = new ArgumentReader(args, 2);
- *     const { COUNT: count = 10, NOVALUES: withoutValues } = reader.options({ COUNT: readInteger, NOVALUES: flag });
+ *     const { COUNT: count = 10, NOVALUES: withoutValues } = reader.options({ COUNT: readInteger, NOVALUES:
+ * flag });
  */
-import { parseDouble } from '../../redis/double.ts';
-import { type Integer, parseInteger } from '../../redis/integer.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { parseDouble } from '../../../lib/redis/double.ts';
+import { type Integer, parseInteger } from '../../../lib/redis/integer.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { Arguments } from './syntax.ts';

@@ -1,5 +1,5 @@
 /** Extracts the keys of a request. These functions never throw, whatever arguments a client sends. */
-import type { ErrorReply } from '../../redis/reply.ts';
+import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import { KEY_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX } from '../limits.ts';
 import type { Command } from './command.ts';

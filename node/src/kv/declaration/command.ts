@@ -1,7 +1,7 @@
 /** A command as the rest of PaxosKV sees it, and the checks of its number of arguments. */
 import { SCANNED_BYTES } from '../limits.ts';
-import { ErrorReply, limitError } from '../../redis/reply.ts';
-import type { Reply } from '../../redis/reply.ts';
+import { ErrorReply, limitError } from '../../../lib/redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { PlanWait } from '../keyspace/wait-plan.ts';
 import type { LongWork } from '../work/long-work.ts';

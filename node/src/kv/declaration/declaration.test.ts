@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { refuse } from './argument-reader.ts';
 import { keysOfRequest } from './command-keys.ts';
 import { command } from './declaration.ts';

@@ -17,7 +17,7 @@
  * its texts. Any other change needs a new cluster version: see `kv/rules/current.ts`.
  */
 import assert from 'node:assert/strict';
-import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { ErrorReply, Reply } from '../../../lib/redis/reply.ts';
 import type { LongWork } from '../work/long-work.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';

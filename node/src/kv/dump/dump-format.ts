@@ -1,5 +1,5 @@
 /** The setting that selects the format of `DUMP`, `FUNCTION DUMP` and `SYNC`. */
-import { RDB_TARGETS, type RdbTarget } from '../../redis/rdb/versions.ts';
+import { RDB_TARGETS, type RdbTarget } from '../../../lib/redis/rdb/versions.ts';
 
 export const DUMP_FORMAT_SETTING = 'dump-format';
 

@@ -1,6 +1,6 @@
 /** Reads the parts of the entries of a sequence without copying long ones. */
-import type { Text } from '../../redis/rdb/encoder/pieces.ts';
-import type { Counted } from '../../redis/rdb/encoder/source-value.ts';
+import type { Text } from '../../../lib/redis/rdb/encoder/pieces.ts';
+import type { Counted } from '../../../lib/redis/rdb/encoder/source-value.ts';
 import { lengthBytes, lengthIn } from '../collections/pages/entry-text.ts';
 import { SHORT_ENTRY_BYTES_MAX, type StoredEntry } from '../collections/pages/long-entry.ts';
 import type { Sequence } from '../collections/pages/sequence.ts';

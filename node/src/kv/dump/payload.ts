@@ -7,7 +7,7 @@ import { crc32 } from 'node:zlib';
 import { integerText } from '../collections/collection-value.ts';
 import { endIn, EntryReader } from '../collections/pages/entry-text.ts';
 import { RefusedCommand } from '../refused-command.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 
 const HEAD = 'PXKV\u0001';
 /** A CRC-32. */

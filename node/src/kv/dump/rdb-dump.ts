@@ -1,10 +1,10 @@
 /** `DUMP` in the format of Redis or Valkey. */
-import { PAYLOAD_FOOTER_BYTES } from '../../redis/rdb/checksum.ts';
-import { encodePayload } from '../../redis/rdb/encoder/payload.ts';
-import { inChunks, type Pieces } from '../../redis/rdb/encoder/pieces.ts';
-import type { SourceValue } from '../../redis/rdb/encoder/source-value.ts';
-import { encodeValue } from '../../redis/rdb/encoder/value.ts';
-import type { RdbTarget } from '../../redis/rdb/versions.ts';
+import { PAYLOAD_FOOTER_BYTES } from '../../../lib/redis/rdb/checksum.ts';
+import { encodePayload } from '../../../lib/redis/rdb/encoder/payload.ts';
+import { inChunks, type Pieces } from '../../../lib/redis/rdb/encoder/pieces.ts';
+import type { SourceValue } from '../../../lib/redis/rdb/encoder/source-value.ts';
+import { encodeValue } from '../../../lib/redis/rdb/encoder/value.ts';
+import type { RdbTarget } from '../../../lib/redis/rdb/versions.ts';
 import { elementPlaces } from '../collections/collection-value.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';

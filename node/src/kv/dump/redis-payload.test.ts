@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
-import { PAYLOADS } from '../../redis/testing/dump-payloads.ts';
+import { ErrorReply, OK, type Reply } from '../../../lib/redis/reply.ts';
+import { PAYLOADS } from '../../../lib/redis/testing/dump-payloads.ts';
 import {
   compressed,
   group,
@@ -13,8 +13,8 @@ import {
   sealed,
   stream,
   text,
-} from '../../redis/testing/rdb-values.ts';
-import * as fc from '../../testing/fast-check.ts';
+} from '../../../lib/redis/testing/rdb-values.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { Caller } from '../testing/caller.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 

@@ -6,11 +6,11 @@
  * Compression and shared field names let a short payload stand for a huge value, so its cost is not known in
  * advance. It is decoded twice: first to validate it and to count its work and memory, then to build it.
  */
-import { ByteCursor, MalformedData } from '../../redis/rdb/byte-cursor.ts';
-import { Checksum, CRC_64_BYTES, PAYLOAD_FOOTER_BYTES } from '../../redis/rdb/checksum.ts';
-import { Allocation, isRead } from '../../redis/rdb/decoder.ts';
-import { RDB_VERSION } from '../../redis/rdb/versions.ts';
-import { type ErrorReply, limitError } from '../../redis/reply.ts';
+import { ByteCursor, MalformedData } from '../../../lib/redis/rdb/byte-cursor.ts';
+import { Checksum, CRC_64_BYTES, PAYLOAD_FOOTER_BYTES } from '../../../lib/redis/rdb/checksum.ts';
+import { Allocation, isRead } from '../../../lib/redis/rdb/decoder.ts';
+import { RDB_VERSION } from '../../../lib/redis/rdb/versions.ts';
+import { type ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { LONG_STRING_BYTES_MAX, STEP_COST } from '../limits.ts';

@@ -1,11 +1,11 @@
 /** A value in Redis's RDB format, as the rows that `row-format.ts` validates and builds. */
 import { idText, parseId } from '../collections/stream/stream-id.ts';
 import type { ValueType } from '../heap/value-type.ts';
-import { Allocation, type Decoder, isRead, read } from '../../redis/rdb/decoder.ts';
-import { damaged, decodeString, readByte } from '../../redis/rdb/encodings.ts';
-import { KEY_METADATA, skipKeyMetadata } from '../../redis/rdb/module-data.ts';
-import { decodeEntries, decodeStream, type RdbGroup, type RdbStream } from '../../redis/rdb/stream.ts';
-import { ENCODINGS, STRING_ENCODING } from '../../redis/rdb/value-encodings.ts';
+import { Allocation, type Decoder, isRead, read } from '../../../lib/redis/rdb/decoder.ts';
+import { damaged, decodeString, readByte } from '../../../lib/redis/rdb/encodings.ts';
+import { KEY_METADATA, skipKeyMetadata } from '../../../lib/redis/rdb/module-data.ts';
+import { decodeEntries, decodeStream, type RdbGroup, type RdbStream } from '../../../lib/redis/rdb/stream.ts';
+import { ENCODINGS, STRING_ENCODING } from '../../../lib/redis/rdb/value-encodings.ts';
 import type { Row } from './row-format.ts';
 
 /** Yields the name of the type, and then the rows. */

@@ -3,7 +3,7 @@
  * stored. A value is rebuilt from them as commands would build it, so no payload can create a value that
  * commands could not.
  */
-import { type Integer, parseInteger } from '../../redis/integer.ts';
+import { type Integer, parseInteger } from '../../../lib/redis/integer.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 
 export type Row = readonly string[];

@@ -1,12 +1,12 @@
 /** Presents a stored stream to the RDB encoder. `collections/stream/stream.ts` describes the layout. */
-import type { Text } from '../../redis/rdb/encoder/pieces.ts';
+import type { Text } from '../../../lib/redis/rdb/encoder/pieces.ts';
 import type {
   Counted,
   SourceEntry,
   SourceGroup,
   SourcePending,
   SourceStream,
-} from '../../redis/rdb/encoder/source-value.ts';
+} from '../../../lib/redis/rdb/encoder/source-value.ts';
 import { textsIn } from '../collections/pages/entry-text.ts';
 import type { StoredEntry } from '../collections/pages/long-entry.ts';
 import type { Sequence } from '../collections/pages/sequence.ts';

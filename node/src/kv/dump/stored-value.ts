@@ -2,8 +2,13 @@
  * Presents a stored collection to the RDB encoder. It needs only the value of the record and its sequences,
  * so it works for a keyspace, a view and a snapshot alike. Long elements are read in ranges.
  */
-import type { Text } from '../../redis/rdb/encoder/pieces.ts';
-import type { Counted, SourceHash, SourceMember, SourceValue } from '../../redis/rdb/encoder/source-value.ts';
+import type { Text } from '../../../lib/redis/rdb/encoder/pieces.ts';
+import type {
+  Counted,
+  SourceHash,
+  SourceMember,
+  SourceValue,
+} from '../../../lib/redis/rdb/encoder/source-value.ts';
 import { type Contents, packedElements } from '../collections/collection-value.ts';
 import { HASH_RULES } from '../collections/hash.ts';
 import { HASH_BYTES } from '../collections/named/named-entries.ts';

@@ -11,7 +11,7 @@
 import type { StreamGroup } from '../collections/stream/stream-group.ts';
 import { FIRST_ID, idText, parseId, type StreamId } from '../collections/stream/stream-id.ts';
 import { Stream } from '../collections/stream/stream.ts';
-import { type Integer, parseInteger } from '../../redis/integer.ts';
+import { type Integer, parseInteger } from '../../../lib/redis/integer.ts';
 import { isCount, type Row, type RowFormat } from './row-format.ts';
 
 export const STREAM_ROWS: RowFormat = {

@@ -11,7 +11,7 @@ import { newHash, openHash } from '../collections/hash.ts';
 import { ListElements } from '../collections/list.ts';
 import { openSet } from '../collections/set.ts';
 import { SortedSet } from '../collections/sorted-set.ts';
-import { doubleText, parseDouble } from '../../redis/double.ts';
+import { doubleText, parseDouble } from '../../../lib/redis/double.ts';
 import { isPast } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import { isCount, type Row, type RowFormat } from './row-format.ts';

@@ -1,5 +1,5 @@
 /** Decides whether a write may be executed at its position in the log. */
-import type { ErrorReply } from '../../redis/reply.ts';
+import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import { refuseLogged } from '../acl/logged-requests.ts';
 import { usersOf } from '../acl/users.ts';
 import type { AtomicUnits } from '../database/rollback/atomic-units.ts';

@@ -1,6 +1,6 @@
 /** Looks up commands while an entry is applied, when those of later cluster versions must stay unknown. */
 import assert from 'node:assert/strict';
-import type { ErrorReply } from '../../redis/reply.ts';
+import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { Command } from '../declaration/command.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import type { CommandLookup } from '../scope/store-scope.ts';

@@ -1,5 +1,5 @@
 /** Finds the databases that a write may enlarge, for their own quotas. */
-import { parseInteger } from '../../redis/integer.ts';
+import { parseInteger } from '../../../lib/redis/integer.ts';
 import { decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';

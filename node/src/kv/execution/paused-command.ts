@@ -4,7 +4,7 @@ import type { Keyspace } from '../keyspace/keyspace.ts';
 import { refuseCount } from '../work/budgets.ts';
 import { type LongWork, type ReadSteps, runAtOnce, type Steps } from '../work/long-work.ts';
 import { RefusedCommand } from '../refused-command.ts';
-import { ErrorReply, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 
 const TOO_MANY_CHANGES = new ErrorReply(
   'ERR too much data has changed during this read: try again, or read fewer elements at a time',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { restored, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
+import { restored, snapshotOf } from '../../storage/snapshot/format/testing/store-snapshots.ts';
 import { Store } from '../store.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { commandByName } from './registry.ts';

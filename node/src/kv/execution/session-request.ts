@@ -3,7 +3,7 @@
  * changes nothing (invariant RepliesAreKept).
  */
 import type { SessionTag } from '../../codec/session-tag.ts';
-import { ErrorReply, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import { withoutDenials } from '../acl/script-permissions.ts';
 import type { Effects } from '../database/changes/effects.ts';
 import { type Command, fitsArity } from '../declaration/command.ts';

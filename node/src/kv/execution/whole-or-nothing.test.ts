@@ -5,7 +5,7 @@ import { queued } from '../testing/commands.arbitrary.ts';
 import { encodeTxn } from '../wrappers/conditional-txn.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { encodeTransaction, type QueuedCommand } from '../wrappers/multi-exec.ts';
-import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../../lib/redis/reply.ts';
 import { encodeOnce } from '../wrappers/session-command.ts';
 import { Caller } from '../testing/caller.ts';
 

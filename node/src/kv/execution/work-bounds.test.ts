@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { THOROUGH_ONLY } from '../../testing/thorough.ts';
+import { THOROUGH_ONLY } from '../../../lib/testing/thorough.ts';
 import type { Command } from '../declaration/command.ts';
 import type { Store } from '../store.ts';
-import type { Reply } from '../../redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 import { type CountedWork, stopCounting, takeCountedWork } from '../testing/work-counter.ts';
 import {
   fill,
@@ -29,7 +29,7 @@ import {
 
 const { commandByCode } = await import('./registry.ts');
 const { Caller } = await import('../testing/caller.ts');
-const { restored, snapshotOf } = await import('../../snapshot/format/testing/store-snapshots.ts');
+const { restored, snapshotOf } = await import('../../storage/snapshot/format/testing/store-snapshots.ts');
 
 /** Counting is rough, and one unit of work is a range of times. */
 const UNDERCHARGE_MAX = 4;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { THOROUGH } from '../../testing/thorough.ts';
+import { THOROUGH } from '../../../lib/testing/thorough.ts';
 import { keyWords } from './key-words.ts';
 import { RecordHeap } from './record-heap.ts';
 

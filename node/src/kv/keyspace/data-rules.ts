@@ -2,9 +2,9 @@
  * The behavior of data commands and databases that differs between cluster versions. `rules/current.ts` has
  * the current rules, and `scope/execution-rules.ts` declares those that need more than a keyspace.
  */
-import type { Integer } from '../../redis/integer.ts';
-import type { RdbTarget } from '../../redis/rdb/versions.ts';
-import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { Integer } from '../../../lib/redis/integer.ts';
+import type { RdbTarget } from '../../../lib/redis/rdb/versions.ts';
+import type { ErrorReply, Reply } from '../../../lib/redis/reply.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { LazyReply, ReplyPart } from '../work/lazy-reply.ts';
 

@@ -1,5 +1,5 @@
 /** How a blocking command describes what it waits for. `state/waits.ts` keeps the clients that wait. */
-import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { ErrorReply, Reply } from '../../../lib/redis/reply.ts';
 import type { Keyspace } from './keyspace.ts';
 
 export type WaitPlan = PopPlan | GroupWaitPlan;

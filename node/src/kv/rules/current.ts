@@ -2,7 +2,7 @@
  * The rules of the newest cluster version. A rule that needs more than a line is implemented next to its
  * command. Once the version is released, a rule may change only if its old value moves to a version file.
  */
-import { clampedInteger } from '../../redis/integer.ts';
+import { clampedInteger } from '../../../lib/redis/integer.ts';
 import { errorInsteadOf } from '../acl/denial.ts';
 import { SHORT_ENTRY_BYTES_MAX } from '../collections/pages/long-entry.ts';
 import { BIT_OFFSET_TOO_HIGH } from '../commands/bitmap/bit-offsets.ts';

@@ -2,7 +2,7 @@
  * How cluster version 2 (release 0.1.0) differs from version 3. Logs and archives are replayed by these
  * rules, so no value or text here may ever change.
  */
-import { ErrorReply, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import { declareGrowthRefusal } from '../error-replies.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { OLDER_COMMAND_KEYS_MAX, TXN_REPLY_BYTES_MAX } from '../limits.ts';

@@ -2,10 +2,10 @@
  * How cluster version 3 (release 0.2.0) differs from version 4. Logs and archives are replayed by these
  * rules, so no value or text here may ever change.
  */
-import { type BudgetExceeded, spendBytes, UNLIMITED } from '../../lua/budget.ts';
-import { tableOf } from '../../lua/values.ts';
-import { integerOf, parseInteger } from '../../redis/integer.ts';
-import { ErrorReply, limitError, OK, type Reply } from '../../redis/reply.ts';
+import { type BudgetExceeded, spendBytes, UNLIMITED } from '../lua/budget.ts';
+import { tableOf } from '../lua/values.ts';
+import { integerOf, parseInteger } from '../../../lib/redis/integer.ts';
+import { ErrorReply, limitError, OK, type Reply } from '../../../lib/redis/reply.ts';
 import { NESTED, STOP_ON_ERROR, STOPPED } from '../commands/internal/exec.ts';
 import { transactionKeys } from '../commands/internal/transaction-bounds.ts';
 import { batchesOf } from '../commands/support/random-choice.ts';

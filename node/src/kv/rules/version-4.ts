@@ -2,7 +2,7 @@
  * How cluster version 4 (release 0.3.0) differs from version 5. Logs and archives are replayed by these
  * rules, so no value or text here may ever change.
  */
-import { limitError } from '../../redis/reply.ts';
+import { limitError } from '../../../lib/redis/reply.ts';
 import { LONG_STRING_TOO_LONG, LONG_VALUE_RULE } from '../error-replies.ts';
 import { LONG_STRING_BYTES_MAX } from '../limits.ts';
 import type { StoreRules } from '../scope/store-scope.ts';

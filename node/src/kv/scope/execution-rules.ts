@@ -2,9 +2,9 @@
  * The behavior of requests, transactions, sessions and scripts that differs between cluster versions.
  * `rules/current.ts` has the current rules.
  */
-import type { BudgetExceeded } from '../../lua/budget.ts';
-import type { LuaTable } from '../../lua/values.ts';
-import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { BudgetExceeded } from '../lua/budget.ts';
+import type { LuaTable } from '../lua/values.ts';
+import type { ErrorReply, Reply } from '../../../lib/redis/reply.ts';
 import type { Command, Context, KeyCountRules } from '../declaration/command.ts';
 import type { ChannelMessage } from '../keyspace/channel-message.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

@@ -3,7 +3,7 @@
  * Data commands get only the `Keyspace`. The parts in `kv/execution` import all commands, so they appear here
  * as interfaces.
  */
-import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { ErrorReply, Reply } from '../../../lib/redis/reply.ts';
 import type { AtomicUnits } from '../database/rollback/atomic-units.ts';
 import type { Quota } from '../database/quota.ts';
 import type { Databases } from '../database/databases.ts';

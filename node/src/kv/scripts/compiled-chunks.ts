@@ -2,8 +2,8 @@
  * Caches the scripts and libraries that this process has compiled. No reply or budget depends on the cache.
  */
 import { hash } from 'node:crypto';
-import { type Chunk, compile } from '../../lua/compiler/compiler.ts';
-import { type ErrorReply, limitError } from '../../redis/reply.ts';
+import { type Chunk, compile } from '../lua/compiler/compiler.ts';
+import { type ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { COMPILED_BYTES, SCRIPT_BYTES_MAX } from './limits.ts';
 import { footprintBytesMax } from './memory-budget.ts';

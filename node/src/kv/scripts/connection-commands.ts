@@ -4,8 +4,8 @@
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { type Command, wrongArity } from '../declaration/command.ts';
-import { keySlot } from '../../redis/key-slot.ts';
-import { ErrorReply, OK, type Reply, Status } from '../../redis/reply.ts';
+import { keySlot } from '../../../lib/redis/key-slot.ts';
+import { ErrorReply, OK, type Reply, Status } from '../../../lib/redis/reply.ts';
 import { command } from '../declaration/declaration.ts';
 import { asKeyword } from '../declaration/keyword.ts';
 import type { ExecuteInScript } from '../scope/execution-rules.ts';

@@ -1,8 +1,8 @@
 /** Converts between replies and Lua values by the rules of Redis. Both directions use the script's budget. */
-import { spendBytes, spendHeld, spendSteps, spendString } from '../../lua/budget.ts';
-import { detached } from '../../lua/shared-strings.ts';
-import { ELEMENT_BYTES, LuaTable, type LuaValue } from '../../lua/values.ts';
-import { coordinateText, doubleText } from '../../redis/double.ts';
+import { spendBytes, spendHeld, spendSteps, spendString } from '../lua/budget.ts';
+import { detached } from '../lua/shared-strings.ts';
+import { ELEMENT_BYTES, LuaTable, type LuaValue } from '../lua/values.ts';
+import { coordinateText, doubleText } from '../../../lib/redis/double.ts';
 import {
   Double,
   ErrorReply,
@@ -14,7 +14,7 @@ import {
   Resp3Scalar,
   SetReply,
   Status,
-} from '../../redis/reply.ts';
+} from '../../../lib/redis/reply.ts';
 import { RESULT_DEPTH_MAX } from './limits.ts';
 
 /** The protocol that the script has chosen with `redis.setresp`, regardless of its client's protocol. */

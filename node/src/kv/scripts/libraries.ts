@@ -3,13 +3,13 @@
  * by its code. So a replica that starts from a snapshot compiles a library only when it is called.
  */
 import assert from 'node:assert/strict';
-import { BudgetExceeded } from '../../lua/budget.ts';
-import { LuaError } from '../../lua/call-stack.ts';
-import { call } from '../../lua/calls.ts';
-import type { Chunk } from '../../lua/compiler/compiler.ts';
-import { toText } from '../../lua/numbers.ts';
+import { BudgetExceeded } from '../lua/budget.ts';
+import { LuaError } from '../lua/call-stack.ts';
+import { call } from '../lua/calls.ts';
+import type { Chunk } from '../lua/compiler/compiler.ts';
+import { toText } from '../lua/numbers.ts';
 import type { Context } from '../declaration/command.ts';
-import { ErrorReply, limitError } from '../../redis/reply.ts';
+import { ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, TooComplex } from './compiled-chunks.ts';
 import type { ReadonlyDefinitions } from '../state/definitions.ts';

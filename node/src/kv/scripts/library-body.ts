@@ -3,10 +3,10 @@
  * each `FCALL`, because local variables that persisted between calls would be missing on a replica that
  * starts from a snapshot.
  */
-import { keepAllocated, spendSteps } from '../../lua/budget.ts';
-import { call } from '../../lua/calls.ts';
-import { toText } from '../../lua/numbers.ts';
-import type { Chunk } from '../../lua/compiler/compiler.ts';
+import { keepAllocated, spendSteps } from '../lua/budget.ts';
+import { call } from '../lua/calls.ts';
+import { toText } from '../lua/numbers.ts';
+import type { Chunk } from '../lua/compiler/compiler.ts';
 import {
   type Library,
   LuaFunction,
@@ -15,7 +15,7 @@ import {
   NO_RESULTS,
   type Results,
   tableOf,
-} from '../../lua/values.ts';
+} from '../lua/values.ts';
 import { BASIC_FIELDS, raise } from './redis-library.ts';
 import { runningClient } from './run-script.ts';
 import { flagNamed, INVALID_NAME, NAME_PATTERN, SCRIPT_FLAGS, type ScriptFlag } from './shebang.ts';

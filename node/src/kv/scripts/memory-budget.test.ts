@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { footprintBytes } from '../../lua/budget.ts';
-import { THOROUGH_ONLY } from '../../testing/thorough.ts';
+import { footprintBytes } from '../lua/budget.ts';
+import { THOROUGH_ONLY } from '../../../lib/testing/thorough.ts';
 import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
-import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../../lib/redis/reply.ts';
 import { Caller } from '../testing/caller.ts';
 import { sha1 } from './compiled-chunks.ts';
 

@@ -1,5 +1,5 @@
 /** The parts of `MEMORY USAGE` that scripts and connections share. */
-import type { ErrorReply } from '../../redis/reply.ts';
+import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import { ArgumentReader, catchRefusal } from '../declaration/argument-reader.ts';
 import { SYNTAX_ERROR } from '../error-replies.ts';
 

@@ -1,10 +1,10 @@
 /** The fields of the table `redis`. */
-import { spendHeld, spendOverhead, spendSteps } from '../../lua/budget.ts';
-import { LuaError } from '../../lua/call-stack.ts';
-import { toNumber, toText } from '../../lua/numbers.ts';
-import { cut } from '../../lua/shared-strings.ts';
-import { type LuaValue, NO_RESULTS, type Results } from '../../lua/values.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { spendHeld, spendOverhead, spendSteps } from '../lua/budget.ts';
+import { LuaError } from '../lua/call-stack.ts';
+import { toNumber, toText } from '../lua/numbers.ts';
+import { cut } from '../lua/shared-strings.ts';
+import { type LuaValue, NO_RESULTS, type Results } from '../lua/values.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { sha1 } from './compiled-chunks.ts';
 import { SCRIPTING_VERSION } from './connection-commands.ts';
 import { luaOfReply, tagged } from './conversions.ts';

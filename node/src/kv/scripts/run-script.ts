@@ -3,21 +3,14 @@
  * are rolled back if the script exceeds one of the limits of PaxosKV.
  */
 import assert from 'node:assert/strict';
-import {
-  budget,
-  BudgetExceeded,
-  footprintBytes,
-  limits,
-  spendOverhead,
-  UNLIMITED,
-} from '../../lua/budget.ts';
-import { LuaError } from '../../lua/call-stack.ts';
-import { numberText } from '../../lua/numbers.ts';
-import { runLua } from '../../lua/run.ts';
-import { firstResult, LuaTable, type Results, typeName } from '../../lua/values.ts';
+import { budget, BudgetExceeded, footprintBytes, limits, spendOverhead, UNLIMITED } from '../lua/budget.ts';
+import { LuaError } from '../lua/call-stack.ts';
+import { numberText } from '../lua/numbers.ts';
+import { runLua } from '../lua/run.ts';
+import { firstResult, LuaTable, type Results, typeName } from '../lua/values.ts';
 import type { Context } from '../declaration/command.ts';
 import { isGrowthRefusal, OVER_CEILING } from '../error-replies.ts';
-import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, limitError, type Reply } from '../../../lib/redis/reply.ts';
 import type { Runaway, ScriptBudget } from '../scope/execution-rules.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { isShardRefusal } from '../sharding/refusals.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorReply, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import { Caller } from '../testing/caller.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';

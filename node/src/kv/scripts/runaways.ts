@@ -8,7 +8,7 @@
  * in the log is throttled alike on every replica and in every replay. Reads have a list of their own on the
  * replica that executes them.
  */
-import { limitError } from '../../redis/reply.ts';
+import { limitError } from '../../../lib/redis/reply.ts';
 import { WORK_BUDGET_MIN } from '../limits.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { LIMIT_PREFIX, settingsReader } from '../state/definitions.ts';

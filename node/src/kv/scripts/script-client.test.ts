@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
-import { restored, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
+import { ErrorReply, OK, type Reply } from '../../../lib/redis/reply.ts';
+import { restored, snapshotOf } from '../../storage/snapshot/format/testing/store-snapshots.ts';
 import { withoutDenials } from '../acl/script-permissions.ts';
 import { PROOF } from '../acl/users.ts';
 import { Caller } from '../testing/caller.ts';

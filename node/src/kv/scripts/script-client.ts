@@ -1,16 +1,16 @@
 /**
  * Stands in for a connection during one run of a script: it checks the script's commands and executes them.
  */
-import { budget, footprintBytes, spendHeld, spendSteps, spendString } from '../../lua/budget.ts';
-import { detached, interned, substrings } from '../../lua/shared-strings.ts';
-import type { LuaValue } from '../../lua/values.ts';
+import { budget, footprintBytes, spendHeld, spendSteps, spendString } from '../lua/budget.ts';
+import { detached, interned, substrings } from '../lua/shared-strings.ts';
+import type { LuaValue } from '../lua/values.ts';
 import { refuseLongKey } from '../declaration/command-keys.ts';
 import { fitsArity, type Command, type Context } from '../declaration/command.ts';
 import { asKeyword } from '../declaration/keyword.ts';
 import { nextRandom } from '../commands/support/random-choice.ts';
-import { doubleText } from '../../redis/double.ts';
+import { doubleText } from '../../../lib/redis/double.ts';
 import { CREATED_KEY_BYTES_MAX, STEPS_PER_WORK } from '../limits.ts';
-import { ErrorReply, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import type { ScriptCaller } from '../scope/execution-rules.ts';
 import type { GrowthRefusals, StoreRules, StoreScope } from '../scope/store-scope.ts';
 import { commandOverheadBytes } from './command-overhead.ts';

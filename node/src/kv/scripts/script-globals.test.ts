@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorReply, type Reply } from '../../redis/reply.ts';
-import { restored, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
+import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
+import { restored, snapshotOf } from '../../storage/snapshot/format/testing/store-snapshots.ts';
 import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
 import { Caller } from '../testing/caller.ts';
 import { LUA_CALLS, LUA_INPUTS, repeatedInLua } from '../testing/lua-work-cases.ts';

@@ -1,7 +1,7 @@
 /** The global variables of scripts and functions. A script can list them, so their names are a rule. */
-import { budget } from '../../lua/budget.ts';
-import { createGlobals, protectGlobals } from '../../lua/sandbox.ts';
-import { type Library, type LuaTable, type Results, tableOf } from '../../lua/values.ts';
+import { budget } from '../lua/budget.ts';
+import { createGlobals, protectGlobals } from '../lua/sandbox.ts';
+import { type Library, type LuaTable, type Results, tableOf } from '../lua/values.ts';
 import type { ScriptGlobals } from '../scope/execution-rules.ts';
 import { inheriting, LOADING_FIELDS } from './library-body.ts';
 import { STEPS_PER_MS } from './limits.ts';

@@ -1,7 +1,7 @@
 /** The first line of a script, `#!lua flags=no-writes`, or of a library, `#!lua name=mine`. */
 import { quotable } from '../error-replies.ts';
-import { splitInlineCommand } from '../../redis/inline-command.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { splitInlineCommand } from '../../../lib/redis/inline-command.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 
 /**
  * In the order of `FUNCTION LIST`. The last three flags concern Redis's replicas and slots, and have no

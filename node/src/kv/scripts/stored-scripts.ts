@@ -3,13 +3,13 @@
  * `EVAL` are evicted oldest first, because some programs embed values in the text and never send a script
  * twice.
  */
-import { LuaError } from '../../lua/call-stack.ts';
-import { call } from '../../lua/calls.ts';
-import { toText } from '../../lua/numbers.ts';
-import { runSettings } from '../../lua/run.ts';
+import { LuaError } from '../lua/call-stack.ts';
+import { call } from '../lua/calls.ts';
+import { toText } from '../lua/numbers.ts';
+import { runSettings } from '../lua/run.ts';
 import { OVER_CEILING } from '../error-replies.ts';
 import type { StoredScriptsLimits } from '../scope/execution-rules.ts';
-import { ErrorReply, limitError } from '../../redis/reply.ts';
+import { ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, sha1, TooComplex } from './compiled-chunks.ts';
 import { COMPILED_BYTES, STORED_SCRIPTS_BYTES_MAX, STORED_SCRIPTS_MAX } from './limits.ts';

@@ -1,6 +1,6 @@
 /** What the store knows about its shard. It is derived from the replication state, and never changes. */
 import { containsSlot, type Ownership } from '../../../lib/sharding/ownership.ts';
-import { keySlot } from '../../redis/key-slot.ts';
+import { keySlot } from '../../../lib/redis/key-slot.ts';
 
 /** Matches a key up to the brace that closes its hash tag. */
 const THROUGH_HASH_TAG = /^[^{]*\{[^}]+(?=\})/;

@@ -1,5 +1,5 @@
 /** The replies with which a shard refuses a request (invariant RedirectionChangesNothing). */
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 
 /**
  * Like the error of a limit, it rolls back the transaction or script in which it occurs. It then becomes the

@@ -1,8 +1,8 @@
 /** The rules for hash slots, wherever a request takes effect. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keySlot } from '../../redis/key-slot.ts';
-import { OK, type Reply } from '../../redis/reply.ts';
+import { keySlot } from '../../../lib/redis/key-slot.ts';
+import { OK, type Reply } from '../../../lib/redis/reply.ts';
 import { OUT_OF_MEMORY } from '../error-replies.ts';
 import { commandByName } from '../execution/registry.ts';
 import { OUT_OF_TURN } from '../execution/session-request.ts';

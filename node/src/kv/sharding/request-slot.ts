@@ -1,8 +1,8 @@
 /** Finds the one hash slot that a request may use in a sharded cluster (invariant OneHashSlot). */
 import { containsSlot } from '../../../lib/sharding/ownership.ts';
-import { parseInteger } from '../../redis/integer.ts';
-import { keySlot } from '../../redis/key-slot.ts';
-import type { ErrorReply } from '../../redis/reply.ts';
+import { parseInteger } from '../../../lib/redis/integer.ts';
+import { keySlot } from '../../../lib/redis/key-slot.ts';
+import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import { keysOfRequest, optionValuePositions } from '../declaration/command-keys.ts';
 import type { Command } from '../declaration/command.ts';
 import { asKeyword } from '../declaration/keyword.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { OK } from '../../redis/reply.ts';
+import { OK } from '../../../lib/redis/reply.ts';
 import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
 import { gatewaysImage, GatewaysRestorer } from '../state/gateway-images.ts';
 import { Store } from '../store.ts';

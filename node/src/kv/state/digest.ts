@@ -14,8 +14,8 @@ import {
   Resp3Scalar,
   SetReply,
   Status,
-} from '../../redis/reply.ts';
-import type { Reply } from '../../redis/reply.ts';
+} from '../../../lib/redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 
 /**
  * Strings up to this length are hashed whole. Longer ones are sampled at this many evenly spaced positions.

@@ -3,7 +3,7 @@
  * choose the patterns, so matching must neither stall the script nor exhaust its budget. Its steps are
  * therefore limited, and each pattern that could not be compared within the limit counts as one receiver.
  */
-import { Glob } from '../../redis/glob.ts';
+import { Glob } from '../../../lib/redis/glob.ts';
 import type { ReadonlyDefinitions } from './definitions.ts';
 
 /** The limit for all messages together, which takes a few milliseconds. */

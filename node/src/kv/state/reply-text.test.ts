@@ -10,9 +10,9 @@ import {
   PairsReply,
   SetReply,
   Status,
-} from '../../redis/reply.ts';
-import type { Reply } from '../../redis/reply.ts';
-import * as fc from '../../testing/fast-check.ts';
+} from '../../../lib/redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { replyOfText, replyText } from './reply-text.ts';
 
 const text = fc.string({ unit: fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code)) });

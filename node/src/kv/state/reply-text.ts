@@ -21,8 +21,8 @@ import {
   Resp3Scalar,
   SetReply,
   Status,
-} from '../../redis/reply.ts';
-import type { Reply } from '../../redis/reply.ts';
+} from '../../../lib/redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 
 const OK_TEXT = '+2:OK';
 /** A long text is copied in parts of this length, because the nodes of its tree take more memory than it. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { growsData, commandByCode } from '../execution/registry.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { encodeOnce } from '../wrappers/session-command.ts';
-import { ErrorReply, OK } from '../../redis/reply.ts';
-import type { Reply } from '../../redis/reply.ts';
+import { ErrorReply, OK } from '../../../lib/redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 import { SESSION_BYTES, SESSION_LIMITS, type SessionLimits } from './session-limits.ts';
 import { StoreRestorer } from '../store-restorer.ts';
 import { Store } from '../store.ts';

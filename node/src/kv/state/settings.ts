@@ -19,7 +19,7 @@ import {
   SAMPLES_MAX,
   SAMPLES_SETTING,
 } from './eviction-settings.ts';
-import { parseInteger } from '../../redis/integer.ts';
+import { parseInteger } from '../../../lib/redis/integer.ts';
 import {
   DATABASES_DEFAULT,
   DATABASES_MAX,
@@ -52,7 +52,7 @@ export const ENFORCE_MEMORY_SETTING = 'enforce-memory-budget';
 /** The seconds after which idle Redis clients are closed. Older releases accept only its initial value. */
 export const IDLE_TIMEOUT_SETTING = 'timeout';
 
-/** The roles that the replicas present to Redis clients: see `resp/replication-roles.ts`. */
+/** The roles that the replicas present to Redis clients: see `servers/resp/replication-roles.ts`. */
 export const TOPOLOGY_SETTING = 'replication-topology';
 
 /** The value that removes a quota or a policy, so that the flag or the global policy applies again. */

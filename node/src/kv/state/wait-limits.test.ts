@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { ErrorReply, Reply } from '../../../lib/redis/reply.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import { Caller } from '../testing/caller.ts';
 import { queued } from '../testing/commands.arbitrary.ts';

@@ -1,5 +1,5 @@
 /** Bounds the memory of blocked clients. */
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { agreedScriptMemory } from './script-memory.ts';
 

@@ -10,8 +10,8 @@
  * only while the client is connected. No element is therefore removed for a disconnected client, and none has
  * to be put back.
  */
-import { Status } from '../../redis/reply.ts';
-import type { Reply } from '../../redis/reply.ts';
+import { Status } from '../../../lib/redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 import type { DatabaseDirectory } from '../keyspace/keyspace.ts';
 import { qualifiedKey } from '../keyspace/qualified-key.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';

@@ -1,6 +1,6 @@
 /** Executes commands on a private store, as applying the log would. */
 import { commandByName } from '../execution/registry.ts';
-import type { Reply } from '../../redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 import { Store } from '../store.ts';
 
 export class Caller {

@@ -1,7 +1,7 @@
 /**
  * Random logs for property tests. The commands use few keys so that they interact, and the clock advances.
  */
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { commandByName } from '../execution/registry.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { encodeTransaction } from '../wrappers/multi-exec.ts';

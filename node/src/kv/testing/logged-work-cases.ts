@@ -6,7 +6,7 @@
  * part of the expected error.
  */
 import { createHash } from 'node:crypto';
-import { compressed, sealed, text } from '../../redis/testing/rdb-values.ts';
+import { compressed, sealed, text } from '../../../lib/redis/testing/rdb-values.ts';
 import { numbered, requests } from './work-cases.ts';
 
 const COMMENT = `--${'x'.repeat(200_000)}\n`;

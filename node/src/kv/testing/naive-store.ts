@@ -5,8 +5,8 @@
 import { commandByCode } from '../execution/registry.ts';
 import type { LogStep } from './commands.arbitrary.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
-import { ErrorReply, OK } from '../../redis/reply.ts';
-import type { Reply } from '../../redis/reply.ts';
+import { ErrorReply, OK } from '../../../lib/redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 import { decodeTransaction } from '../wrappers/multi-exec.ts';
 
 interface NaiveRecord {

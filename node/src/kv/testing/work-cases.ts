@@ -3,7 +3,15 @@
  * `work-bounds.test.ts` runs them. `@` stands for each of `SHAPES`, and a word that begins with `$` for its
  * entry in `WORDS`.
  */
-import { compressed, group, list, listpack, sealed, stream, text } from '../../redis/testing/rdb-values.ts';
+import {
+  compressed,
+  group,
+  list,
+  listpack,
+  sealed,
+  stream,
+  text,
+} from '../../../lib/redis/testing/rdb-values.ts';
 import type { Caller } from './caller.ts';
 
 export const LONG_BYTES = 512 * 1024;

@@ -3,8 +3,8 @@
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorReply, OK, type Reply, SetReply } from '../../redis/reply.ts';
-import { THOROUGH_ONLY } from '../../testing/thorough.ts';
+import { ErrorReply, OK, type Reply, SetReply } from '../../../lib/redis/reply.ts';
+import { THOROUGH_ONLY } from '../../../lib/testing/thorough.ts';
 import { PausedRead } from '../execution/paused-command.ts';
 import { Caller } from '../testing/caller.ts';
 import { queued } from '../testing/commands.arbitrary.ts';

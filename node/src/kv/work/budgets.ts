@@ -2,7 +2,7 @@
  * The two limits of a command: its work must fit the cluster's `work-budget`, and what it builds must fit the
  * memory budget. They are the same inside a script or a transaction as outside, and on every replica.
  */
-import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, limitError, type Reply } from '../../../lib/redis/reply.ts';
 import type { FixedLimit } from '../keyspace/data-rules.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { WORK_BUDGET_SETTING } from '../limits.ts';

@@ -3,7 +3,7 @@
  * size. A read in steps may return one as its result. Its parts must be taken at the moment of that read (see
  * `PausedRead`), and only once.
  */
-import { MapReply, PairsReply, type Reply, SetReply } from '../../redis/reply.ts';
+import { MapReply, PairsReply, type Reply, SetReply } from '../../../lib/redis/reply.ts';
 
 export type LazyReply = LazyText | LazyList | LazyKeyed;
 

@@ -1,5 +1,5 @@
 /** Makes the replies of reads that return many elements: at once if they are short, and otherwise lazily. */
-import type { Reply } from '../../redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { STEP_COST } from '../limits.ts';
 import { LazyList, type LazyReply, type ReplyPart } from './lazy-reply.ts';

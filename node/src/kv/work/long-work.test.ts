@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { commandByName } from '../execution/registry.ts';
-import { encodeReply } from '../../resp/wire/encoder.ts';
-import { ReplyStream } from '../../resp/wire/reply-stream.ts';
+import { encodeReply } from '../../servers/resp/wire/encoder.ts';
+import { ReplyStream } from '../../servers/resp/wire/reply-stream.ts';
 import { PausedRead, PausedWrite } from '../execution/paused-command.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { Store } from '../store.ts';
 import { Caller } from '../testing/caller.ts';
 import { FILLING, LONG_WRITES, ORDERED_READS, UNORDERED_READS } from '../testing/long-commands.ts';

@@ -8,7 +8,7 @@ import { queued } from '../testing/commands.arbitrary.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { REPLY_BYTES_MAX } from '../limits.ts';
 import { encodeTransaction } from '../wrappers/multi-exec.ts';
-import { ErrorReply, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import { Caller } from '../testing/caller.ts';
 
 const LONG = 'x'.repeat(REPLY_BYTES_MAX / 16);

@@ -14,7 +14,7 @@ import {
   PairsReply,
   type Reply,
   SetReply,
-} from '../../redis/reply.ts';
+} from '../../../lib/redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 
 /** Smaller replies are negligible for any budget, so most commands skip the budget lookup. */

@@ -1,5 +1,5 @@
 /** Turns a lazy reply into an ordinary one, for callers that cannot stream it. */
-import { noteProgress } from '../../liveness/progress-counter.ts';
+import { noteProgress } from '../../../lib/progress-counter.ts';
 import {
   type ErrorReply,
   KeyedReply,
@@ -7,7 +7,7 @@ import {
   PairsReply,
   type Reply,
   SetReply,
-} from '../../redis/reply.ts';
+} from '../../../lib/redis/reply.ts';
 import { TOO_LONG_TO_READ_WHOLE } from '../error-replies.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { LONG_STRING_BYTES_MAX } from '../limits.ts';

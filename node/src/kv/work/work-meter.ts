@@ -1,4 +1,4 @@
-import { noteProgress } from '../../liveness/progress-counter.ts';
+import { noteProgress } from '../../../lib/progress-counter.ts';
 
 /**
  * Counts the work that commands do. One unit is the cost of changing one key (2 to 4 µs). The limits of

@@ -1,5 +1,5 @@
 /** A precondition on the revision of a key, which internal commands check before they change the key. */
-import { parseInteger } from '../../redis/integer.ts';
+import { parseInteger } from '../../../lib/redis/integer.ts';
 
 /** `*` matches any existing key. A list matches a key that has one of the listed revisions. */
 export type Tags = '*' | readonly number[];

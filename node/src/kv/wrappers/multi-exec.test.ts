@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { commandByCode, growsData } from '../execution/registry.ts';
 import { INTERNAL } from './internal-codes.ts';
-import { ErrorReply, OK } from '../../redis/reply.ts';
-import type { Reply } from '../../redis/reply.ts';
+import { ErrorReply, OK } from '../../../lib/redis/reply.ts';
+import type { Reply } from '../../../lib/redis/reply.ts';
 import { Store } from '../store.ts';
 import { decodeTransaction, encodeTransaction } from './multi-exec.ts';
 

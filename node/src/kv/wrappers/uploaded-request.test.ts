@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { encodeAsUser } from './as-user-command.ts';
 import { INTERNAL } from './internal-codes.ts';
 import { CommandPacker, decodeTransaction, encodeTransaction, type QueuedCommand } from './multi-exec.ts';

@@ -2,7 +2,7 @@
  * Adds and removes the arguments that a wrapper puts before those of its command. For the few arguments of a
  * typical command, these loops are several times faster than `concat`, `slice` or a spread.
  */
-import { parseInteger } from '../../redis/integer.ts';
+import { parseInteger } from '../../../lib/redis/integer.ts';
 
 export function withLeading(leading: readonly string[], args: readonly string[]): string[] {
   // oxlint-disable-next-line unicorn/no-new-array -- The argument is the length.

@@ -6,7 +6,7 @@ import { WebSocket } from 'ws';
 
 import type { SecretFile } from '../../auth/secret-file.ts';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
-import type { Tls } from '../../tls/tls.ts';
+import type { Tls } from '../../../lib/tls/tls.ts';
 import { BALLOT_NONE, type ReplicaId } from '../../paxos/ballot.ts';
 import type { DiskState } from '../../paxos/rollback-detector.ts';
 import { encodeHello } from '../hello.ts';

@@ -16,7 +16,7 @@ import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';
 import { VERSION } from '../../paxos/cluster-version.ts';
 import { ALPHA } from '../../replica/limits.ts';
-import { type PeerAddress, peerText, samePeer } from '../../net/peer-address.ts';
+import { type PeerAddress, peerText, samePeer } from '../../../lib/net/peer-address.ts';
 
 /** The pause between two rounds of probes is a twentieth of the time since startup, within these limits. */
 const PAUSE_MS_MIN = 100;

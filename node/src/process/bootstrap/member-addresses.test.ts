@@ -4,7 +4,7 @@ import type { Hello } from '../../link/hello.ts';
 import { MemberAddresses } from './member-addresses.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Addresses, Configuration } from '../../paxos/configuration.ts';
-import { peerText } from '../../net/peer-address.ts';
+import { peerText } from '../../../lib/net/peer-address.ts';
 
 const SELF = 1;
 const OTHER = 2;

@@ -14,8 +14,8 @@ import { type FaultClock, FaultTracker } from '../../../lib/logging/fault-tracke
 import type { Observer } from '../../events/replica-events.ts';
 import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';
-import { type PeerAddress, peerText, samePeer } from '../../net/peer-address.ts';
-import { isUnreachableAddress } from '../../net/reachable-host.ts';
+import { type PeerAddress, peerText, samePeer } from '../../../lib/net/peer-address.ts';
+import { isUnreachableAddress } from '../../../lib/net/reachable-host.ts';
 
 /**
  * A running replica has a link within a second, so a member without one in two reviews is considered missing.

@@ -1,8 +1,8 @@
 /** Parses the hosts and addresses in the options of replicas and gateways. */
 import { parseInteger } from '../../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
-import { requireReachable } from '../../net/reachable-host.ts';
-import type { Endpoint } from '../../sentinel/named-master.ts';
+import { requireReachable } from '../../../lib/net/reachable-host.ts';
+import type { Endpoint } from '../../servers/sentinel/named-master.ts';
 
 /** The maximum length of a DNS name. */
 const HOST_CHARACTERS_MAX = 253;

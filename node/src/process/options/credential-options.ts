@@ -1,7 +1,7 @@
 /** The options for passwords, the cluster secret and TLS, of a replica and of `npm start`. */
 import type { CommandLine, OptionSpec } from '../../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
-import type { TlsSettings } from '../../tls/tls.ts';
+import type { TlsSettings } from '../../../lib/tls/tls.ts';
 
 /** The names of the credential files. A credential whose file is undefined is not required. */
 export interface CredentialFiles {

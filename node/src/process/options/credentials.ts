@@ -1,9 +1,9 @@
 /** Opens the password, secret and certificate files that the options name. */
 import { InvalidInput } from '../../../lib/errors.ts';
 import { SecretFile } from '../../auth/secret-file.ts';
-import type { Report } from '../../config-files/file-reloader.ts';
+import type { Report } from '../../../lib/config-files/file-reloader.ts';
 import type { CredentialFiles } from './credential-options.ts';
-import { Tls } from '../../tls/tls.ts';
+import { Tls } from '../../../lib/tls/tls.ts';
 
 /** A credential that is undefined is not required. */
 export interface Credentials {

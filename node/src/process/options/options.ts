@@ -11,10 +11,10 @@ import {
   type Surroundings,
 } from '../../../lib/logging/logging-options.ts';
 import type { Addresses } from '../../paxos/configuration.ts';
-import { type PeerAddress, peerText, samePeer } from '../../net/peer-address.ts';
-import { requireReachable } from '../../net/reachable-host.ts';
-import { readAddressFile, splitAddresses } from '../../config-files/address-list.ts';
-import type { Endpoint } from '../../sentinel/named-master.ts';
+import { type PeerAddress, peerText, samePeer } from '../../../lib/net/peer-address.ts';
+import { requireReachable } from '../../../lib/net/reachable-host.ts';
+import { readAddressFile, splitAddresses } from '../../../lib/config-files/address-list.ts';
+import type { Endpoint } from '../../servers/sentinel/named-master.ts';
 import { parseSentinelChoice, SENTINEL_SPECS, type SentinelChoice } from './sentinel-options.ts';
 import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options.ts';
 import { QUORUM_LOSS_TIMEOUT_MS } from '../../replica/limits.ts';

@@ -2,7 +2,7 @@
 import type { CommandLine, OptionSpec } from '../../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
 import type { Surroundings } from '../../../lib/logging/logging-options.ts';
-import type { Sampling } from '../../trace/exported-traces.ts';
+import type { Sampling } from '../../observe/trace/exported-traces.ts';
 
 export interface TracesChoice {
   /** Receives the spans, as OTLP over HTTP in JSON. */

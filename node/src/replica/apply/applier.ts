@@ -12,7 +12,7 @@ import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE, type Ballot, type Slot } from '../../paxos/ballot.ts';
 import type { Entry } from '../../paxos/entry.ts';
 import { type LogPosition, type ReplicationState, withoutFigures } from '../../replication/state.ts';
-import type { ApplierState } from '../../snapshot/format/header.ts';
+import type { ApplierState } from '../../storage/snapshot/format/header.ts';
 import { type ReadFailed, ReadGuard } from '../reads/read-guard.ts';
 import type { NotPrimary } from '../replica-api.ts';
 import { ownedSlotsOf } from '../sharding/shard-store.ts';

@@ -22,7 +22,7 @@ import type { TraceHook } from '../writes/proposer.ts';
 import type { Proposer } from '../writes/proposer.ts';
 import type { Clock } from '../time/clock.ts';
 import type { PendingWrites } from '../writes/pending-writes.ts';
-import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
+import type { SnapshotKeeper } from '../../storage/snapshot/keeper.ts';
 
 type Snapshots = Pick<SnapshotKeeper, 'noteApplied' | 'delaysApplying' | 'keptBytesMax'>;
 

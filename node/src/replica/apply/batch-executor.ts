@@ -13,7 +13,7 @@ import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { Entry } from '../../paxos/entry.ts';
-import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../../lib/redis/reply.ts';
 import { UNPAUSED_WORK_MAX } from '../limits.ts';
 import type { ReadGuard } from '../reads/read-guard.ts';
 import { Failure, type Outcome } from '../replica-api.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Caller } from '../../kv/testing/caller.ts';
-import { SnapshotWriter } from '../../snapshot/format/snapshot.ts';
+import { SnapshotWriter } from '../../storage/snapshot/format/snapshot.ts';
 import { type CheckedReplica, ContentChecks } from './content-checks.ts';
 import { Failure } from '../replica-api.ts';
 

@@ -13,8 +13,8 @@ import type { Slot } from '../../paxos/ballot.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { ReplicationState } from '../../replication/state.ts';
-import type { BackupSource, OpenBackup } from '../../snapshot/backup.ts';
-import { ContentDigest, contentOf } from '../../snapshot/format/content-digest.ts';
+import type { BackupSource, OpenBackup } from '../../storage/snapshot/backup.ts';
+import { ContentDigest, contentOf } from '../../storage/snapshot/format/content-digest.ts';
 import type { Clock } from '../time/clock.ts';
 import { Failure, type ReplicaApi } from '../replica-api.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EXPIRE_KEYS_MAX } from '../../kv/limits.ts';
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { ExpiryPace } from './expiry-pace.ts';
 import { BATCH_WORK_MAX } from '../limits.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { NULL_ARRAY } from '../../redis/reply.ts';
+import { NULL_ARRAY } from '../../../lib/redis/reply.ts';
 import { Caller } from '../../kv/testing/caller.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
 import { Failure, NotPrimary, type Outcome, type ReplySink } from '../replica-api.ts';

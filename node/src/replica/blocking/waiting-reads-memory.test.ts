@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setScriptMemory } from '../../kv/state/script-memory.ts';
 import { Caller } from '../../kv/testing/caller.ts';
 import { queued } from '../../kv/testing/commands.arbitrary.ts';
-import { ErrorReply, NULL_ARRAY } from '../../redis/reply.ts';
+import { ErrorReply, NULL_ARRAY } from '../../../lib/redis/reply.ts';
 import type { Outcome } from '../replica-api.ts';
 import { ReadGuard } from '../reads/read-guard.ts';
 import { WaitingReads } from './waiting-reads.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { commandByName } from '../../kv/execution/registry.ts';
-import { KeyedReply, NULL_ARRAY } from '../../redis/reply.ts';
+import { KeyedReply, NULL_ARRAY } from '../../../lib/redis/reply.ts';
 import { Caller } from '../../kv/testing/caller.ts';
 import { ReadGuard } from '../reads/read-guard.ts';
 import type { Outcome } from '../replica-api.ts';

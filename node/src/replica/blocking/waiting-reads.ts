@@ -10,7 +10,7 @@ import { WRONG_TYPE } from '../../kv/error-replies.ts';
 import { qualifiedKey } from '../../kv/keyspace/qualified-key.ts';
 import { refuseWait } from '../../kv/state/wait-limits.ts';
 import { unsharedWaitBytes } from '../../kv/state/waits.ts';
-import { type ErrorReply, NULL_ARRAY } from '../../redis/reply.ts';
+import { type ErrorReply, NULL_ARRAY } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import { WAIT_RETRY_MS, WAITING_READS_PER_TURN } from '../limits.ts';
 import { isQuorumFailure } from '../quorum-failures.ts';

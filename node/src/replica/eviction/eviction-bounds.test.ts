@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { Cache, isOutOfMemory, script, transaction } from './testing/cache.ts';
 
 const TTL = ' EX 1000';

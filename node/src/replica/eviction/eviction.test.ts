@@ -6,7 +6,7 @@ import { EVICTION_POLICIES } from '../../kv/state/eviction-settings.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { encodeOnce } from '../../kv/wrappers/session-command.ts';
 import { messagesOf } from '../../pubsub/keyspace-events.ts';
-import { ErrorReply, OK } from '../../redis/reply.ts';
+import { ErrorReply, OK } from '../../../lib/redis/reply.ts';
 import { Cache, isOutOfMemory, request, script, transaction } from './testing/cache.ts';
 
 const EVICTING = EVICTION_POLICIES.filter((policy) => policy !== 'noeviction');

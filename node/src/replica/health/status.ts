@@ -1,9 +1,9 @@
 /** Collects the status of a replica from its parts, for `INFO`, the metrics and the admin port. */
 import type { Links } from '../../link/links.ts';
-import type { MemoryPressure } from '../../memory/pressure.ts';
+import type { MemoryPressure } from '../../flow/guard/pressure.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
-import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
+import type { SnapshotKeeper } from '../../storage/snapshot/keeper.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { ContentChecks } from '../apply/content-checks.ts';
 import type { WaitingReads } from '../blocking/waiting-reads.ts';

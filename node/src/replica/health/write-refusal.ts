@@ -1,7 +1,7 @@
 /** Tells why this replica would refuse a write that adds data, in the order in which a write is checked. */
 import { databaseQuotaBytes } from '../../kv/state/eviction-settings.ts';
 import type { Store } from '../../kv/store.ts';
-import type { MemoryPressure } from '../../memory/pressure.ts';
+import type { MemoryPressure } from '../../flow/guard/pressure.ts';
 import type { WriteRefusal } from '../replica-api.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 

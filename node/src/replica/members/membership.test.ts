@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isQuorum, MEMBERS_MAX, REMOVED_MAX } from '../../paxos/configuration.ts';
 import { A, B, C, configuration, D, E, member } from '../../paxos/testing/members.ts';
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { type Change, decide, type Decision, type MembershipView } from './membership.ts';
 
 function view(given: Partial<MembershipView> = {}): MembershipView {

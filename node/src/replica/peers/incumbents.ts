@@ -7,7 +7,7 @@
  * sent after the rival appeared. In the second case both run at once, so one of them uses a copied directory.
  */
 import type { ReplicaId } from '../../paxos/ballot.ts';
-import { type PeerAddress, samePeer } from '../../net/peer-address.ts';
+import { type PeerAddress, samePeer } from '../../../lib/net/peer-address.ts';
 
 /** A copy that keeps restarting is a new rival each time. A rival that is forgotten only waits longer. */
 const RIVALS_MAX = 16;

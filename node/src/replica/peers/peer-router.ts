@@ -10,7 +10,7 @@ import { Corruption, NewerData } from '../../../lib/errors.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
-import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
+import type { SnapshotKeeper } from '../../storage/snapshot/keeper.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { ApplyLoop } from '../apply/apply-loop.ts';
 import type { UsageExchange } from '../eviction/usage-exchange.ts';

@@ -4,7 +4,7 @@ import { Sequence } from '../../kv/collections/pages/sequence.ts';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { SCRIPT_SUBCOMMANDS } from '../../kv/commands/scripting/scripts.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { Store } from '../../kv/store.ts';
 import { ReadGuard } from './read-guard.ts';
 

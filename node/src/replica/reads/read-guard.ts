@@ -2,7 +2,7 @@
 import { commandLabel } from '../../kv/execution/command-label.ts';
 import type { Context } from '../../kv/declaration/command.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
-import { ErrorReply, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import { type ErrorDetails, errorDetails } from '../apply/apply-failure.ts';
 

@@ -12,7 +12,7 @@ import { type KeptReply, keptReplies, NO_HANDLE, type ResumableSession } from '.
 import { replyOfText } from '../../kv/state/reply-text.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import type { ErrorReply } from '../../redis/reply.ts';
+import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import { Failure, failureReply, type Outcome, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 import { isSpaceFailure } from '../space-failures.ts';
 import { QueuedRequest, type RequestOwner } from './queued-request.ts';

@@ -8,7 +8,7 @@ import { setScriptMemory } from '../../kv/state/script-memory.ts';
 import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
-import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../../lib/redis/reply.ts';
 import { Failure } from '../replica-api.ts';
 import { commandOf, ResumableClient } from '../testing/resumable-client.ts';
 import { StoreReplica } from '../testing/store-replica.ts';

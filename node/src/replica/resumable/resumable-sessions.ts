@@ -3,7 +3,7 @@ import { SESSION_MOVED } from '../../kv/commands/internal/gateways.ts';
 import { NO_HANDLE } from '../../kv/state/gateways.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { Failure, type Outcome, type ReplicaApi } from '../replica-api.ts';
 import { Confirmations, CONFIRMED_SESSIONS_MAX } from './confirmations.ts';
 import { LocalSession, lossOf, type SessionHost } from './local-session.ts';

@@ -7,7 +7,7 @@ import { AWAITS_JOIN, CROSS_SLOT, SPLIT_PENDING } from '../../kv/sharding/refusa
 import { HIGH_IS_ELSEWHERE, LOW_IS_ELSEWHERE } from '../../kv/testing/shard-keys.ts';
 import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { OK } from '../../redis/reply.ts';
+import { OK } from '../../../lib/redis/reply.ts';
 import { recoveredState, restoredState } from '../../replication/seeds.ts';
 import { parseStep } from '../../replication/step-fields.ts';
 import { request } from '../eviction/testing/cache.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { FollowedRun, StepOutcome } from '../../../lib/admin-api/replication.ts';
 import { encodeBatch } from '../../codec/command-batch.ts';
 import { entryRecord } from '../../codec/wal-record.ts';
-import type { MemoryPressure } from '../../memory/pressure.ts';
+import type { MemoryPressure } from '../../flow/guard/pressure.ts';
 import { VERSION } from '../../paxos/cluster-version.ts';
 import { ConfigurationHistory } from '../../paxos/configuration-history.ts';
 import { UNLIMITED } from '../../replication/step-command.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { VERSION } from '../../paxos/cluster-version.ts';
-import { OK } from '../../redis/reply.ts';
+import { OK } from '../../../lib/redis/reply.ts';
 import { recoveredState } from '../../replication/seeds.ts';
 import { request } from '../eviction/testing/cache.ts';
 import { NotPrimary } from '../replica-api.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VERSION } from '../../paxos/cluster-version.ts';
 import { ConfigurationHistory } from '../../paxos/configuration-history.ts';
-import { LogRetention } from '../../snapshot/log-retention.ts';
+import { LogRetention } from '../../storage/snapshot/log-retention.ts';
 import { FORGET_MS, RosterKeeper } from './roster-keeper.ts';
 import { configurationOf, primaryAndStandby } from './testing/logged-cluster.ts';
 

@@ -4,7 +4,7 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { refuseRosterStep, rosterOf } from '../../replication/roster.ts';
 import { initialState } from '../../replication/state.ts';
-import type { LogRetention } from '../../snapshot/log-retention.ts';
+import type { LogRetention } from '../../storage/snapshot/log-retention.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { Clock } from '../time/clock.ts';
 

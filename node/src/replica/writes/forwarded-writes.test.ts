@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { bundleHeader, BundleWriter } from '../../codec/command-batch.ts';
 import type { Forward } from '../../codec/peer-message.ts';
 import { Corruption } from '../../../lib/errors.ts';
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
 import { BATCH_BYTES_MAX, FORWARDED_WAITING_BYTES_MAX } from '../limits.ts';
 

@@ -13,7 +13,7 @@ import type { Observer } from '../../events/replica-events.ts';
 import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/scripts/limits.ts';
 import type { ScriptHost } from '../../kv/scope/script-environment.ts';
 import type { Slot } from '../../paxos/ballot.ts';
-import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
+import type { SnapshotKeeper } from '../../storage/snapshot/keeper.ts';
 import type { Applier } from '../apply/applier.ts';
 import { mebibytesText } from './memory-agreement.ts';
 

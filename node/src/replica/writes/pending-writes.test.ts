@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { bundleHeader } from '../../codec/command-batch.ts';
 import { SCRIPT_CODES } from '../../kv/wrappers/internal-codes.ts';
 import type { Ballot } from '../../paxos/ballot.ts';
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { Failure, type Outcome } from '../replica-api.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
 import { BATCH_BYTES_MAX } from '../limits.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { OwnedSlots } from '../../kv/sharding/owned-slots.ts';
 import { Store } from '../../kv/store.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { pressureRefusal } from './pressure-refusal.ts';
 
 test('a replica that is low on memory refuses only the writes of its own shard', () => {

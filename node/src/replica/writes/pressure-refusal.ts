@@ -5,7 +5,7 @@
 import { commandByCode, growsData } from '../../kv/execution/registry.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { Failure } from '../replica-api.ts';
 import { REPLICA_LOW_ON_MEMORY } from '../space-failures.ts';
 

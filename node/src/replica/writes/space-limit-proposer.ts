@@ -7,7 +7,7 @@ import { encodeGrowth, type GrowthBounds } from '../../kv/state/space-limits.ts'
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { keyOfOnce } from '../../kv/wrappers/session-command.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
-import type { ErrorReply } from '../../redis/reply.ts';
+import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import { Failure } from '../replica-api.ts';

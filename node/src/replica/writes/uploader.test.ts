@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { Caller } from '../../kv/testing/caller.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { ErrorReply, OK } from '../../redis/reply.ts';
-import { contentDigestOf } from '../../snapshot/format/content-digest.ts';
-import { restored, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
-import { SnapshotWriter } from '../../snapshot/format/snapshot.ts';
-import { TrialLoad } from '../../snapshot/trial-load.ts';
+import { ErrorReply, OK } from '../../../lib/redis/reply.ts';
+import { contentDigestOf } from '../../storage/snapshot/format/content-digest.ts';
+import { restored, snapshotOf } from '../../storage/snapshot/format/testing/store-snapshots.ts';
+import { SnapshotWriter } from '../../storage/snapshot/format/snapshot.ts';
+import { TrialLoad } from '../../storage/snapshot/trial-load.ts';
 import { Failure, type Outcome, type ReplySink } from '../replica-api.ts';
 import { Uploader } from './uploader.ts';
 

@@ -10,7 +10,7 @@ import { UPLOAD_LOST } from '../../kv/commands/internal/uploads.ts';
 import { uploadId } from '../../kv/state/uploads.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { encodedBytes, piecesOf, requestMemoryBytes } from '../../kv/wrappers/uploaded-request.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { Failure, type Outcome, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 import type { WriteSink } from './pending-writes.ts';
 

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, openSync, readFileSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import * as fc from '../../testing/fast-check.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
 import { DIRECT_WRITE_BYTES_MAX, DirectAppender } from './direct-appender.ts';
 import { DiskFiles } from './disk-files.ts';
 import { hasDirectIo } from './file-system.ts';

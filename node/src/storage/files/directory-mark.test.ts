@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../testing/eventually.ts';
+import { eventually } from '../../../lib/testing/eventually.ts';
 import { copyEvidence, markAsCopy, markAsOriginal, renewStamp } from './directory-mark.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 

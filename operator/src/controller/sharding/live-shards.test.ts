@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../../node/lib/testing/eventually.ts';
 import { retainedLabels } from '../../desired/labels.ts';
 import { claimSpec } from '../../desired/stateful-set.ts';
 import { PERSISTENT_VOLUME_CLAIM, POD, SECRET, SERVICE, STATEFUL_SET } from '../../kube/builtin-kinds.ts';

@@ -7,7 +7,7 @@ import { EVENT, POD, SECRET, STATEFUL_SET } from '../../kube/builtin-kinds.ts';
 import { KubeApi } from '../../kube/kube-api.ts';
 import type { Condition } from '../../resource/status/conditions.ts';
 import type { PaxosClusterStatus } from '../../resource/status/status.ts';
-import { eventually } from '../../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../../node/lib/testing/eventually.ts';
 import { FakeApiServer } from '../../../testing/fake-api-server.ts';
 import { WorldInApiServer } from '../../../testing/world-in-api-server.ts';
 import { World } from '../../../testing/world.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Browser } from 'puppeteer-core';
 import { OpenPage } from '../browser.ts';
-import { eventually } from '../../../../node/src/testing/eventually.ts';
+import { eventually } from '../../../../node/lib/testing/eventually.ts';
 import type { RealCluster } from '../../../testing/real-cluster.ts';
 
 export function addressOf(cluster: RealCluster, index: number): string {

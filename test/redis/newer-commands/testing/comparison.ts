@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { StoreReplica } from '../../../../node/src/replica/testing/store-replica.ts';
-import { startRedisProgram } from '../../../../node/src/resp/testing/redis-server.ts';
-import { runServer } from '../../../../node/src/resp/testing/running-server.ts';
+import { startRedisProgram } from '../../../../node/src/servers/resp/testing/redis-server.ts';
+import { runServer } from '../../../../node/src/servers/resp/testing/running-server.ts';
 import { RespConnection } from '../../../testing/resp-connection.ts';
 
 /** The environment variables that name the programs. */

@@ -1,5 +1,5 @@
 /** The payloads of `DUMP` and `RESTORE`, which changed at version 5. */
-import { Checksum } from '../../../../node/src/redis/rdb/checksum.ts';
+import { Checksum } from '../../../../node/lib/redis/rdb/checksum.ts';
 import { configure } from '../log-commands.ts';
 import type { StateMachines } from '../state-machines.ts';
 import { assertChange, inEachUnit, range, type RuleCase } from './rule-case.ts';

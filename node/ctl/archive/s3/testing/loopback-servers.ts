@@ -7,7 +7,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import type { Authority } from '../../../../src/tls/testing/certificates.ts';
+import type { Authority } from '../../../../lib/tls/testing/certificates.ts';
 
 export interface Received {
   readonly method: string;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import type { MapReply } from '../../../redis/reply.ts';
-import * as fc from '../../../testing/fast-check.ts';
+import type { MapReply } from '../../../../lib/redis/reply.ts';
+import * as fc from '../../../../lib/testing/fast-check.ts';
 import { Caller } from '../../testing/caller.ts';
 
 interface Field {

@@ -7,7 +7,7 @@
  *
  * Each part has a one-byte length prefix. A longer part makes the collection large.
  */
-import { parseInteger } from '../../../redis/integer.ts';
+import { parseInteger } from '../../../../lib/redis/integer.ts';
 import { isPast } from '../../heap/key-record.ts';
 import type { ElementMeter } from '../../work/element-meter.ts';
 import { integerAt, integerText, isSortedValue, packedElements, packedValue } from '../collection-value.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SEED } from '../../../testing/seed.ts';
+import { SEED } from '../../../../lib/testing/seed.ts';
 import { keyHash } from '../../heap/key-hash.ts';
 import { RecordHeap } from '../../heap/record-heap.ts';
 import { textsIn, withLength } from './entry-text.ts';

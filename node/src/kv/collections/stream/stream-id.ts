@@ -2,7 +2,7 @@
  * The id of a stream entry is a time in milliseconds and a sequence number, 64 bits each, written as
  * `1526919030474-55`. Internally it is their 16 big-endian bytes, so that ids sort as strings.
  */
-import type { Integer } from '../../../redis/integer.ts';
+import type { Integer } from '../../../../lib/redis/integer.ts';
 
 /** 16 bytes. */
 export type StreamId = string;

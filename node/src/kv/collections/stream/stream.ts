@@ -14,7 +14,7 @@
  *     stream.add(id, fields);
  *     stream.save();
  */
-import { addIntegers, type Integer } from '../../../redis/integer.ts';
+import { addIntegers, type Integer } from '../../../../lib/redis/integer.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { ElementMeter } from '../../work/element-meter.ts';
 import { CollectionRecord, type Opening } from '../collection-record.ts';

@@ -1,5 +1,5 @@
 /** The range of bit offsets. Bit 0 is the most significant bit of the first byte. */
-import { ErrorReply, limitError } from '../../../redis/reply.ts';
+import { ErrorReply, limitError } from '../../../../lib/redis/reply.ts';
 import { integerArgument, refuse } from '../../declaration/argument-reader.ts';
 import { EXTENDED_STRING_BYTES_MAX } from '../../limits.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

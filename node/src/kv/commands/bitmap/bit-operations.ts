@@ -1,6 +1,6 @@
 /** `BITOP` combines strings bit by bit. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { keywordArgument } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';

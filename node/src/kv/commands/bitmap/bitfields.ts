@@ -1,5 +1,5 @@
 /** Commands that treat a string as integers of any width at any bit offset. */
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import {
   ArgumentReader,
   countArgument,

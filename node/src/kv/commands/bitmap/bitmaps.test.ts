@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { STRING_BYTES_MAX } from '../../limits.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
 describe('bitmaps', () => {

@@ -1,6 +1,6 @@
 /** Commands that read, set, count and find the bits of a string. */
-import type { Integer } from '../../../redis/integer.ts';
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import type { Integer } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { integerArgument, keywordArgument } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';

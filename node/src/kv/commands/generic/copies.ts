@@ -1,5 +1,5 @@
 /** `COPY` and `MOVE`. Each database has its own memory, so a move to another one copies the value, too. */
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { type ElementPlaces, elementPlaces, placesValue } from '../../collections/collection-value.ts';
 import type { SequenceRoot } from '../../collections/pages/sequence.ts';
 import { ArgumentReader, flag } from '../../declaration/argument-reader.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import * as fc from '../../../testing/fast-check.ts';
+import * as fc from '../../../../lib/testing/fast-check.ts';
 import { textsIn, withLength } from '../../collections/pages/entry-text.ts';
 import { openPayload, sealPayload } from '../../dump/payload.ts';
-import { ErrorReply, OK } from '../../../redis/reply.ts';
+import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
-import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
-import { THOROUGH_ONLY } from '../../../testing/thorough.ts';
+import { restored, snapshotOf } from '../../../storage/snapshot/format/testing/store-snapshots.ts';
+import { THOROUGH_ONLY } from '../../../../lib/testing/thorough.ts';
 
 /** For each key, the commands that read its whole value. `$` stands for the key. */
 const READS: Readonly<Record<string, readonly string[]>> = {

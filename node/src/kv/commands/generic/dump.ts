@@ -3,7 +3,7 @@
  * payload in PaxosKV's own format contains the name of the type, the number of rows, and the rows. Each of
  * these is prefixed with its length.
  */
-import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, limitError, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import { elementPlaces } from '../../collections/collection-value.ts';
 import { lengthBytes, withLength } from '../../collections/pages/entry-text.ts';
 import { ArgumentReader, flag, integerArgument, refuse } from '../../declaration/argument-reader.ts';

@@ -1,5 +1,5 @@
 /** Commands that set, return and remove the expiry time of a key. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { ArgumentReader, flag, integerArgument, refuse } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command, type Run } from '../../declaration/declaration.ts';

@@ -1,6 +1,6 @@
 /** Finds the keys that match a pattern, for `KEYS`. */
-import { Glob } from '../../../redis/glob.ts';
-import type { ErrorReply, Reply } from '../../../redis/reply.ts';
+import { Glob } from '../../../../lib/redis/glob.ts';
+import type { ErrorReply, Reply } from '../../../../lib/redis/reply.ts';
 import type { MatchLimits } from '../../keyspace/data-rules.ts';
 import type { Keyspace, KeysReader } from '../../keyspace/keyspace.ts';
 import {

@@ -1,5 +1,5 @@
 /** Commands that test, delete and rename keys of any type. */
-import { OK, type Reply, Status } from '../../../redis/reply.ts';
+import { OK, type Reply, Status } from '../../../../lib/redis/reply.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';

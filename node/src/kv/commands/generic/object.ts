@@ -1,5 +1,5 @@
 /** `OBJECT` reports how Redis would store a value. PaxosKV does not use Redis's encodings itself. */
-import { ErrorReply, type Reply, Status } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply, Status } from '../../../../lib/redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import { ListElements, listEncoding } from '../../collections/list.ts';
 import { openSet } from '../../collections/set.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from '../../../testing/fast-check.ts';
+import * as fc from '../../../../lib/testing/fast-check.ts';
 import { keyArbitrary, queued } from '../../testing/commands.arbitrary.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import { Store } from '../../store.ts';
 
 const CONTEXT = { nowMs: 1, random: 0 };

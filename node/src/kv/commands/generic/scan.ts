@@ -1,6 +1,6 @@
 /** Commands that list keys: `SCAN` incrementally, and `KEYS` in one reply. */
-import type { Glob } from '../../../redis/glob.ts';
-import { type Reply } from '../../../redis/reply.ts';
+import type { Glob } from '../../../../lib/redis/glob.ts';
+import { type Reply } from '../../../../lib/redis/reply.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';

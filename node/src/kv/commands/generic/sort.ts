@@ -1,5 +1,5 @@
 /** `SORT` orders the elements of a collection by their own value, or by keys that a pattern names. */
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import { ListElements } from '../../collections/list.ts';
 import { openSet } from '../../collections/set.ts';

@@ -1,6 +1,6 @@
 /** Commands that find the members of a geospatial index within a circle or a box. */
-import { integerOf } from '../../../redis/integer.ts';
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { integerOf } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { SortedSet, storeSorted } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';

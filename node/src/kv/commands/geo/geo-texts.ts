@@ -1,6 +1,6 @@
 /** Parses and formats the units, coordinates and distances of geospatial commands. */
-import { doubleText } from '../../../redis/double.ts';
-import { Double, ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { doubleText } from '../../../../lib/redis/double.ts';
+import { Double, ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { type ArgumentReader, doubleArgument, refuse } from '../../declaration/argument-reader.ts';
 import { LATITUDE_MAX, LONGITUDE_MAX, type Place } from './geohash.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { Double, ErrorReply, NULL_ARRAY } from '../../../redis/reply.ts';
+import { Double, ErrorReply, NULL_ARRAY } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
 function withSicily(): Caller {

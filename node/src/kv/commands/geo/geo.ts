@@ -1,5 +1,5 @@
 /** Commands that add and look up members of a geospatial index: a sorted set with geohashes as scores. */
-import { NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
+import { NULL_ARRAY, type Reply } from '../../../../lib/redis/reply.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
 import { ArgumentReader, flag } from '../../declaration/argument-reader.ts';

@@ -2,7 +2,7 @@
  * Reads the arguments of `GEOSEARCH`, `GEORADIUS` and their variants. Redis looks up the member at the center
  * as soon as it reads its name, so the readers need the index.
  */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { SortedSet } from '../../collections/sorted-set.ts';
 import { type ArgumentReader, doubleArgument, refuse } from '../../declaration/argument-reader.ts';
 import type { Shape } from './geo-shape.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { messagesOf } from '../../../pubsub/keyspace-events.ts';
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { PausedWrite } from '../../execution/paused-command.ts';
 import { commandByName } from '../../execution/registry.ts';
 import { Caller } from '../../testing/caller.ts';

@@ -2,7 +2,7 @@
  * Commands that set or return hash fields, and expire or delete them in the same step. `HSETEX` and `HGETEX`
  * add their keyspace events while they run, because these depend on the time and on the fields.
  */
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import type { NamedElements } from '../../collections/named/named-elements.ts';
 import { argumentAt, ArgumentReader, catchRefusal } from '../../declaration/argument-reader.ts';

@@ -1,5 +1,5 @@
 /** Reads the arguments of commands that name hash fields after `FIELDS`. The errors are those of Redis. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { FIELD_DEADLINE_MS_MAX } from '../../collections/named/hash-deadlines.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
 import { asKeyword } from '../../declaration/keyword.ts';

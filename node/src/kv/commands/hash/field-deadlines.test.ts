@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorReply, type MapReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type MapReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
 const PERMANENT = 'permanent';

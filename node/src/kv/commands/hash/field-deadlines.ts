@@ -2,7 +2,7 @@
  * Commands that set, return and remove the expiry times of hash fields. Each replies with one number for each
  * field. As in Redis 7.4, they check the type of the key before their other arguments.
  */
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorReply, MapReply, OK, PairsReply } from '../../../redis/reply.ts';
+import { ErrorReply, MapReply, OK, PairsReply } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
 const WRONG_TYPE = new ErrorReply('WRONGTYPE Operation against a key holding the wrong kind of value');

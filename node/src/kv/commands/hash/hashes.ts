@@ -1,6 +1,6 @@
 /** Commands that read and write the fields of a hash. */
-import { addIntegers, parseInteger } from '../../../redis/integer.ts';
-import { ErrorReply, MapReply, OK, PairsReply, type Reply } from '../../../redis/reply.ts';
+import { addIntegers, parseInteger } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, MapReply, OK, PairsReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import type { NamedEntry } from '../../collections/named/named-entries.ts';
 import { SHORT_ENTRY_BYTES_MAX } from '../../collections/pages/long-entry.ts';

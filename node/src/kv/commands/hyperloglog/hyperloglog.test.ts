@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorReply, OK, Status } from '../../../redis/reply.ts';
+import { ErrorReply, OK, Status } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
 const CORRUPTED = new ErrorReply('INVALIDOBJ Corrupted HLL object detected');

@@ -1,6 +1,6 @@
 /** Commands that estimate the number of distinct elements. A HyperLogLog is a string in Redis's format. */
-import type { Integer } from '../../../redis/integer.ts';
-import { ErrorReply, OK, type Reply, Status } from '../../../redis/reply.ts';
+import type { Integer } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, OK, type Reply, Status } from '../../../../lib/redis/reply.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';

@@ -10,7 +10,7 @@
  *               01nnnnnn nnnnnnnn    the same, for longer runs
  *               1vvvvvnn             n + 1 registers are v + 1
  */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import type { StringEditor } from '../support/string-editor.ts';
 import { type Observation, observe, REGISTER_BITS } from './murmur-hash.ts';

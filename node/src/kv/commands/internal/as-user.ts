@@ -7,7 +7,7 @@ import type { CommandOf } from '../../acl/logged-requests.ts';
 import { ScriptPermissions } from '../../acl/script-permissions.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { isShardRefusal } from '../../sharding/refusals.ts';
 

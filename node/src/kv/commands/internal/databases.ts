@@ -1,7 +1,7 @@
 /** The commands that choose the database of other commands. */
 import assert from 'node:assert/strict';
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { ErrorReply, OK } from '../../../redis/reply.ts';
+import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
 import type { CommandOf } from '../../acl/logged-requests.ts';
 import type { Command } from '../../declaration/command.ts';
 import { storeCommand } from '../../scope/store-scope.ts';

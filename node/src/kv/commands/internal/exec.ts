@@ -12,7 +12,7 @@ import {
   type Commands,
   type Transaction,
 } from '../../wrappers/multi-exec.ts';
-import { ErrorReply, isLimitError, OK, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, isLimitError, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import { textBytes } from '../../work/reply-size.ts';
 import { chargeTransaction } from './transaction-bounds.ts';
 import { command } from '../../declaration/declaration.ts';

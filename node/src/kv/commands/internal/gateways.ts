@@ -1,6 +1,6 @@
 /** The commands that maintain the sessions of resumable connections: see `state/gateways.ts`. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Command } from '../../declaration/command.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';

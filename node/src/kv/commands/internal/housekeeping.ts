@@ -1,5 +1,5 @@
 /** The commands that replicas add to the log on their own behalf. */
-import { OK } from '../../../redis/reply.ts';
+import { OK } from '../../../../lib/redis/reply.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { storeCommand } from '../../scope/store-scope.ts';

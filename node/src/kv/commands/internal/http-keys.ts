@@ -1,13 +1,13 @@
 /** The commands that read and write keys together with their revisions, for the HTTP API and for `WATCH`. */
 import type { Command, Context } from '../../declaration/command.ts';
 import { conditionHolds } from '../../wrappers/condition.ts';
-import { integerOf, parseInteger } from '../../../redis/integer.ts';
+import { integerOf, parseInteger } from '../../../../lib/redis/integer.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { LIST_BYTES_MAX, LIST_KEYS_MAX } from '../../limits.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 import { requireLength } from '../support/string-values.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/deadline.ts';
 import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
 import { command } from '../../declaration/declaration.ts';

@@ -2,7 +2,7 @@
 import { elementMemory } from '../../collections/collection-value.ts';
 import type { Command } from '../../declaration/command.ts';
 import { RECORD_BYTES } from '../../limits.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import { command } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

@@ -1,5 +1,5 @@
 /** The errors of `kv.once`. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { SessionErrors } from '../../scope/execution-rules.ts';
 
 export const SESSION_ERRORS: SessionErrors = {

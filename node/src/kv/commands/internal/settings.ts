@@ -1,5 +1,5 @@
 /** The commands that change the settings of the cluster: for `CONFIG SET`, and for the admin port. */
-import { type ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
+import { type ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { configSetFailed } from '../../error-replies.ts';

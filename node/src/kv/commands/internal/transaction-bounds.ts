@@ -2,7 +2,7 @@
 import { argumentWork } from '../../declaration/command.ts';
 import { WORK_OF_ARGUMENT, STEPS_PER_WORK } from '../../limits.ts';
 import { workBudget } from '../../work/budgets.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { TRANSACTION_SCRIPTS_BYTES_MAX } from '../../scripts/limits.ts';
 import { scriptText } from '../../scripts/stored-scripts.ts';
 import type { StoreScope } from '../../scope/store-scope.ts';

@@ -1,5 +1,5 @@
 /** The commands that carry a large request through the log in pieces: see `state/uploads.ts`. */
-import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Command } from '../../declaration/command.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { COPIED_BYTES } from '../../limits.ts';

@@ -5,8 +5,8 @@ import { DEFAULT_USER, USERS_MAX, usersOf } from '../../acl/users.ts';
 import type { Command } from '../../declaration/command.ts';
 import { OVER_CEILING } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
-import { ErrorReply, limitError, OK } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import { ErrorReply, limitError, OK } from '../../../../lib/redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 

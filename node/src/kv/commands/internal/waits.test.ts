@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import { commandByName } from '../../execution/registry.ts';
 import { WRONG_TYPE } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
-import { Double, ErrorReply, KeyedReply, NULL_ARRAY, OK } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import { Double, ErrorReply, KeyedReply, NULL_ARRAY, OK } from '../../../../lib/redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 import { type Wait, WAITING } from '../../state/waits.ts';
 

@@ -3,8 +3,8 @@ import { argumentWork, type Command, type Context } from '../../declaration/comm
 import { NO_SUCH_DATABASE } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { popFirstAvailable } from '../support/blocking-pop.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { refuseWait } from '../../state/wait-limits.ts';
 import { type Wait, WAITING } from '../../state/waits.ts';

@@ -1,5 +1,5 @@
 /** List commands that block until there is an element to pop. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { ListElements } from '../../collections/list.ts';
 import { ArgumentReader, keywordArgument } from '../../declaration/argument-reader.ts';
 import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';

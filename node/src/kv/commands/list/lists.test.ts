@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import * as fc from '../../../testing/fast-check.ts';
+import * as fc from '../../../../lib/testing/fast-check.ts';
 import { WRONG_TYPE } from '../../error-replies.ts';
-import { ErrorReply, NULL_ARRAY, OK } from '../../../redis/reply.ts';
+import { ErrorReply, NULL_ARRAY, OK } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
 const element = fc.oneof(

@@ -1,6 +1,6 @@
 /** Commands that push elements to a list, and that access elements by index. */
-import type { Integer } from '../../../redis/integer.ts';
-import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
+import type { Integer } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import { ListElements } from '../../collections/list.ts';
 import { argumentAt, integerArgument } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';

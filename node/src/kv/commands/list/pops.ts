@@ -1,5 +1,5 @@
 /** Commands that pop elements from a list, or move them to another list. */
-import { ErrorReply, NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, NULL_ARRAY, type Reply } from '../../../../lib/redis/reply.ts';
 import { ListElements } from '../../collections/list.ts';
 import { ArgumentReader, keywordArgument, orRefuse } from '../../declaration/argument-reader.ts';
 import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';

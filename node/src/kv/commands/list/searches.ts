@@ -1,5 +1,5 @@
 /** Commands that search a list for an element, in steps if the list is long. */
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { ListElements } from '../../collections/list.ts';
 import { isSameEntry } from '../../collections/pages/long-entry.ts';
 import {

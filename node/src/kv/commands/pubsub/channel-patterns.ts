@@ -1,6 +1,6 @@
 /** The rules for channel patterns that connections and scripts share. */
-import type { Glob } from '../../../redis/glob.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
+import type { Glob } from '../../../../lib/redis/glob.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { quotable } from '../../error-replies.ts';
 import { MATCH_STEPS_MAX } from '../../limits.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { OK, type Reply } from '../../../redis/reply.ts';
-import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
+import { OK, type Reply } from '../../../../lib/redis/reply.ts';
+import { restored, snapshotOf } from '../../../storage/snapshot/format/testing/store-snapshots.ts';
 import { Caller } from '../../testing/caller.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 

@@ -1,7 +1,7 @@
 /** Sets and reads the subscriber counts behind the `PUBLISH`, `SPUBLISH` and `PUBSUB` of scripts. */
-import { noteProgress } from '../../../liveness/progress-counter.ts';
-import { Glob } from '../../../redis/glob.ts';
-import { OK, type Reply } from '../../../redis/reply.ts';
+import { noteProgress } from '../../../../lib/progress-counter.ts';
+import { Glob } from '../../../../lib/redis/glob.ts';
+import { OK, type Reply } from '../../../../lib/redis/reply.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { asKeyword } from '../../declaration/keyword.ts';

@@ -3,9 +3,17 @@ import { withLength } from '../../collections/pages/entry-text.ts';
 import type { Context } from '../../declaration/command.ts';
 import { checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
 import { quotable } from '../../error-replies.ts';
-import { Glob } from '../../../redis/glob.ts';
+import { Glob } from '../../../../lib/redis/glob.ts';
 import { COPIED_BYTES, MATCH_STEPS, MATCH_STEPS_MAX, PATTERN_BYTES_MAX } from '../../limits.ts';
-import { ErrorReply, limitError, mapOf, OK, type Reply, SetReply, Status } from '../../../redis/reply.ts';
+import {
+  ErrorReply,
+  limitError,
+  mapOf,
+  OK,
+  type Reply,
+  SetReply,
+  Status,
+} from '../../../../lib/redis/reply.ts';
 import { addLibraries, allLibraries, functionCount, type Library } from '../../scripts/libraries.ts';
 import { FUNCTIONS_MAX } from '../../scripts/limits.ts';
 import { isFlushMode } from './scripts.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
-import { compressed, sealed, text } from '../../../redis/testing/rdb-values.ts';
+import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
+import { compressed, sealed, text } from '../../../../lib/redis/testing/rdb-values.ts';
 import { FUNCTION_SUBCOMMANDS } from './functions.ts';
 import { Caller } from '../../testing/caller.ts';
 

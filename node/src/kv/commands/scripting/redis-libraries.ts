@@ -1,10 +1,10 @@
 /** The payloads of Redis's and Valkey's `FUNCTION DUMP`. They end like those of `DUMP`. */
-import { MalformedData } from '../../../redis/rdb/byte-cursor.ts';
-import { Checksum, CRC_64_BYTES } from '../../../redis/rdb/checksum.ts';
-import { encodePayload } from '../../../redis/rdb/encoder/payload.ts';
-import { encodeLibraries } from '../../../redis/rdb/encoder/value.ts';
-import { textOfStored } from '../../../redis/rdb/encodings.ts';
-import { storedLibraries } from '../../../redis/rdb/libraries.ts';
+import { MalformedData } from '../../../../lib/redis/rdb/byte-cursor.ts';
+import { Checksum, CRC_64_BYTES } from '../../../../lib/redis/rdb/checksum.ts';
+import { encodePayload } from '../../../../lib/redis/rdb/encoder/payload.ts';
+import { encodeLibraries } from '../../../../lib/redis/rdb/encoder/value.ts';
+import { textOfStored } from '../../../../lib/redis/rdb/encodings.ts';
+import { storedLibraries } from '../../../../lib/redis/rdb/libraries.ts';
 import { refuse } from '../../declaration/argument-reader.ts';
 import type { StoreScope } from '../../scope/store-scope.ts';
 import { NO_ROOM } from '../../scripts/libraries.ts';

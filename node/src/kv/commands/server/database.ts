@@ -1,5 +1,5 @@
 /** Commands about whole databases, and about the cluster's clock. */
-import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';

@@ -1,6 +1,6 @@
 /** Commands that return, count or store the intersection, union or difference of sets. */
-import { parseInteger } from '../../../redis/integer.ts';
-import { ErrorReply, SetReply } from '../../../redis/reply.ts';
+import { parseInteger } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, SetReply } from '../../../../lib/redis/reply.ts';
 import type { NamedElements } from '../../collections/named/named-elements.ts';
 import { openSet } from '../../collections/set.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';

@@ -1,5 +1,5 @@
 /** Commands that read and write the members of a set. */
-import { type Reply, SetReply } from '../../../redis/reply.ts';
+import { type Reply, SetReply } from '../../../../lib/redis/reply.ts';
 import { openSet } from '../../collections/set.ts';
 import { argumentAt, ArgumentReader, orRefuse } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';

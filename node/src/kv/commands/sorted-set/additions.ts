@@ -1,5 +1,5 @@
 /** Commands that add members to a sorted set or change their scores. */
-import { Double, ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { Double, ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
 import { ArgumentReader, doubleArgument, flag, type Options } from '../../declaration/argument-reader.ts';

@@ -1,5 +1,5 @@
 /** Commands that return, count or store the union, intersection or difference of sorted sets and sets. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import { changeCost, type ScoredMember } from '../../collections/sorted/sorted-members.ts';
 import { ArgumentReader, doubleArgument, refuse } from '../../declaration/argument-reader.ts';

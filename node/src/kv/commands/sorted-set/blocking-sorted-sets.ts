@@ -1,5 +1,5 @@
 /** Sorted set commands that block until there is a member to pop. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';

@@ -1,5 +1,5 @@
 /** The forms in which members of a sorted set appear in replies. */
-import { Double, PairsReply, type Reply } from '../../../redis/reply.ts';
+import { Double, PairsReply, type Reply } from '../../../../lib/redis/reply.ts';
 import type { SortedSet } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
 import type { ReplyPart } from '../../work/lazy-reply.ts';

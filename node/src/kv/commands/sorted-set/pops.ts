@@ -1,5 +1,5 @@
 /** Commands that pop the members with the lowest or highest scores. */
-import { type ErrorReply, NULL_ARRAY, PairsReply, type Reply } from '../../../redis/reply.ts';
+import { type ErrorReply, NULL_ARRAY, PairsReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import { ArgumentReader, orRefuse } from '../../declaration/argument-reader.ts';
 import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';

@@ -1,6 +1,6 @@
 /** Parses the bounds of a range of ranks, scores or members, and resolves them to ranks in a sorted set. */
-import { parseAnyDouble } from '../../../redis/double.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
+import { parseAnyDouble } from '../../../../lib/redis/double.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { SortedSet } from '../../collections/sorted-set.ts';
 import { integerArgument, refuse } from '../../declaration/argument-reader.ts';
 

@@ -1,5 +1,5 @@
 /** Commands that return, store, count or remove a range of a sorted set. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { SortedSet, storeSorted } from '../../collections/sorted-set.ts';
 import { ArgumentReader, integerArgument, refuse } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { NULL_ARRAY, PairsReply, Double } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import * as fc from '../../../testing/fast-check.ts';
+import { NULL_ARRAY, PairsReply, Double } from '../../../../lib/redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
+import * as fc from '../../../../lib/testing/fast-check.ts';
 import { Caller } from '../../testing/caller.ts';
 
 /** Members with their scores, flat. */

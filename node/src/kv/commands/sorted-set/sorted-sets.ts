@@ -1,6 +1,6 @@
 /** Commands that look up, remove and list individual members of a sorted set. */
-import { doubleText } from '../../../redis/double.ts';
-import { Double, NULL_ARRAY, PairsReply, type Reply } from '../../../redis/reply.ts';
+import { doubleText } from '../../../../lib/redis/double.ts';
+import { Double, NULL_ARRAY, PairsReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import { argumentAt, ArgumentReader } from '../../declaration/argument-reader.ts';
 import { type Command, type Context, wrongArity } from '../../declaration/command.ts';

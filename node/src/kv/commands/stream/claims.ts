@@ -2,8 +2,8 @@
  * Commands that transfer pending entries to another consumer. An entry that has been deleted from the stream
  * stops being pending instead.
  */
-import type { Integer } from '../../../redis/integer.ts';
-import { ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
+import type { Integer } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, limitError, type Reply } from '../../../../lib/redis/reply.ts';
 import { FIRST_ID, idText, parseId, type StreamId } from '../../collections/stream/stream-id.ts';
 import type { Stream } from '../../collections/stream/stream.ts';
 import { ArgumentReader, flag, integerArgument, refuse } from '../../declaration/argument-reader.ts';

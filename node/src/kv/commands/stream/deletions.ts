@@ -1,5 +1,5 @@
 /** Commands that delete entries by their IDs, with a policy for the consumer groups that refer to them. */
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import type { StreamGroup } from '../../collections/stream/stream-group.ts';
 import { Stream } from '../../collections/stream/stream.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';

@@ -1,6 +1,6 @@
 /** What `XREADGROUP`, `XCLAIM` and `XAUTOCLAIM` need to deliver entries to a consumer. */
-import { addIntegers, type Integer } from '../../../redis/integer.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
+import { addIntegers, type Integer } from '../../../../lib/redis/integer.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Consumer, PendingEntry, StreamGroup } from '../../collections/stream/stream-group.ts';
 import { Stream, type StreamEntry } from '../../collections/stream/stream.ts';
 import { refuse } from '../../declaration/argument-reader.ts';

@@ -1,5 +1,5 @@
 /** Puts the entries of a stream into a reply, and limits the size of such replies. */
-import type { Reply } from '../../../redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import { idText } from '../../collections/stream/stream-id.ts';
 import type { Stream, StreamEntry } from '../../collections/stream/stream.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

@@ -1,5 +1,5 @@
 /** The replies of `XINFO` about consumer groups and consumers. */
-import { MapReply, type Reply } from '../../../redis/reply.ts';
+import { MapReply, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Consumer, StreamGroup } from '../../collections/stream/stream-group.ts';
 import { FIRST_ID, idText } from '../../collections/stream/stream-id.ts';
 import type { Stream } from '../../collections/stream/stream.ts';

@@ -1,5 +1,5 @@
 /** `XREADGROUP` delivers entries that are new to the group, or a consumer's pending entries again. */
-import { ErrorReply, KeyedReply, limitError, NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, KeyedReply, limitError, NULL_ARRAY, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Consumer } from '../../collections/stream/stream-group.ts';
 import { idAfter, idText, type StreamId } from '../../collections/stream/stream-id.ts';
 import { Stream, type StreamEntry } from '../../collections/stream/stream.ts';

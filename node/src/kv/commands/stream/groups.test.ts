@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OUT_OF_MEMORY } from '../../error-replies.ts';
-import { ErrorReply, type KeyedReply, type MapReply, NULL_ARRAY } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type KeyedReply, type MapReply, NULL_ARRAY } from '../../../../lib/redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
 /** Creates the stream `s` with entries starting at 1-0, and the group `g`, which has not read any. */

@@ -1,6 +1,6 @@
 /** `XGROUP` creates and deletes the consumer groups of a stream, and their consumers. */
-import type { Integer } from '../../../redis/integer.ts';
-import { ErrorReply, OK, type Reply, Status } from '../../../redis/reply.ts';
+import type { Integer } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, OK, type Reply, Status } from '../../../../lib/redis/reply.ts';
 import type { StreamGroup } from '../../collections/stream/stream-group.ts';
 import { FIRST_ID } from '../../collections/stream/stream-id.ts';
 import { Stream } from '../../collections/stream/stream.ts';

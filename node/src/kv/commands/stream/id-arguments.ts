@@ -1,5 +1,5 @@
 /** Parses the entry IDs that stream commands take as arguments. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import {
   FIRST_ID,
   idAfter,

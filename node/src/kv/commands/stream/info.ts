@@ -1,5 +1,5 @@
 /** `XINFO` describes a stream, its groups and their consumers. */
-import { MapReply, type Reply, Status } from '../../../redis/reply.ts';
+import { MapReply, type Reply, Status } from '../../../../lib/redis/reply.ts';
 import { FIRST_ID, idText } from '../../collections/stream/stream-id.ts';
 import { Stream } from '../../collections/stream/stream.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';

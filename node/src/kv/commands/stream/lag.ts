@@ -5,7 +5,7 @@
 import type { Stream } from '../../collections/stream/stream.ts';
 import type { GroupPosition } from '../../collections/stream/stream-group.ts';
 import { FIRST_ID, type StreamId } from '../../collections/stream/stream-id.ts';
-import { addIntegers, type Integer } from '../../../redis/integer.ts';
+import { addIntegers, type Integer } from '../../../../lib/redis/integer.ts';
 
 /** Returns the position of a group after it has read `id`, the entry that follows its current position. */
 export function positionAt(

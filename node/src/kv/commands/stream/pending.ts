@@ -1,6 +1,6 @@
 /** Commands about pending entries, which a group has delivered and which have not been acknowledged yet. */
-import type { Integer } from '../../../redis/integer.ts';
-import { NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
+import type { Integer } from '../../../../lib/redis/integer.ts';
+import { NULL_ARRAY, type Reply } from '../../../../lib/redis/reply.ts';
 import type { StreamGroup } from '../../collections/stream/stream-group.ts';
 import { FIRST_ID, idText, type StreamId } from '../../collections/stream/stream-id.ts';
 import { Stream } from '../../collections/stream/stream.ts';

@@ -1,5 +1,5 @@
 /** The arguments that `XREAD` and `XREADGROUP` have in common. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { ArgumentReader, flag, refuse } from '../../declaration/argument-reader.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 

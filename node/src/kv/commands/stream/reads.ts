@@ -1,5 +1,5 @@
 /** Commands that read the entries of streams without a consumer group. */
-import { ErrorReply, KeyedReply, NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, KeyedReply, NULL_ARRAY, type Reply } from '../../../../lib/redis/reply.ts';
 import { idText, type StreamId } from '../../collections/stream/stream-id.ts';
 import { Stream } from '../../collections/stream/stream.ts';
 import { ArgumentReader, catchRefusal, refuse } from '../../declaration/argument-reader.ts';

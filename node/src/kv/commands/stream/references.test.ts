@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
-import * as fc from '../../../testing/fast-check.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
+import * as fc from '../../../../lib/testing/fast-check.ts';
 import { commandByName } from '../../execution/registry.ts';
 import { versionNeeded } from '../../execution/version-needed.ts';
 import { Caller } from '../../testing/caller.ts';

@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorReply, KeyedReply, type MapReply, NULL_ARRAY, OK, type Reply } from '../../../redis/reply.ts';
+import {
+  ErrorReply,
+  KeyedReply,
+  type MapReply,
+  NULL_ARRAY,
+  OK,
+  type Reply,
+} from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
 /** Adds entries from `from`-0 (inclusive) to `to`-0 (exclusive). */

@@ -1,6 +1,6 @@
 /** Commands that append entries to a stream and delete them. Entries are ordered by their IDs. */
-import type { Integer } from '../../../redis/integer.ts';
-import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
+import type { Integer } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, limitError, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import {
   FIRST_ID,
   generateId,

@@ -1,7 +1,7 @@
 /** The options by which `XADD` and `XTRIM` remove the oldest entries of a stream. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { addIntegers } from '../../../redis/integer.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
+import { addIntegers } from '../../../../lib/redis/integer.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { FIRST_ID, type StreamId } from '../../collections/stream/stream-id.ts';
 import type { Stream } from '../../collections/stream/stream.ts';
 import { ArgumentReader, catchRefusal, refuse } from '../../declaration/argument-reader.ts';

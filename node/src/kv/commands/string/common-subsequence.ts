@@ -1,5 +1,5 @@
 /** `LCS` finds the longest common subsequence of two strings. */
-import { ErrorReply, MapReply } from '../../../redis/reply.ts';
+import { ErrorReply, MapReply } from '../../../../lib/redis/reply.ts';
 import {
   ArgumentReader,
   flag,

@@ -1,5 +1,5 @@
 /** Commands that delete a key only if its value meets a condition, as the release of a lock does. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { keywordArgument } from '../../declaration/argument-reader.ts';
 import { type Command, wrongArity } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 import { queued } from '../../testing/commands.arbitrary.ts';
 import { encodeAsUser } from '../../wrappers/as-user-command.ts';

@@ -1,6 +1,6 @@
 /** Commands that treat a string as a number. An absent key counts as 0, and an existing key keeps its TTL. */
-import { addIntegers, type Integer, negateInteger } from '../../../redis/integer.ts';
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { addIntegers, type Integer, negateInteger } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { integerArgument } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';

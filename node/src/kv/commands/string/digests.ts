@@ -1,5 +1,5 @@
 /** The digest of a string lets a client compare a long value without sending it. */
-import { xxh3 } from '../../../redis/xxh3.ts';
+import { xxh3 } from '../../../../lib/redis/xxh3.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';

@@ -1,6 +1,6 @@
 /** Commands that read and write whole strings. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import {
   ArgumentReader,
   countArgument,

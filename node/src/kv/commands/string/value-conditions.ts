@@ -1,5 +1,5 @@
 /** Conditions on the current value of a string, which make `SET` and `DELEX` a compare-and-swap. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { orRefuse, refuse } from '../../declaration/argument-reader.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

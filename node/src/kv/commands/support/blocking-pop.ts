@@ -1,5 +1,5 @@
 /** What the blocking pops of lists and sorted sets have in common. */
-import { ErrorReply, NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, NULL_ARRAY, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Run } from '../../declaration/declaration.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { PopPlan } from '../../keyspace/wait-plan.ts';

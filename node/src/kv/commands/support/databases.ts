@@ -1,5 +1,5 @@
 /** Checks the index of a database as Redis does. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { integerArgument, refuse } from '../../declaration/argument-reader.ts';
 import { NO_SUCH_DATABASE } from '../../error-replies.ts';
 import type { DatabaseDirectory } from '../../keyspace/keyspace.ts';

@@ -1,6 +1,6 @@
 /** Converts TTL and expiry arguments into absolute expiry times, in Unix milliseconds. */
-import { addIntegers, type Integer, multiplyIntegers, parseInteger } from '../../../redis/integer.ts';
-import type { ErrorReply } from '../../../redis/reply.ts';
+import { addIntegers, type Integer, multiplyIntegers, parseInteger } from '../../../../lib/redis/integer.ts';
+import type { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { invalidExpireTime, NOT_AN_INTEGER } from '../../error-replies.ts';
 
 export interface DeadlineKind {

@@ -1,5 +1,5 @@
 /** A command that cannot run in steps is refused before it begins if its work exceeds the budget. */
-import type { ErrorReply } from '../../../redis/reply.ts';
+import type { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { COST, refuseCost } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 

@@ -1,5 +1,5 @@
 /** The arguments that the pop commands of lists, sets and sorted sets have in common. */
-import { ErrorReply } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { type ArgumentReader, countArgument } from '../../declaration/argument-reader.ts';
 
 const NOT_POSITIVE = new ErrorReply('ERR value is out of range, must be positive');

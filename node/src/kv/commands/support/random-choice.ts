@@ -2,8 +2,8 @@
  * Chooses random positions for `SRANDMEMBER`, `SPOP`, `HRANDFIELD` and `ZRANDMEMBER`. All randomness is
  * derived from the one number that the log supplies, so that all replicas make the same choice.
  */
-import type { Integer } from '../../../redis/integer.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
+import type { Integer } from '../../../../lib/redis/integer.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
 import type { Choosable } from '../../keyspace/data-rules.ts';
 import { COST, inBatches, LongWork, type ReadSteps } from '../../work/long-work.ts';

@@ -1,6 +1,6 @@
 /** The cursor and the options of `SCAN`, and what `HSCAN`, `SSCAN` and `ZSCAN` have in common. */
-import { Glob } from '../../../redis/glob.ts';
-import { ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
+import { Glob } from '../../../../lib/redis/glob.ts';
+import { ErrorReply, limitError, type Reply } from '../../../../lib/redis/reply.ts';
 import { type ArgumentReader, type Options, refuse } from '../../declaration/argument-reader.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

@@ -1,5 +1,5 @@
 /** Makes the replies of reads that return strings. Long ones are streamed, so they are never copied whole. */
-import type { Reply } from '../../../redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace, PinnedStrings, StringSource } from '../../keyspace/keyspace.ts';
 import { STEP_COST } from '../../limits.ts';

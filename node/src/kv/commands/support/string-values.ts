@@ -1,5 +1,5 @@
 /** Operations on string values that strings, bitmaps and HyperLogLogs share. */
-import { type Integer, parseInteger } from '../../../redis/integer.ts';
+import { type Integer, parseInteger } from '../../../../lib/redis/integer.ts';
 import { refuse } from '../../declaration/argument-reader.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

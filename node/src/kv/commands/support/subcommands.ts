@@ -1,5 +1,5 @@
 /** Dispatches the subcommands of commands such as `OBJECT` and `XGROUP`, with Redis's errors. */
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { type Context, wrongArity } from '../../declaration/command.ts';
 import type { Run } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';

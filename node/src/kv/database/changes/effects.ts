@@ -3,7 +3,7 @@
  * derived from these effects, which are not part of the state. They are collected until the outermost command
  * has been answered, so that those of a script or transaction that is rolled back can be dropped.
  */
-import type { Reply } from '../../../redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
 import type { ValueType } from '../../heap/value-type.ts';
 import type { ChannelMessage } from '../../keyspace/channel-message.ts';
 import type { EffectSink } from '../../keyspace/keyspace.ts';

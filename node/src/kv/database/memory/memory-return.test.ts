@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { THOROUGH_ONLY } from '../../../testing/thorough.ts';
+import { THOROUGH_ONLY } from '../../../../lib/testing/thorough.ts';
 
 test('an idle store returns the memory of deleted keys, although nobody calls the collector', () => {
   // Runs in a separate process, in which V8 does not start garbage collections on a timer.

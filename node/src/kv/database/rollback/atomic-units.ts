@@ -1,6 +1,6 @@
 /** Runs transactions and scripts so that they take effect either completely or not at all. */
 import assert from 'node:assert/strict';
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { OUT_OF_MEMORY, OVER_CEILING } from '../../error-replies.ts';
 import type { Ceiling } from '../../keyspace/data-rules.ts';
 import type { AtomicUnitLimits } from '../../keyspace/keyspace.ts';

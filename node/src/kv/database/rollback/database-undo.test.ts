@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
 const SMALL_HASHES = 50;

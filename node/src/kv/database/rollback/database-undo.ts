@@ -1,5 +1,5 @@
 /** The part of an undo journal that restores the records and pages of one database. */
-import { noteProgress } from '../../../liveness/progress-counter.ts';
+import { noteProgress } from '../../../../lib/progress-counter.ts';
 import { type Contents, valueOfContents } from '../../collections/collection-value.ts';
 import { WORD_BYTES, wordText } from '../../collections/pages/page-layout.ts';
 import { type KeyRecord, withValue } from '../../heap/key-record.ts';

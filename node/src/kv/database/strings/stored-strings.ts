@@ -3,7 +3,7 @@
  * value of its record. A long one is stored in pieces. The choice depends only on the log, because snapshots
  * and work counts show it.
  */
-import { limitError } from '../../../redis/reply.ts';
+import { limitError } from '../../../../lib/redis/reply.ts';
 import { OUT_OF_MEMORY, TOO_LONG_TO_READ_WHOLE } from '../../error-replies.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { AtomicUnitLimits, StringPatch, StringStorage } from '../../keyspace/keyspace.ts';

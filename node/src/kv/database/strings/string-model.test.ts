@@ -1,10 +1,10 @@
 /** Random changes of strings around the sizes at which their storage changes, compared with plain buffers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply } from '../../../redis/reply.ts';
-import { SnapshotWriter } from '../../../snapshot/format/snapshot.ts';
-import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
-import * as fc from '../../../testing/fast-check.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
+import { SnapshotWriter } from '../../../storage/snapshot/format/snapshot.ts';
+import { restored, snapshotOf } from '../../../storage/snapshot/format/testing/store-snapshots.ts';
+import * as fc from '../../../../lib/testing/fast-check.ts';
 import { Recorder } from '../../../watch/testing/recorder.ts';
 import { WatchedStore } from '../../../watch/testing/watched-store.ts';
 import type { Store } from '../../store.ts';

@@ -1,0 +1,145 @@
+/**
+ * Watches the real memory of the process, which can run ahead of the budget's accounts because of garbage and
+ * fragmentation. V8 does not know the limit of a container, and would let garbage fill it. As memory runs
+ * short, the guard collects garbage ever more often, then reports pressure:
+ *
+ *     collect ──► high: writers slow down ──► critical: growth is refused before it is proposed
+ */
+import type { MemoryBudget } from '../../../lib/memory/budget.ts';
+import { type ExternalMemory, GarbageAllowance } from './garbage-allowance.ts';
+import type { MemoryPressure } from './pressure.ts';
+import type { ProcessMemory } from './process-memory.ts';
+
+const MIB = 1024 * 1024;
+/** A cgroup is also charged for the code that runs, for socket buffers and for unwritten pages of files. */
+export const KERNEL_BYTES = 16 * MIB;
+/** The pressure is high while the free memory is less than this many times the memory of one command. */
+const HIGH_COMMANDS = 1.25;
+const CRITICAL_COMMANDS = 0.5;
+/** Garbage may take this share of the memory that was free after the last collection. */
+const GARBAGE_SHARE = 1 / 6;
+const GARBAGE_BYTES_MIN = 4 * MIB;
+/** While an incremental collection runs, garbage may grow to this multiple of its usual limit. */
+const INCREMENTAL_GROWTH = 2;
+/** Under pressure, memory that deletions have freed is collected after this time at the latest. */
+const PRESSURE_COLLECTION_MS = 500;
+/** Those collections take at most this share of the time, however large the heap is. */
+const PRESSURE_COLLECTION_SHARE = 1 / 10;
+/** V8 frees buffers on another thread, so the effect of a collection shows only after this time. */
+const SWEEPING_MS = 20;
+/** Measuring takes tens of microseconds. A replica allocates a few MiB in this time at most. */
+const MEASUREMENT_INTERVAL_MS = 2;
+/** Far from the limit, the interval is the time in which allocating at this rate makes a collection due. */
+const ALLOCATED_BYTES_PER_MS_MAX = 4 * MIB;
+const MEASUREMENT_INTERVAL_MS_MAX = 100;
+
+export type PressureLevel = 'normal' | 'high' | 'critical';
+
+export interface MemoryGuardOptions {
+  readonly memory: Pick<ProcessMemory, 'residentBytes' | 'collect' | 'beginCollection'> & ExternalMemory;
+  readonly nowMs: () => number;
+  readonly onChange: (level: PressureLevel, residentBytes: number) => void;
+}
+
+export class MemoryGuard implements MemoryPressure {
+  /** While data is loaded, growth is not garbage, so the allowance for garbage stays unused. */
+  isLoading = false;
+  readonly #options: MemoryGuardOptions;
+  readonly #garbage: GarbageAllowance;
+  #usableBytes = 0;
+  #highBytes = 0;
+  #criticalBytes = 0;
+  #level: PressureLevel = 'normal';
+  /** The lowest resident memory since the last collection. Anything above it may be garbage. */
+  #lowestBytes = Infinity;
+  /** The count of collections at which the incremental one will have ended. Infinity if none was begun. */
+  #awaitedCollections = Infinity;
+  #nextMeasurementMs = -Infinity;
+  #nextPressureCollectionMs = -Infinity;
+  /** The time from which critical memory cannot be blamed on garbage. Undefined while it is not critical. */
+  #criticalFromMs: number | undefined;
+
+  constructor(budget: MemoryBudget, options: MemoryGuardOptions) {
+    this.#options = options;
+    this.#garbage = new GarbageAllowance(budget.garbageBytes, options.memory);
+    this.resize(budget);
+  }
+
+  resize({ limitBytes, commandBytes }: MemoryBudget): void {
+    this.#usableBytes = limitBytes - KERNEL_BYTES;
+    this.#highBytes = this.#usableBytes - HIGH_COMMANDS * commandBytes;
+    this.#criticalBytes = this.#usableBytes - CRITICAL_COMMANDS * commandBytes;
+    this.#nextMeasurementMs = -Infinity;
+  }
+
+  get isHigh(): boolean {
+    return this.#level !== 'normal';
+  }
+
+  get isCritical(): boolean {
+    return this.#level === 'critical';
+  }
+
+  /** Measures the memory, unless it has just been measured. Call this between any two pieces of work. */
+  readonly review = (): void => {
+    const { nowMs, memory } = this.#options;
+    if (nowMs() < this.#nextMeasurementMs) return;
+    if (!this.isLoading) this.#garbage.review(nowMs());
+    let bytes = memory.residentBytes();
+    if (memory.collections >= this.#awaitedCollections) {
+      // What was allocated after the collection became due may still be garbage.
+      this.#noteCollected(Math.min(bytes, this.#lowestBytes + this.#garbageBytesMax()));
+    }
+    const becomesCritical = bytes > this.#criticalBytes && this.#criticalFromMs === undefined;
+    if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#collect();
+    else if (bytes - this.#lowestBytes > this.#garbageBytesMax()) this.#beginCollection();
+    this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
+    this.#nextMeasurementMs = nowMs() + this.#intervalMs(bytes);
+    if (bytes <= this.#criticalBytes) this.#criticalFromMs = undefined;
+    else this.#criticalFromMs ??= nowMs() + SWEEPING_MS;
+    const isCritical = nowMs() >= (this.#criticalFromMs ?? Infinity);
+    const level = isCritical ? 'critical' : bytes > this.#highBytes ? 'high' : 'normal';
+    if (level === this.#level) return;
+    this.#level = level;
+    this.#options.onChange(level, bytes);
+  };
+
+  #intervalMs(bytes: number): number {
+    if (this.#garbage.isInUse) return MEASUREMENT_INTERVAL_MS;
+    const safeMs = ((this.#highBytes - bytes) * GARBAGE_SHARE) / ALLOCATED_BYTES_PER_MS_MAX;
+    return Math.min(Math.max(safeMs, MEASUREMENT_INTERVAL_MS), MEASUREMENT_INTERVAL_MS_MAX);
+  }
+
+  #isCollectionDue(bytes: number): boolean {
+    if (bytes > this.#highBytes && this.#options.nowMs() >= this.#nextPressureCollectionMs) return true;
+    const canWait = !this.isLoading && bytes <= this.#highBytes;
+    return bytes - this.#lowestBytes > this.#garbageBytesMax() * (canWait ? INCREMENTAL_GROWTH : 1);
+  }
+
+  #garbageBytesMax(): number {
+    return Math.max(GARBAGE_BYTES_MIN, (this.#usableBytes - this.#lowestBytes) * GARBAGE_SHARE);
+  }
+
+  #beginCollection(): void {
+    if (this.#awaitedCollections !== Infinity) return;
+    const { memory } = this.#options;
+    this.#awaitedCollections = memory.collections + 1;
+    memory.beginCollection();
+  }
+
+  /** Returns the resident memory afterwards. */
+  #collect(): number {
+    const { nowMs, memory } = this.#options;
+    const startMs = nowMs();
+    memory.collect();
+    const pauseMs = Math.max(PRESSURE_COLLECTION_MS, (nowMs() - startMs) / PRESSURE_COLLECTION_SHARE);
+    this.#nextPressureCollectionMs = nowMs() + pauseMs;
+    this.#noteCollected(memory.residentBytes());
+    return this.#lowestBytes;
+  }
+
+  #noteCollected(bytes: number): void {
+    this.#lowestBytes = bytes;
+    this.#awaitedCollections = Infinity;
+  }
+}

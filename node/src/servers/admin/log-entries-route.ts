@@ -1,0 +1,116 @@
+/**
+ * `GET /v1/log/entries?from=` returns chosen entries as log records, for archivers and standbys. The
+ * latter use the headers in `lib/admin-api/log-headers.ts`.
+ *
+ * If a quorum confirms it, two headers state that every write acknowledged before `PaxosKV-Time` is in a slot
+ * up to `PaxosKV-Slot`. This lets an archiver distinguish an idle cluster from a replica that is cut off.
+ * Without `from`, the response has only these headers.
+ */
+import type { Express, Response } from 'express';
+import {
+  DIGEST_HEADER,
+  RETAIN_HEADER,
+  WAIT_HEADER,
+  WAIT_MS_MAX,
+  WAITED_HEADER,
+} from '../../../lib/admin-api/log-headers.ts';
+import { catchUp } from '../replica-as-user.ts';
+import { entryRecord } from '../../codec/wal-record.ts';
+import { integerParameter, parseQuery, splitTarget } from '../http/transport/query.ts';
+import { onlyMethods } from '../http/transport/routes.ts';
+import type { Command } from '../../kv/declaration/command.ts';
+import { commandByName } from '../../kv/execution/registry.ts';
+import type { DigestHistory } from '../../kv/state/digest-history.ts';
+import type { Slot } from '../../paxos/ballot.ts';
+import {
+  Failure,
+  type ReplicaApi,
+  type ReplicaStatus,
+  type ReplicationApi,
+} from '../../replica/replica-api.ts';
+import type { LogRetention } from '../../storage/snapshot/log-retention.ts';
+import type { LogFeed } from './log-feed.ts';
+import { type ReadableLog, readEntries, SLOT_MAX } from './log-route.ts';
+import { integerHeader, standbyOf } from './standby-headers.ts';
+
+const TIME = commandByName('TIME') as Command;
+/** Several times what a busy cluster writes while one request is answered. */
+const READ_BYTES_MAX = 4 * 1024 * 1024;
+
+export interface LogEntriesParts {
+  readonly log: ReadableLog;
+  readonly feed: Pick<LogFeed, 'wait' | 'read'>;
+  readonly digests: DigestHistory;
+  readonly retention: Pick<LogRetention, 'hold'>;
+  readonly replication: Pick<ReplicationApi, 'noteReader'>;
+}
+
+export function addLogEntriesRoute(routes: Express, parts: LogEntriesParts, replica: ReplicaApi): void {
+  routes
+    .route('/v1/log/entries')
+    .get((request, response) => {
+      const parameters = parseQuery(splitTarget(request.url).query, ['from']);
+      const from = integerParameter(parameters, 'from', 1, SLOT_MAX, SLOT_MAX);
+      const waitMs = integerHeader(request, WAIT_HEADER, WAIT_MS_MAX) ?? 0;
+      const retainedFrom = integerHeader(request, RETAIN_HEADER, SLOT_MAX);
+      if (retainedFrom !== undefined) {
+        const standby = standbyOf(request);
+        parts.retention.hold(standby, retainedFrom);
+        // A seed never waits for entries, and its standby may never come to exist.
+        if (standby !== undefined && WAIT_HEADER in request.headers)
+          parts.replication.noteReader(standby, retainedFrom);
+      }
+      const arrivedAtMs = performance.now();
+      const answer = (): void => {
+        response.setHeader(WAITED_HEADER, Math.floor(performance.now() - arrivedAtMs));
+        confirmTime(replica, (timeMs) => {
+          const status = replica.status();
+          response.set({ 'Cache-Control': 'no-store', 'PaxosKV-Cluster': status.cluster ?? '' });
+          if (timeMs !== undefined) response.set({ 'PaxosKV-Slot': status.applied, 'PaxosKV-Time': timeMs });
+          sendEntries(parts, from, status, response);
+        });
+      };
+      if (waitMs > 0 && parameters.has('from')) parts.feed.wait(from, waitMs, answer);
+      else answer();
+    })
+    .all(onlyMethods('GET', 'HEAD'));
+}
+
+/** Reports a time before which every acknowledged write is applied here, or undefined without a quorum. */
+function confirmTime(replica: ReplicaApi, done: (timeMs: number | undefined) => void): void {
+  const timeMs = logTimeMs(replica);
+  if (timeMs === undefined) done(undefined);
+  else catchUp(replica, 'read', (failure) => done(failure === undefined ? timeMs : undefined));
+}
+
+function sendEntries(
+  { log, feed, digests }: LogEntriesParts,
+  from: Slot,
+  { applied, digest }: ReplicaStatus,
+  response: Response,
+): void {
+  const send = (records: Buffer, last: Slot): void => {
+    // The history lacks the slot of a snapshot that the replica has loaded.
+    const value = digests.at(last) ?? (last === digest.slot ? digest.value : undefined);
+    if (value !== undefined) response.setHeader(DIGEST_HEADER, value);
+    response.setHeader('Content-Type', 'application/octet-stream').end(records);
+  };
+  const recent = feed.read(from);
+  if (recent !== undefined) return send(recent, Math.max(from - 1, applied));
+  const readDisk = (): void => {
+    // The replica may have shut down meanwhile, and closed its log.
+    if (response.req.socket.destroyed) return;
+    readEntries(log, { from, through: applied, bytesMax: READ_BYTES_MAX }, response, (entries) =>
+      send(Buffer.concat(entries.map(entryRecord)), from - 1 + entries.length),
+    );
+  };
+  // Until the log is durable, the disk may hold a value of an older ballot for an applied slot.
+  log.whenDurable(() => void setImmediate(readDisk));
+}
+
+function logTimeMs(replica: ReplicaApi): number | undefined {
+  const outcome = replica.readStale(TIME.code, []);
+  if (outcome instanceof Failure) return undefined;
+  const [seconds, microseconds] = outcome as readonly string[];
+  return Number(seconds) * 1_000 + Number(microseconds) / 1_000;
+}

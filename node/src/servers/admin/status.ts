@@ -1,0 +1,81 @@
+/** Converts a replica's status to JSON, with ids and ballots in their usual text form. */
+import type { Capacity } from '../../../lib/admin-api/capacity.ts';
+import { ballotText, replicaText } from '../../paxos/ballot.ts';
+import type { PeerStatus, ReplicaStatus } from '../../replica/replica-api.ts';
+
+export interface ProbeAnswer {
+  /** The HTTP status code. */
+  readonly code: number;
+  readonly body: Record<string, unknown>;
+}
+
+/** The id lets clients check the replica before they send a secret. */
+export function livenessAnswer({ id }: ReplicaStatus): ProbeAnswer {
+  return { code: 200, body: { live: true, id: replicaText(id) } };
+}
+
+export function readinessAnswer({ ready, unreadyReasons }: ReplicaStatus): ProbeAnswer {
+  return { code: ready ? 200 : 503, body: { ready, reasons: unreadyReasons } };
+}
+
+/** What the status needs from the process around the replica. */
+export interface ProcessFacts {
+  /** The release of this program. */
+  readonly release: string;
+  readonly capacityOf: (status: ReplicaStatus) => Capacity;
+}
+
+/** A field that does not apply is null. Only `writesRefused` is omitted instead. */
+export function statusRecord(
+  status: ReplicaStatus,
+  { release, capacityOf }: ProcessFacts,
+): Record<string, unknown> {
+  return {
+    release,
+    version: status.version ?? null,
+    id: replicaText(status.id),
+    cluster: status.cluster ?? null,
+    role: status.role,
+    leader: status.leader === undefined ? null : replicaText(status.leader),
+    ballot: ballotText(status.ballot),
+    promised: ballotText(status.promised),
+    chosen: status.chosen,
+    applied: status.applied,
+    durable: status.durable,
+    revision: status.revision,
+    keys: status.keys,
+    databases: status.databases.map(({ index, keys, bytes }) => ({ db: index, keys, bytes })),
+    dataBytes: status.data.bytes,
+    dataQuotaBytes: status.data.quotaBytes,
+    ...capacityOf(status),
+    managedSettings:
+      status.data.managedSettings === undefined
+        ? null
+        : Array.from(status.data.managedSettings, ([name, value]) => ({ name, value })),
+    gateways: status.gateways,
+    digest: status.digest,
+    quarantined: status.quarantined === true,
+    contents:
+      status.contents === undefined ? null : { slot: status.contents.slot, value: status.contents.digest },
+    halt: status.halt ?? null,
+    replication: status.replication ?? null,
+    ready: status.ready,
+    unreadyReasons: status.unreadyReasons,
+    uptimeMs: status.uptimeMs,
+    members: status.members.map(memberRecord),
+    removed: status.removed.map(replicaText),
+    changeUnderWay: status.changeUnderWay ?? null,
+  };
+}
+
+function memberRecord(member: PeerStatus): Record<string, unknown> {
+  return {
+    id: replicaText(member.id),
+    voter: member.voter,
+    addresses: member.addresses,
+    connected: member.connected,
+    lagSlots: member.lagSlots ?? null,
+    caughtUp: member.caughtUp ?? null,
+    roundTripMs: member.roundTripMs ?? null,
+  };
+}

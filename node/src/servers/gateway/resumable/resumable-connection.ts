@@ -1,0 +1,459 @@
+/**
+ * Makes a connection through a gateway resumable. A request is identified by its *position*, the offset of
+ * its end in the input. After a move, the gateway sends all unanswered input again, so one rule must hold
+ * (ReplayIsFaithful): a request enters the log only when each earlier one is in the session, is confirmed by
+ * the gateway, or is harmless to repeat. See docs/internals/gateway.md.
+ */
+import assert from 'node:assert/strict';
+import type { Ownership } from '../../../../lib/sharding/ownership.ts';
+import type { Opening, Reentry } from '../../../../lib/gateway-protocol/frames.ts';
+import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
+import { SUBSCRIBE_COMMANDS } from '../../../kv/acl/other-commands.ts';
+import { SESSION_PATTERN } from '../../../kv/wrappers/session-command.ts';
+import { OK } from '../../../../lib/redis/reply.ts';
+import { Failure, type Outcome, type ReplySink } from '../../../replica/replica-api.ts';
+import { type Caller, fullName } from '../../resp/commands/connection-command.ts';
+import {
+  type EncodingListener,
+  isLogged,
+  type PendingReply,
+  type Route,
+} from '../../resp/connection/reply-queue.ts';
+import type { CommandEntry } from '../../resp/dispatch/command-entry.ts';
+import type { ConnectionParts } from '../../resp/dispatch/connection-parts.ts';
+import { selectAtOnce } from '../../resp/dispatch/select-command.ts';
+import { drawSessionId } from '../../resp/dispatch/session-commands.ts';
+import type { GatewayStream } from '../link/gateway-stream.ts';
+import { type CheckpointSource, CheckpointWriter, type StateChange } from './checkpoint-writer.ts';
+import {
+  captureState,
+  decodeState,
+  isSameState,
+  restoreModes,
+  restoreState,
+  type SavedState,
+} from './connection-state.ts';
+import { HARMLESS_COMMANDS, UNREPEATABLE_COMMANDS } from './repetition.ts';
+import { SessionHolder, type StreamSetup } from './session-holder.ts';
+import { type Prepared, ShardGuard } from './sharding/shard-guard.ts';
+
+/** What became of a request. One that is `skipped` has no reply, like an empty line or `CLIENT REPLY OFF`. */
+export type Handling = 'executed' | 'queued' | 'refused' | 'skipped';
+
+/** Positions have 48 bits, and a stream must not be able to start just below their limit. */
+const FIRST_POSITION_MAX = 2 ** 47;
+
+const MISMATCH = 'the repeated requests do not match those that were executed before the connection moved';
+const LOST_PUSHES = 'it has lost a replica whose pushes no other replica can repeat';
+const LATE_SUBSCRIPTION =
+  'a subscription began just before the connection moved, and may have missed messages';
+
+export class ResumableConnection implements CheckpointSource, EncodingListener {
+  readonly holder: SessionHolder;
+  readonly #stream: GatewayStream;
+  readonly #caller: Caller;
+  readonly #parts: ConnectionParts;
+  readonly #writer: CheckpointWriter;
+  #shardGuard: ShardGuard | undefined;
+  /** Where the stream began, or where it last continued after requests to other shards. */
+  #start: Pick<Opening, 'answered' | 'blockedMs'>;
+  /** The part of the connection's input that the parser has not seen. */
+  #skippedBytes: number;
+  /** The position of the current request, and that of the one before it. */
+  #position: number;
+  #previous: number;
+  /** The position of the last request that has an entry in the reply queue. */
+  #opened: number;
+  /** Nothing enters the log until the gateway has confirmed this position. */
+  #barrier = 0;
+  /** The last state that was captured. */
+  #latest: StateChange;
+  /** Whether the current request may change the state, and whether that change has yet to be captured. */
+  #mayChangeState = false;
+  #hasUncapturedState = false;
+  /** The last position that an earlier stream executed, and the index of the next kept reply. */
+  #executed = 0;
+  #nextKept = 0;
+  /** The position of the last request that must not be repeated. */
+  #unrepeatable = 0;
+  /** The position of the request before the last one that blocked. */
+  #blockedAfter = -1;
+
+  constructor(setup: StreamSetup, caller: Caller, parts: ConnectionParts) {
+    const { stream } = setup;
+    const { replayFrom, answered, blockedMs } = stream.opening;
+    this.#start = { answered, blockedMs };
+    this.#skippedBytes = replayFrom;
+    this.#stream = stream;
+    this.#caller = caller;
+    this.#parts = parts;
+    this.holder = new SessionHolder(setup, caller);
+    this.#position = this.#previous = this.#opened = replayFrom;
+    this.#latest = {
+      position: answered,
+      state: captureState(caller.client, parts.transaction),
+      transactionStart: replayFrom < answered ? replayFrom : undefined,
+    };
+    this.#writer = new CheckpointWriter(stream, this, this.#latest);
+    caller.client.isBehindGateway = true;
+    if ((this.#ownership()?.shard ?? 0) !== 0)
+      caller.client.forwardInvalidation = (keys) => stream.invalidate(keys);
+    parts.replies.encodingListener = this;
+    parts.wait.begin('resumption');
+  }
+
+  // --- Called by the connection -----------------------------------------------------------------
+
+  start(): void {
+    const { attempt, answered, state } = this.#stream.opening;
+    this.#stream.onConfirmed((number) => this.#confirmed(number));
+    this.#stream.onEntered((reentry) => this.#enter(reentry));
+    this.#stream.onInvalidated((keys) => this.#caller.client.tracking?.invalidate(keys));
+    if (answered > FIRST_POSITION_MAX)
+      return this.holder.end(`its position is ${answered}, but the limit is ${FIRST_POSITION_MAX}`);
+    if (attempt === 1) return this.#accept();
+    if (state === '') return this.#resumeAsNew();
+    const saved = decodeState(state);
+    if (typeof saved === 'string') return this.holder.end(saved);
+    if (saved.isAnchored === true) return this.holder.end(LOST_PUSHES);
+    // A client that has not authenticated has no state of its own.
+    if (saved.user === null) return this.#resumeAsNew();
+    this.holder.resume(saved, () => this.#restore(saved));
+  }
+
+  get hasMoved(): boolean {
+    return this.#stream.opening.attempt > 1;
+  }
+
+  /** True while requests that an earlier stream may have executed have not been dispatched again. */
+  get isReplaying(): boolean {
+    return this.#parts.wait.reason === 'resumption' || this.#opened < this.#executed;
+  }
+
+  encoded(bytes: number, completeBytes: number, position: number, bookmark: Bookmark | undefined): void {
+    if (this.#hasUncapturedState && position === this.#position) this.#capture();
+    this.#writer.encoded(bytes, completeBytes, position, bookmark);
+  }
+
+  write(data: string | Buffer): void {
+    this.#writer.write(data);
+  }
+
+  /** Called after the connection has sent its replies. */
+  flush(): void {
+    if (this.#parts.wait.reason === 'resumption') return;
+    const needsSession =
+      this.#parts.wait.reason === 'checkpoint' && this.#latest.state.user !== this.holder.user;
+    if (needsSession) this.#acquireSession();
+    this.#writer.flush();
+  }
+
+  /** Makes every later failure close the connection. */
+  forbidResumption(): void {
+    this.#writer.anchor();
+  }
+
+  // --- Called by the dispatcher -----------------------------------------------------------------
+
+  /** Whether the parser has consumed input after the last request without beginning another one. */
+  get hasEmptyInput(): boolean {
+    const { isBetweenRequests, offset } = this.#parts.parser;
+    return isBetweenRequests && this.#skippedBytes + offset > Math.max(this.#position, this.#start.answered);
+  }
+
+  /** Called before the parser's request has any effect, and again each time it has waited. */
+  beginRequest(): void {
+    const position = this.#skippedBytes + this.#parts.parser.offset;
+    if (position === this.#position) return;
+    if (this.#hasUncapturedState) this.#capture();
+    this.#previous = this.#position;
+    this.#position = position;
+  }
+
+  /** Whether an earlier stream has executed the current request, so that the session has its reply. */
+  get isKept(): boolean {
+    return (
+      this.#position <= this.#executed &&
+      this.holder.session?.keptPositions[this.#nextKept] === this.#position
+    );
+  }
+
+  /** Whether the current request may proceed. If not, the connection is resumed later. */
+  admits(entry: CommandEntry, args: readonly string[], mayUseLog: boolean): boolean {
+    const { replyMode, tracking } = this.#caller.client;
+    const isData = entry.kind === 'data';
+    this.#mayChangeState = !isData || replyMode === 'skipNext' || tracking?.isException === true;
+    const hasSession = this.#latest.state.user === this.holder.user;
+    if (hasSession && this.#position <= this.#executed) return true;
+    const mustAnnounce = !isData && this.#announce(fullName(entry, args));
+    // Otherwise the first EXEC would wait for its session, and lose races that later ones win.
+    const opensSession =
+      entry.transaction === 'multi' && !hasSession && this.#position > this.#start.answered;
+    if (!mayUseLog && !mustAnnounce && !opensSession) return true;
+    if (this.holder.refusal !== undefined && this.#writer.isAnnounced) return true;
+    if (hasSession && this.#writer.isAnnounced && this.#writer.confirmedPosition >= this.#barrier)
+      return true;
+    this.#parts.wait.begin('checkpoint');
+    return false;
+  }
+
+  /** Called last before the current request runs. What has already run here must get its reply here. */
+  prepare(entry: CommandEntry, args: readonly string[]): Prepared {
+    const ownership = this.#ownership();
+    if (ownership === null || Math.max(this.#position - 1, this.#start.answered) < this.#executed)
+      return args;
+    return this.#guard().prepare(fullName(entry, args), args, this.#previous, ownership);
+  }
+
+  /** See `ShardGuard.review`. */
+  review(reply: PendingReply, outcome: Outcome): Outcome | undefined {
+    const ownership = this.#ownership();
+    return ownership === null ? outcome : this.#guard().review(reply, outcome, ownership);
+  }
+
+  /** Called when the current request gets its entry in the reply queue. */
+  opened(reply: PendingReply, handling: Handling): void {
+    const position = (reply.position = this.#opened = this.#position);
+    reply.previousPosition = this.#previous;
+    if (position <= this.#start.answered) return this.#rebuildTransaction(reply);
+    if (this.#mayChangeState) reply.bookmark = this.#caller.client.resumableSubscriber?.bookmark;
+    this.#hasUncapturedState = this.#mayChangeState || handling === 'refused';
+    if (isLogged(reply.route)) {
+      if (this.isKept) this.#nextKept += 1;
+      return;
+    }
+    if (handling === 'executed' && reply.bookmark !== undefined && SUBSCRIBE_COMMANDS.has(reply.name))
+      this.#subscribed(reply.args);
+    const isHarmless =
+      handling === 'executed'
+        ? reply.route === 'server' && HARMLESS_COMMANDS.has(reply.command)
+        : handling !== 'refused';
+    if (!isHarmless) this.#barrier = position;
+    if (position <= this.#executed && (!isHarmless || this.isKept)) this.holder.end(MISMATCH);
+  }
+
+  /** Called before a reply is queued. A transaction changes subscriptions only now. */
+  settling(reply: PendingReply): void {
+    const visited = reply.previousPosition === this.#stream.visitAfter ? this.#ownership() : null;
+    if (visited !== null)
+      this.#guard().endVisit(visited, this.holder.session?.lastHashSlotAt(reply.position));
+    const { resumableSubscriber } = this.#caller.client;
+    if (resumableSubscriber === undefined || (reply.name !== 'exec' && reply.name !== 'pxkv.once')) return;
+    const { bookmark } = resumableSubscriber;
+    const hasChanged = !bookmark.isResumable || bookmark.saved?.topics !== reply.bookmark?.saved?.topics;
+    if (hasChanged && reply.position <= this.#executed) return this.holder.end(LATE_SUBSCRIPTION);
+    reply.bookmark = bookmark;
+    this.#parts.replies.keepAheadOfPushes(reply);
+  }
+
+  /** Sends the current request through the session. See `ReplicaApi.write`. */
+  submit(code: number, args: readonly string[], sink: ReplySink, token: number): void {
+    const { session, refusal } = this.holder;
+    if (refusal !== undefined) return sink.settle(token, refusal);
+    if (this.holder.isOver) return sink.settle(token, new Failure('notDone', 'the connection is closed'));
+    assert(session !== undefined, 'ReplayIsFaithful: a request enters the log only in a session');
+    session.write(this.#position, code, args, sink, token);
+  }
+
+  /** Called when the replica's outcome of a request has been queued. */
+  answered(route: Route, position: number): void {
+    if (!isLogged(route)) return;
+    if (position <= this.#executed) this.#repeatedReply();
+    else if (this.holder.session?.isKept(position) !== true)
+      this.#barrier = Math.max(this.#barrier, position);
+  }
+
+  /** Called when the current request blocks. */
+  blocked(): void {
+    this.#blockedAfter = this.#previous;
+    this.#writer.refresh();
+    this.#parts.connection.replied();
+  }
+
+  /** How long the current request was blocked on earlier streams. */
+  get blockedMs(): number {
+    const { answered, blockedMs } = this.#start;
+    return this.#previous === answered ? blockedMs : 0;
+  }
+
+  /** Saves the ids after which the current `XREAD` waits. `resolved` ends with them. */
+  noteResolved(args: readonly string[], resolved: readonly string[]): void {
+    const first = args.indexOf('$');
+    if (first < 0 || this.#writer.choiceAt(this.#position) !== undefined) return;
+    this.#writer.addChoices([[this.#position, resolved.slice(first - args.length)]]);
+    this.#parts.connection.replied();
+  }
+
+  /** Replaces the last `count` arguments of a repeated `XREAD` with the ids that were saved for it. */
+  withResolvedIds(args: readonly string[], count: number): readonly string[] {
+    const ids = this.#writer.choiceAt(this.#position)?.slice(-count) ?? [];
+    return [...args.slice(0, args.length - ids.length), ...ids];
+  }
+
+  /** The id that the current `PXKV.SESSION OPEN` returns, however often it is repeated. */
+  get drawnSessionId(): string | undefined {
+    return this.#writer.choiceAt(this.#position)?.find((id) => SESSION_PATTERN.test(id));
+  }
+
+  // --- Called by the checkpoint writer ----------------------------------------------------------
+
+  get isSharded(): boolean {
+    return this.#ownership() !== null;
+  }
+
+  sessionIdOf(user: string | null): number | null {
+    return this.holder.sessionIdOf(user);
+  }
+
+  isBlockedAfter(answered: number): boolean {
+    return answered === this.#blockedAfter;
+  }
+
+  /** The input after the last request of a connection that is ending, as after `QUIT`, must never run. */
+  isResumableAt(answered: number, replayFrom: number): boolean {
+    return replayFrom >= this.#unrepeatable && !(this.#parts.connection.isEnding && answered >= this.#opened);
+  }
+
+  #ownership(): Ownership | null {
+    return this.#parts.server.sharding?.replication.ownership ?? null;
+  }
+
+  #guard(): ShardGuard {
+    return (this.#shardGuard ??= new ShardGuard(this.#stream, this.#parts, this.#writer));
+  }
+
+  /**
+   * The login, tracking and subscriptions stay as they are, because a gateway changes them in a new stream.
+   */
+  #enter({ replayFrom, answered, blockedMs, keepsWatches, state: text }: Reentry): void {
+    const { parser, replies, transaction } = this.#parts;
+    const isIdle = replies.length === 0 && parser.isBetweenRequests && this.#opened === this.#position;
+    if (!isIdle || answered < Math.max(this.#position, this.#executed) || answered > FIRST_POSITION_MAX)
+      return this.holder.end(`its gateway continued it at position ${answered}, which is out of turn`);
+    let { state } = this.#latest;
+    if (text !== '' && state.user !== null) {
+      const saved = decodeState(text);
+      if (typeof saved === 'string') return this.holder.end(saved);
+      const problem = restoreModes(this.#caller, saved);
+      if (problem !== undefined) return this.holder.end(problem);
+      state = { ...saved, user: state.user, password: state.password, tracking: state.tracking };
+      this.#writer.replaceChoices(saved.choices);
+    }
+    if (!keepsWatches || transaction.open) {
+      transaction.reset();
+      transaction.hasLostWatches = state.isWatching;
+    }
+    this.#start = { answered, blockedMs };
+    this.#skippedBytes = replayFrom - parser.offset;
+    this.#position = this.#previous = this.#opened = replayFrom;
+    this.#latest = {
+      position: answered,
+      state,
+      transactionStart: replayFrom < answered ? replayFrom : undefined,
+    };
+    this.#writer.skipTo(this.#latest);
+    this.holder.session?.confirm(answered);
+  }
+
+  /** Only a replica that has caught up knows whether a new connection needs a password. */
+  #resumeAsNew(): void {
+    this.holder.catchUp(() => {
+      this.#caller.reset();
+      const state = captureState(this.#caller.client, this.#parts.transaction);
+      const initial: SavedState = { ...state, sessionId: null, choices: [], subscriptions: null };
+      this.holder.resume(initial, () => this.#restore(initial));
+    });
+  }
+
+  #restore(saved: SavedState): void {
+    this.#executed = this.holder.session?.executed ?? this.#start.answered;
+    this.#latest = { ...this.#latest, state: saved };
+    this.#writer.addChange(this.#latest);
+    this.#writer.addChoices(saved.choices);
+    this.#writer.passBookmark({ number: 0, isResumable: true, saved: saved.subscriptions ?? undefined });
+    if (this.#stream.opening.blockedMs > 0) this.#blockedAfter = this.#stream.opening.answered;
+    const problem = restoreState(this.#caller, this.#parts.transaction, saved);
+    if (problem === undefined) this.#accept();
+    else this.holder.end(problem);
+  }
+
+  #repeatedReply(): void {
+    const { database, tracking } = this.#caller.client;
+    // The reply may hold values that were changed before this replica began to track them.
+    tracking?.invalidate(null);
+    // Nothing proves that the reply belongs to this request, so it does not show that a SELECT was valid.
+    if (selectAtOnce(this.#caller, String(database)) !== OK) this.holder.end(MISMATCH);
+  }
+
+  /**
+   * Some clients rely on a subscription before it is confirmed, so the gateway learns at once where it began.
+   */
+  #subscribed(names: readonly string[]): void {
+    const { client, server } = this.#caller;
+    const earlier = this.#writer.choiceAt(this.#position);
+    if (earlier === undefined) {
+      const { slot, count } = server.replica.broker.logged.position();
+      return this.#writer.addChoices([[this.#position, [String(slot), String(count)]]]);
+    }
+    const from = { slot: Number(earlier[0]), count: Number(earlier[1]) };
+    if (client.resumableSubscriber?.mayHaveMissed(from, names) !== false) this.holder.end(LATE_SUBSCRIPTION);
+  }
+
+  #accept(): void {
+    this.#stream.attached();
+    this.#parts.wait.resume('resumption');
+  }
+
+  /** The application already has the replies to the open transaction's commands. */
+  #rebuildTransaction(reply: PendingReply): void {
+    const { transaction } = this.#parts;
+    reply.silent = true;
+    if (!transaction.open) this.holder.end(MISMATCH);
+    else if (this.#latest.state.isTransactionFailed) transaction.spoil();
+  }
+
+  /** Announces what the gateway must know before this command runs. Returns false if there is nothing. */
+  #announce(command: string): boolean {
+    if (command === 'pxkv.session|open' && this.#writer.choiceAt(this.#position) === undefined) {
+      this.#writer.addChoices([[this.#position, [drawSessionId()]]]);
+      this.#writer.announce();
+    }
+    // The id of a client survives a move only in its session.
+    if (!UNREPEATABLE_COMMANDS.has(command)) return command === 'client|id';
+    if (this.#unrepeatable < this.#position) {
+      this.#unrepeatable = this.#position;
+      this.#writer.announce();
+    }
+    return true;
+  }
+
+  /** Runs as late as possible, because the commands in a transaction change the state when it is answered. */
+  #capture(): void {
+    const { transaction } = this.#parts;
+    const captured = captureState(this.#caller.client, transaction);
+    const state = isSameState(captured, this.#latest.state) ? this.#latest.state : captured;
+    if (state.user !== this.#latest.state.user) this.#barrier = this.#position;
+    const transactionStart = transaction.open ? (this.#latest.transactionStart ?? this.#previous) : undefined;
+    this.#latest = { position: this.#position, state, transactionStart };
+    this.#hasUncapturedState = false;
+    this.#writer.addChange(this.#latest);
+  }
+
+  /** The session of an earlier user is replaced only when no resumption can ask for it any more. */
+  #acquireSession(): void {
+    const { user } = this.#latest.state;
+    const { confirmedPosition } = this.#writer;
+    if (user === null || ((this.holder.owner ?? user) !== user && confirmedPosition < this.#barrier)) return;
+    this.holder.acquire(user, confirmedPosition, () => {
+      this.#writer.announce();
+      this.#parts.connection.replied();
+    });
+  }
+
+  #confirmed(number: number): void {
+    this.#writer.noteConfirmed(number);
+    this.holder.session?.confirm(this.#writer.confirmedPosition);
+    this.#shardGuard?.redirectIfDue();
+    this.#parts.wait.resume('checkpoint');
+  }
+}

@@ -1,0 +1,127 @@
+/** COMMAND: describes the command table to clients, which find keys and complete names with it. */
+import { Glob } from '../../../../lib/redis/glob.ts';
+import { PATTERN_BYTES_MAX } from '../../../kv/limits.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
+import { categoriesOf, keysOfCommand, keySpecsOf } from '../../../kv/acl/catalog.ts';
+import { type KeyUse } from '../../../kv/declaration/command-keys.ts';
+import type { ClientReply } from '../wire/client-reply.ts';
+import type { CommandEntry } from '../dispatch/command-entry.ts';
+import { docsReply, infoReply, statuses } from '../manual/command-replies.ts';
+import { manualOf, type ManualPage } from '../manual/manual.ts';
+import type { ConnectionCommand, Subcommand } from './connection-command.ts';
+import { containerCommand, subcommand } from './connection-command.ts';
+import { type Arguments } from '../../../kv/declaration/syntax.ts';
+import { ArgumentReader } from '../../../kv/declaration/argument-reader.ts';
+import { fitsArity } from '../../../kv/declaration/command.ts';
+
+/** Commands and subcommands by name. */
+type Pages = ReadonlyMap<string, ManualPage>;
+
+/** The number of names is limited because each adds up to a few kilobytes to the reply. */
+const NAMES_MAX = 1024;
+
+/** `table` is a function because COMMAND itself is in the table. */
+export function commandCommand(table: () => ReadonlyMap<string, CommandEntry>): ConnectionCommand {
+  let known: Pages | undefined;
+  const pages = (): Pages =>
+    (known ??= new Map(
+      manualOf(table())
+        .flatMap((page) => [page, ...page.subcommands])
+        .map((page) => [page.name, page]),
+    ));
+  const container = containerCommand({
+    syntax: 'COMMAND [subcommand [arg ...]]',
+    summary: 'Describe all commands',
+    group: 'server',
+    since: 2,
+    flags: ['loading', 'stale'],
+    subcommands: subcommandsOf(pages),
+  });
+  return {
+    ...container,
+    refuse: (args) => (args.length === 0 ? undefined : container.refuse(args)),
+    run: (caller, args) => container.run(caller, args.length === 0 ? ['INFO'] : args),
+  };
+}
+
+function subcommandsOf(pages: () => Pages): Subcommand[] {
+  return [
+    subcommand({
+      syntax: 'COUNT',
+      summary: 'Return the total number of commands in this server',
+      run: (_caller, args) => describe(pages(), args, (all) => all.length),
+    }),
+    subcommand({
+      syntax: 'INFO [command-name ...]',
+      summary: 'Return details about the named commands, or about all',
+      run: ({ server }, args) =>
+        describe(pages(), args, (named) =>
+          named.map((page) =>
+            page === undefined ? null : infoReply(page, server.sharding?.isSharded === true),
+          ),
+        ),
+    }),
+    subcommand({
+      syntax: 'DOCS [command-name ...]',
+      summary: 'Return documentation about the named commands, or about all',
+      run: (_caller, args) =>
+        describe(pages(), args, (named) => docsReply(named.filter((page) => page !== undefined))),
+    }),
+    subcommand({
+      syntax: 'LIST [FILTERBY (MODULE name|ACLCAT category|PATTERN pattern)]',
+      summary: 'Return the names of all commands, or of those that match',
+      run: (_caller, args) => listNames([...pages().keys()], args),
+    }),
+    subcommand({
+      syntax: 'GETKEYS command [arg ...]',
+      summary: 'Return the keys of a command',
+      run: (_caller, args) => listKeys(pages(), args, ({ key }) => key),
+    }),
+    subcommand({
+      syntax: 'GETKEYSANDFLAGS command [arg ...]',
+      summary: 'Return the keys of a command and their access flags',
+      since: 3,
+      run: (_caller, args) => listKeys(pages(), args, ({ key, flags }) => [key, statuses(flags)]),
+    }),
+  ];
+}
+
+/** Describes the named commands, or all commands if no name is given. */
+function describe(
+  pages: Pages,
+  [, ...names]: readonly string[],
+  reply: (named: readonly (ManualPage | undefined)[]) => Reply,
+): Reply {
+  if (names.length > NAMES_MAX)
+    return new ErrorReply(`ERR too many names: ${names.length}, the limit is ${NAMES_MAX}`);
+  if (names.length > 0) return reply(names.map((name) => pages.get(name.toLowerCase())));
+  return reply([...pages.values()].filter(({ name, entry }) => name === entry.name));
+}
+
+function listKeys(pages: Pages, [, name, ...args]: Arguments<2>, reply: (use: KeyUse) => Reply): Reply {
+  const page = pages.get(`${name}|${args[0]}`.toLowerCase()) ?? pages.get(name.toLowerCase());
+  if (page === undefined) return new ErrorReply('ERR Invalid command specified');
+  if (keySpecsOf(page.name).length === 0) return new ErrorReply('ERR The command has no key arguments');
+  if (!fitsArity(page.arity, args.length)) {
+    return new ErrorReply('ERR Invalid number of arguments specified for command');
+  }
+  const uses = keysOfCommand(name, args);
+  if (uses.length > 0 || page.group === 'scripting') return uses.map(reply);
+  return new ErrorReply('ERR Invalid arguments specified for command');
+}
+
+function listNames(names: readonly string[], args: readonly string[]): ClientReply {
+  if (args.length === 1) return names;
+  const reader = new ArgumentReader(args, 1);
+  reader.keyword(['FILTERBY']);
+  const filter = reader.keyword(['MODULE', 'ACLCAT', 'PATTERN']);
+  const pattern = reader.next();
+  reader.end();
+  if (filter === 'MODULE') return [];
+  if (filter === 'ACLCAT') return names.filter((name) => categoriesOf(name).includes(pattern.toLowerCase()));
+  if (pattern.length > PATTERN_BYTES_MAX) {
+    return new ErrorReply(`ERR pattern is longer than ${PATTERN_BYTES_MAX} bytes`);
+  }
+  const glob = new Glob(pattern.toLowerCase());
+  return names.filter((name) => glob.matches(name));
+}

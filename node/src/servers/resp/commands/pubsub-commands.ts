@@ -1,0 +1,178 @@
+/**
+ * The commands that manage and list subscriptions. `PUBLISH` is in `kv/commands/pubsub/publish.ts`, because
+ * it can go through the log.
+ */
+import { PATTERN_TOO_LONG } from '../../../kv/commands/support/scan-options.ts';
+import { matchesChannel, tooManyPatterns } from '../../../kv/commands/pubsub/channel-patterns.ts';
+import { Glob } from '../../../../lib/redis/glob.ts';
+import { keySlot } from '../../../../lib/redis/key-slot.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
+import { PATTERN_BYTES_MAX } from '../../../kv/limits.ts';
+import { Confirmations } from '../wire/client-reply.ts';
+import { subscriberOf } from '../client/client-subscriber.ts';
+import type { ChannelKind } from '../client/push-modes.ts';
+import { CHANNEL_MOVED } from '../../sharding/port-refusals.ts';
+import { servesSlot } from '../../sharding/port-shards.ts';
+import {
+  type Caller,
+  type ConnectionCommand,
+  connectionCommand,
+  containerCommand,
+  type Subcommand,
+  subcommand,
+  type Run,
+} from './connection-command.ts';
+
+const FLAGS = ['pubsub', 'noscript', 'loading', 'stale'] as const;
+
+/** This much fits every memory budget, so most subscriptions need not read the status of the replica. */
+const UNCHECKED_BYTES_MAX = 16 * 1024 * 1024;
+
+export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
+  connectionCommand({
+    syntax: 'SUBSCRIBE channel ...',
+    summary: 'Subscribe to channels',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    isGuarded: true,
+    run: subscribe('subscribe', 'channel'),
+  }),
+  connectionCommand({
+    syntax: 'PSUBSCRIBE pattern ...',
+    summary: 'Subscribe to the channels that match patterns',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    isGuarded: true,
+    run: subscribe('psubscribe', 'pattern'),
+  }),
+  connectionCommand({
+    syntax: 'SSUBSCRIBE shardchannel ...',
+    summary: 'Subscribe to shard channels',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    isGuarded: true,
+    run: subscribe('ssubscribe', 'shard'),
+  }),
+  connectionCommand({
+    syntax: 'UNSUBSCRIBE [channel ...]',
+    summary: 'Unsubscribe from channels',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    run: unsubscribe('unsubscribe', 'channel'),
+  }),
+  connectionCommand({
+    syntax: 'PUNSUBSCRIBE [pattern ...]',
+    summary: 'Unsubscribe from patterns',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    run: unsubscribe('punsubscribe', 'pattern'),
+  }),
+  connectionCommand({
+    syntax: 'SUNSUBSCRIBE [shardchannel ...]',
+    summary: 'Unsubscribe from shard channels',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    run: unsubscribe('sunsubscribe', 'shard'),
+  }),
+  containerCommand({
+    syntax: 'PUBSUB subcommand [arg ...]',
+    summary: 'Inspect subscriptions',
+    difference: 'Counts the subscribers of the whole cluster',
+    group: 'pubsub',
+    since: 3,
+    flags: ['pubsub', 'loading', 'stale'],
+    subcommands: [
+      ...channelQueries('', 'channel', 'channels'),
+      subcommand({
+        syntax: 'NUMPAT',
+        summary: 'Return the number of unique patterns that have subscribers in the cluster',
+        run: ({ server }) => server.replica.broker.subscriptions.nameCount('pattern'),
+      }),
+      ...channelQueries('SHARD', 'shard', 'shard channels'),
+    ],
+  }),
+];
+
+function subscribe(command: string, kind: ChannelKind): Run {
+  return (caller, names) => {
+    if (kind === 'pattern' && names.some((name) => name.length > PATTERN_BYTES_MAX)) return PATTERN_TOO_LONG;
+    const refusal = refuseMovedChannels(caller, kind, names) ?? refuseNames(caller, kind, names);
+    if (refusal !== undefined) return refusal;
+    const subscriber = subscriberOf(caller);
+    return new Confirmations(
+      names.map((name) => {
+        subscriber.add(kind, name);
+        return [command, name, subscriber.count(kind)];
+      }),
+    );
+  };
+}
+
+/** A hash slot can move while `SSUBSCRIBE` is queued in a transaction. No message would then arrive here. */
+function refuseMovedChannels(
+  { server }: Caller,
+  kind: ChannelKind,
+  names: readonly string[],
+): ErrorReply | undefined {
+  if (kind !== 'shard' || server.sharding?.isSharded !== true) return undefined;
+  const { ownership } = server.sharding.replication;
+  return names.every((name) => servesSlot(ownership, keySlot(name))) ? undefined : CHANNEL_MOVED;
+}
+
+/** Every replica holds the names of all subscriptions in the cluster, so they must fit the smallest one. */
+function refuseNames(
+  { server }: Caller,
+  kind: ChannelKind,
+  names: readonly string[],
+): ErrorReply | undefined {
+  const { subscriptions } = server.replica.broker;
+  const addedBytes = subscriptions.bytesToAdd(kind, names);
+  if (addedBytes === 0 || subscriptions.bytes + addedBytes <= UNCHECKED_BYTES_MAX) return undefined;
+  const bytesMax = server.topology.status().scriptMemory.budgetBytes;
+  if (subscriptions.bytes + addedBytes <= bytesMax) return undefined;
+  return new ErrorReply(
+    `OOM the subscriptions of the cluster would use more than ${bytesMax} bytes of memory: subscribe to fewer channels, or give the replicas more memory`,
+  );
+}
+
+function unsubscribe(command: string, kind: ChannelKind): Run {
+  return (caller, args) => {
+    const subscriber = subscriberOf(caller);
+    const names = args.length > 0 ? args : [...subscriber.names(kind)];
+    return new Confirmations(
+      (names.length > 0 ? names : [null]).map((name) => {
+        if (name !== null) subscriber.remove(kind, name);
+        return [command, name, subscriber.count(kind)];
+      }),
+    );
+  };
+}
+
+function channelQueries(prefix: '' | 'SHARD', kind: ChannelKind, what: string): Subcommand[] {
+  return [
+    subcommand({
+      syntax: `${prefix}CHANNELS [pattern]`,
+      summary: `Return the ${what} that have subscribers in the cluster`,
+      run: ({ server }, [name, pattern = '*', ...rest]) => {
+        if (rest.length > 0) return tooManyPatterns(name);
+        if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
+        const glob = new Glob(pattern);
+        return server.replica.broker.subscriptions
+          .names(kind)
+          .filter((channel) => matchesChannel(glob, channel));
+      },
+    }),
+    subcommand({
+      syntax: `${prefix}NUMSUB [channel ...]`,
+      summary: `Return how many subscribers these ${what} have in the cluster`,
+      run: ({ server }, args) =>
+        args.slice(1).flatMap((name) => [name, server.replica.broker.subscriptions.count(kind, name)]),
+    }),
+  ];
+}

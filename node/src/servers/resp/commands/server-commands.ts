@@ -1,0 +1,218 @@
+/** Commands about the server: replication, disk, memory. */
+import { getHeapStatistics } from 'node:v8';
+import { MEMORY_USAGE_CODE, refuseUsageOptions } from '../../../kv/scripts/memory-usage.ts';
+import { inDatabase } from '../../../kv/wrappers/in-database.ts';
+import { parseInteger } from '../../../../lib/redis/integer.ts';
+import { NOT_AN_INTEGER } from '../../../kv/error-replies.ts';
+import { Double, ErrorReply, MapReply, OK } from '../../../../lib/redis/reply.ts';
+import type { Reply } from '../../../../lib/redis/reply.ts';
+import type { ReplicaStatus } from '../../../replica/replica-api.ts';
+import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
+import type { Caller, ConnectionCommand } from './connection-command.ts';
+import { connectionCommand, containerCommand, subcommand } from './connection-command.ts';
+import { type Arguments } from '../../../kv/declaration/syntax.ts';
+import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../../lib/release.ts';
+import { processMemory } from './process-memory.ts';
+
+const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
+const NO_MASTER = new ErrorReply(
+  'ERR PaxosKV cannot be a replica of another server; to replicate from a Redis server, use paxosctl import --from redis://HOST',
+);
+
+export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
+  connectionCommand({
+    syntax: 'WAIT numreplicas timeout',
+    summary: 'Return the number of other replicas that have the previous writes',
+    difference: 'Never waits, because a majority already has the previous writes',
+    group: 'generic',
+    since: 2,
+    flags: ['noscript'],
+    run: wait,
+  }),
+  connectionCommand({
+    syntax: 'WAITAOF numlocal numreplicas timeout',
+    summary: 'Return the number of replicas that have synced the previous writes to disk',
+    difference: 'Never waits, because a majority already has the previous writes',
+    group: 'generic',
+    since: 2,
+    flags: ['noscript'],
+    run: waitForDisks,
+  }),
+  connectionCommand({
+    syntax: 'ROLE',
+    summary: 'Return the role in replication',
+    difference: 'Depends on `replication-topology`. The Redis port accepts writes in either role',
+    group: 'server',
+    since: 2,
+    flags: ['noscript', 'loading', 'stale', 'fast'],
+    run: role,
+  }),
+  connectionCommand({
+    syntax: 'DEBUG subcommand [arg ...]',
+    summary: 'Inspect the internals of the server',
+    difference: 'Always refused',
+    group: 'server',
+    since: 2,
+    flags: ['admin', 'noscript', 'loading', 'stale'],
+    run: () => new ErrorReply('ERR DEBUG command not allowed'),
+  }),
+  connectionCommand({
+    syntax: 'MONITOR',
+    summary: 'Show commands as they are executed',
+    difference: 'Shows the commands of the Redis clients of one replica',
+    group: 'server',
+    since: 3,
+    flags: ['admin', 'noscript', 'loading', 'stale'],
+    isGuarded: true,
+    waitsFor: 'all',
+    run: ({ server, connection }) => {
+      server.diagnostics.monitors.add(connection);
+      return OK;
+    },
+  }),
+  connectionCommand({
+    syntax: 'LOLWUT [arg ...]',
+    summary: 'Return the version',
+    difference: 'Prints no artwork',
+    group: 'server',
+    since: 4,
+    flags: ['readonly', 'fast'],
+    run: () => new Verbatim(`PaxosKV ${PAXOSKV_VERSION}, compatible with Redis ver. ${REDIS_VERSION}\n`),
+  }),
+  ...(['REPLICAOF', 'SLAVEOF'] as const).map((name) =>
+    connectionCommand({
+      syntax: `${name} host port`,
+      summary: 'Has no effect. Accepts only the arguments NO ONE',
+      difference: 'Replicating from another server is not supported',
+      group: 'server',
+      since: 4,
+      flags: ['admin', 'noscript', 'stale'],
+      run: (_caller, [host, port]) => (/^no$/i.test(host) && /^one$/i.test(port) ? OK : NO_MASTER),
+    }),
+  ),
+  containerCommand({
+    syntax: 'MODULE subcommand [arg ...]',
+    summary: 'Inspect modules',
+    difference: 'Modules are not supported',
+    group: 'server',
+    since: 3,
+    flags: ['admin', 'noscript'],
+    subcommands: [
+      subcommand({
+        syntax: 'LIST',
+        summary: 'Return an empty list: there are no modules',
+        run: () => [],
+      }),
+    ],
+  }),
+  containerCommand({
+    syntax: 'MEMORY subcommand [arg ...]',
+    summary: 'Inspect memory',
+    difference: 'USAGE returns the size that counts toward the data quota',
+    group: 'server',
+    since: 2,
+    flags: ['readonly'],
+    waitsFor: 'writes',
+    subcommands: [
+      subcommand({
+        syntax: 'USAGE key [SAMPLES count]',
+        summary:
+          'Return the bytes that the key takes on this replica, as counted in used_memory_dataset of INFO',
+        since: 3,
+        run: memoryUsage,
+      }),
+      subcommand({
+        syntax: 'STATS',
+        summary: 'Return how this replica uses memory',
+        since: 3,
+        run: memoryStats,
+      }),
+      subcommand({
+        syntax: 'MALLOC-STATS',
+        summary: "Return the statistics of this replica's allocator, which is the heap of V8",
+        since: 4,
+        run: heapStatistics,
+      }),
+      subcommand({
+        syntax: 'PURGE',
+        summary: 'Has no effect: free memory is returned to the system automatically',
+        since: 3,
+        run: () => OK,
+      }),
+      subcommand({
+        syntax: 'DOCTOR',
+        summary: 'Return where to find information about memory',
+        run: () => new Verbatim('See the process metrics for memory usage.'),
+      }),
+    ],
+  }),
+];
+
+/** Reads this replica's own data, since it is about this process. */
+function memoryUsage({ server, client }: Caller, args: Arguments<2>): ClientReply {
+  const read = inDatabase(client.database, 'read', MEMORY_USAGE_CODE, [args[1]]);
+  return refuseUsageOptions(args) ?? server.replica.readStale(read.code, read.args);
+}
+
+/** Returns the fields of Redis's `MEMORY STATS` that apply to PaxosKV. */
+function memoryStats({ server }: Caller): ClientReply {
+  const { keys, data } = server.topology.status();
+  const { usedBytes, peakBytes, residentBytes } = processMemory();
+  return new MapReply([
+    ['peak.allocated', peakBytes],
+    ['total.allocated', usedBytes],
+    ['clients.normal', server.memory.bytes],
+    ['keys.count', keys],
+    ['keys.bytes-per-key', keys === 0 ? 0 : Math.floor(data.bytes / keys)],
+    ['dataset.bytes', data.bytes],
+    ['dataset.percentage', new Double((100 * data.bytes) / usedBytes)],
+    ['peak.percentage', new Double((100 * usedBytes) / peakBytes)],
+    ['fragmentation', new Double(residentBytes / usedBytes)],
+    ['fragmentation.bytes', residentBytes - usedBytes],
+  ]);
+}
+
+function heapStatistics(): ClientReply {
+  const lines = Object.entries(getHeapStatistics()).map(([name, value]) => `${name}: ${value}\n`);
+  return new Verbatim(lines.join(''));
+}
+
+/**
+ * Never has to wait: the replies to earlier writes come first, and a write gets its reply when a quorum has
+ * it on disk.
+ */
+function wait({ server }: Caller, args: readonly string[]): ClientReply {
+  const refused = refuseNumbers(args);
+  return refused ?? acknowledging(server.topology.status());
+}
+
+function waitForDisks({ server }: Caller, args: readonly string[]): ClientReply {
+  const refused = refuseNumbers(args);
+  return refused ?? [1, acknowledging(server.topology.status())];
+}
+
+function refuseNumbers(args: readonly string[]): ErrorReply | undefined {
+  const numbers = args.map(parseInteger);
+  if (numbers.includes(undefined)) return NOT_AN_INTEGER;
+  const timeout = numbers.at(-1) ?? 0;
+  return timeout < 0 ? NEGATIVE_TIMEOUT : undefined;
+}
+
+/**
+ * Returns the number of other voters that count as having the writes on disk: at least a quorum, and all
+ * connected voters.
+ */
+function acknowledging(status: ReplicaStatus): number {
+  const voters = status.members.filter((member) => member.voter);
+  const connected = voters.filter((member) => member.connected && member.id !== status.id).length;
+  return Math.max(connected, Math.floor(voters.length / 2));
+}
+
+function role({ server }: Caller): ClientReply {
+  const status = server.topology.status();
+  const { master, replicas } = server.topology.roles(status);
+  if (master !== undefined)
+    return ['slave', master.host, master.port, master.connected ? 'connected' : 'connect', status.applied];
+  const listed = replicas.map(({ host, port, offset }): Reply => [host, String(port), String(offset)]);
+  return ['master', status.applied, listed];
+}

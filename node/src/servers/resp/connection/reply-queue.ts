@@ -1,0 +1,435 @@
+/**
+ * Holds the requests of one connection whose replies have not been sent. Outcomes may arrive in any order,
+ * but replies are sent in request order. The queue is a ring of reused records that starts small, so that an
+ * idle connection is cheap.
+ */
+import assert from 'node:assert/strict';
+import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
+import { memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
+import type { ClientReply, CommandResult, Protocol } from '../wire/client-reply.ts';
+import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
+import type { ReplyStream } from '../wire/reply-stream.ts';
+import type { LongReplies } from '../../../flow/memory/long-replies.ts';
+import { COMMANDS } from '../../../kv/commands/client-commands.ts';
+import { Failure } from '../../../replica/replica-api.ts';
+
+const NO_ARGUMENTS: readonly string[] = [];
+const RING_START = 8;
+/** Consecutive pushes are concatenated up to this size, so pushes that are being streamed never grow. */
+const PUSHES_BYTES = WHOLE_REPLY_BYTES_MAX;
+/** A longer push is not copied, so that all its subscribers share its bytes. */
+const SHORT_PUSH_BYTES = 1024;
+/** Less growth than this is accounted at the end of the turn. */
+const REPORTED_BYTES = 2048;
+/** Tokens stay small integers, which V8 passes without allocating. */
+const TOKEN_MASK = 0x3fff_ffff;
+
+/**
+ * How a request is served: by the server itself, or by the replica as a read, a write or a pub/sub message.
+ * Reads and messages may go through the log.
+ */
+export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
+
+export function isLogged(route: Route): boolean {
+  return route === 'write' || route === 'readInLog' || route === 'messageInLog';
+}
+
+/** Learns where replies end in the output of a resumable connection. */
+export interface EncodingListener {
+  /**
+   * Called when `bytes` of output have been encoded. The last complete reply or push in them ends after
+   * `completeBytes`, which is −1 if there is none. `position` is that of the last complete reply, or 0.
+   * `bookmark` is the latest one among the complete replies and pushes.
+   */
+  encoded(bytes: number, completeBytes: number, position: number, bookmark: Bookmark | undefined): void;
+}
+
+/** Writes whose reply holds values, whatever their arguments. */
+const WRITES_WITH_VALUES: ReadonlySet<string> = new Set([
+  'exec',
+  'pxkv.once',
+  ...COMMANDS.filter((command) => command.returnsValues || command.waiting !== undefined).map(({ name }) =>
+    name.toLowerCase(),
+  ),
+]);
+
+function returnsValues(name: string, args: readonly string[]): boolean {
+  if (name !== 'set') return WRITES_WITH_VALUES.has(name);
+  for (let index = 2; index < args.length; index += 1) {
+    const option = args[index] as string;
+    if (option.length === 3 && option.toLowerCase() === 'get') return true;
+  }
+  return false;
+}
+
+function mayBeLong(name: string, args: readonly string[], route: Route): boolean {
+  return route === 'read' || route === 'readInLog' || (route === 'write' && returnsValues(name, args));
+}
+
+function isRefusal({ done, value }: PendingReply): boolean {
+  return done && value instanceof Failure && value.kind === 'notDone';
+}
+
+/** Accounts for the memory of a queue. */
+export interface ReplyAccount {
+  readonly longReplies: LongReplies;
+  grew(): void;
+  /** See `ReplyMemory.admits`. */
+  admits(bytes: number, isInLog: boolean): boolean;
+  /** See `ReplyMemory.reserve`. */
+  reserve(bytes: number): void;
+  /** See `ReplyMemory.mustWait`. */
+  mustWait(isInLog: boolean): boolean;
+  /** See `ReplyMemory.share`. */
+  share(text: string): () => void;
+}
+
+/** One request and its reply. Only the queue makes and reuses these records. */
+export class PendingReply {
+  token = 0;
+  /** The offset of the request's end in the input of a resumable connection, and otherwise 0. */
+  position = 0;
+  /** The position of the request before it. */
+  previousPosition = 0;
+  /** Set if the client is a subscriber behind a gateway. */
+  bookmark: Bookmark | undefined = undefined;
+  name = '';
+  /** These three fields make the request a `Call`. The arguments are dropped when the request is settled. */
+  command = '';
+  database = 0;
+  spelling = '';
+  args = NO_ARGUMENTS;
+  route: Route = 'server';
+  /** The protocol version when the request arrived. A later HELLO must not change it. */
+  protocol: Protocol = 2;
+  /** The client has switched replies off. */
+  silent = false;
+  arrivedMs = 0;
+  requestBytes = 0;
+  /** The reply may hold long values. */
+  mayBeLong = false;
+  /** The memory that is reserved for the reply until it is known. */
+  reservedBytes = 0;
+  done = false;
+  value: ClientReply = NO_REPLY;
+  /** Roughly what `value` holds in memory. */
+  valueBytes = 0;
+  /** Encodes a long `value` in pieces. The stream of a read in steps is sent instead of `value`. */
+  stream: ReplyStream | undefined = undefined;
+  /** Releases a long push, which all its subscribers share. */
+  unshare: (() => void) | undefined = undefined;
+  /** Builds the reply from the replica's outcome. Only transactions and sessions need it. */
+  finish: ((outcome: ClientReply) => CommandResult) | undefined = undefined;
+}
+
+export class ReplyQueue {
+  isClosed = false;
+  encodingListener: EncodingListener | undefined;
+  #ring: PendingReply[] = Array.from({ length: RING_START }, () => new PendingReply());
+  #first = 0;
+  #length = 0;
+  #heldBytes = 0;
+  #unsettled = 0;
+  #reads = 0;
+  #writes = 0;
+  #messages = 0;
+  /** Each push is sent before the reply that has the same token. */
+  readonly #pushes: PendingReply[] = [];
+  #pushBytes = 0;
+  /** The next push is sent after all replies that precede this token. */
+  #pushToken = 0;
+  #requestBytes = 0;
+  /** Unsettled requests whose replies may be long. */
+  #long = 0;
+  /** The expected size of each such reply, estimated from earlier replies. */
+  #longBytes = 0;
+  /** The same estimate, but without the cautious initial value. It is −1 before the first such reply. */
+  #recentBytes = -1;
+  /** The first read that waits for memory. Later reads must not overtake it. */
+  #delayedRead: PendingReply | undefined;
+  #account: ReplyAccount | undefined;
+  /** The growth of `heldBytes` that has not been reported to the account. */
+  #unreportedBytes = 0;
+
+  /** Must be called before the first request. */
+  reportTo(account: ReplyAccount, aheadBytes: number): void {
+    this.#account = account;
+    this.#longBytes = aheadBytes / FIRST_READS_MAX;
+  }
+
+  /** Whether there is memory for the reply to a further request. If not, the connection is resumed later. */
+  hasRoomFor(name: string, args: readonly string[], isRead: boolean): boolean {
+    if (!isRead && !returnsValues(name, args)) return true;
+    return this.#account?.admits(this.#bytesToReserve(name, args), !isRead || this.#writes > 0) ?? true;
+  }
+
+  /** A short reply usually fits into the kernel's buffer, and so needs no memory. */
+  #bytesToReserve(name: string, args: readonly string[]): number {
+    if (this.#recentBytes < 0) return this.#account?.longReplies.expectedBytes(name, args) ?? 0;
+    return this.#recentBytes > WHOLE_REPLY_BYTES_MAX ? this.#recentBytes : 0;
+  }
+
+  /** Releases the memory that is reserved for a reply. A request that blocks must not keep it. */
+  endReservation(reply: PendingReply): void {
+    if (reply.reservedBytes === 0) return;
+    this.#account?.reserve(-reply.reservedBytes);
+    reply.reservedBytes = 0;
+  }
+
+  /** Whether the replica must wait before it executes this request, because its reply may not fit. */
+  mustWait(token: number): boolean {
+    const reply = this.at(token);
+    if (!reply.mayBeLong) return false;
+    if (reply.route !== 'read') return this.#account?.mustWait(true) === true;
+    if (this.#delayedRead !== undefined && this.#delayedRead !== reply) return true;
+    this.#delayedRead = this.#account?.mustWait(false) === true ? reply : undefined;
+    return this.#delayedRead !== undefined;
+  }
+
+  /** Requests whose replies have not been sent. */
+  get length(): number {
+    return this.#length;
+  }
+
+  /** Requests whose replies are not known. */
+  get unsettled(): number {
+    return this.#unsettled;
+  }
+
+  /** The number of reads in flight, including messages that bypass the log. */
+  get reads(): number {
+    return this.#reads;
+  }
+
+  /** The number of requests in flight through the log, including reads. */
+  get writes(): number {
+    return this.#writes;
+  }
+
+  /** How many of `reads` and `writes` are pub/sub messages. */
+  get messages(): number {
+    return this.#messages;
+  }
+
+  /** The size of the unsent pushes. */
+  get pushBytes(): number {
+    return this.#pushBytes;
+  }
+
+  /** Bytes of all requests that the replica has not answered. */
+  get requestBytes(): number {
+    return this.#requestBytes;
+  }
+
+  /** The approximate size of the replies that are ready but unsent. */
+  get heldBytes(): number {
+    return this.#heldBytes + this.#pushBytes + (this.ready()?.stream?.heldBytes ?? 0);
+  }
+
+  /** The estimated size of the replies that are still pending. */
+  get expectedBytes(): number {
+    return this.#long * this.#longBytes;
+  }
+
+  /**
+   * Adds a request. The caller sets `silent` and `finish`, and must not keep the record after the reply was
+   * sent.
+   */
+  open(
+    name: string,
+    route: Route,
+    protocol: Protocol,
+    arrivedMs: number,
+    requestBytes: number,
+    args = NO_ARGUMENTS,
+  ): PendingReply {
+    if (this.#length >= OUTSTANDING_REQUESTS_MAX)
+      assert.fail('reply queue: a connection takes no request beyond its limit');
+    if (this.#length === this.#ring.length) this.#grow();
+    const token = (this.#first + this.#length) & TOKEN_MASK;
+    const reply = this.#ring[token & (this.#ring.length - 1)] as PendingReply;
+    reply.token = token;
+    reply.name = name;
+    reply.route = route;
+    reply.protocol = protocol;
+    reply.arrivedMs = arrivedMs;
+    reply.requestBytes = requestBytes;
+    reply.done = false;
+    reply.finish = undefined;
+    this.#length += 1;
+    this.#unsettled += 1;
+    reply.args = args;
+    reply.mayBeLong = mayBeLong(name, args, route);
+    if (reply.mayBeLong) {
+      this.#long += 1;
+      reply.reservedBytes = this.#bytesToReserve(name, args);
+      if (reply.reservedBytes > 0) this.#account?.reserve(reply.reservedBytes);
+    }
+    if (route !== 'server') this.#count(reply, 1);
+    return reply;
+  }
+
+  /** Returns the unsettled request with this token. */
+  at(token: number): PendingReply {
+    const reply = this.#ring[token & (this.#ring.length - 1)] as PendingReply;
+    const isOpen = reply.token === token && ((token - this.#first) & TOKEN_MASK) < this.#length;
+    if (!isOpen || reply.done) assert.fail('reply queue: a token is settled once');
+    return reply;
+  }
+
+  /** Records the reply to a request. */
+  settle(reply: PendingReply, value: ClientReply): void {
+    reply.value = this.isClosed ? NO_REPLY : value;
+    // A read in steps holds its arguments until it ends.
+    reply.valueBytes = reply.stream === undefined ? memoryOf(reply.value) : reply.requestBytes;
+    reply.done = true;
+    this.#heldBytes += reply.valueBytes;
+    this.#unsettled -= 1;
+    if (reply.route !== 'server') this.#count(reply, -1);
+    if (reply.mayBeLong) {
+      this.#long -= 1;
+      this.#longBytes = Math.max(reply.valueBytes, Math.floor(this.#longBytes / 2));
+      this.#learn(reply);
+      this.endReservation(reply);
+      if (reply === this.#delayedRead) this.#delayedRead = undefined;
+    }
+    reply.args = NO_ARGUMENTS;
+    this.#grew(reply.valueBytes);
+  }
+
+  #learn({ name, args, valueBytes }: PendingReply): void {
+    const isLong = valueBytes > WHOLE_REPLY_BYTES_MAX;
+    if (!this.isClosed && (isLong || this.#recentBytes < 0))
+      this.#account?.longReplies.learn(name, args, isLong ? valueBytes : 0);
+    this.#recentBytes = Math.max(valueBytes, Math.floor(this.#recentBytes / 2));
+  }
+
+  /** The replica may produce many replies in one turn, so their memory cannot wait for its end. */
+  #grew(bytes: number): void {
+    this.#unreportedBytes += bytes;
+    if (this.#unreportedBytes < REPORTED_BYTES) return;
+    this.#unreportedBytes = 0;
+    this.#account?.grew();
+  }
+
+  /** Keeps later pushes from overtaking this reply, even if earlier replies are still unknown. */
+  keepAheadOfPushes({ token }: PendingReply): void {
+    if (((token - this.#first) & TOKEN_MASK) >= this.#repliesAheadOfPushes())
+      this.#pushToken = (token + 1) & TOKEN_MASK;
+  }
+
+  /**
+   * Adds a push. It is sent after the replies that are ready now, and before those that are still in flight.
+   */
+  push(encoded: string, bookmark?: Bookmark): void {
+    let ahead = this.#repliesAheadOfPushes();
+    while (ahead < this.#length && this.#ring[(this.#first + ahead) & (this.#ring.length - 1)]?.done === true)
+      ahead += 1;
+    this.#pushToken = (this.#first + ahead) & TOKEN_MASK;
+    const isLong = encoded.length > PUSHES_BYTES;
+    let last = this.#pushes.at(-1);
+    if (last?.token !== this.#pushToken || last.valueBytes >= PUSHES_BYTES || isLong) {
+      last = new PendingReply();
+      last.token = this.#pushToken;
+      last.value = new Pushes();
+      if (isLong) last.unshare = this.#account?.share(encoded);
+      this.#pushes.push(last);
+    }
+    (last.value as Pushes).encoded += encoded;
+    if (bookmark !== undefined) last.bookmark = bookmark;
+    last.valueBytes += encoded.length;
+    this.#pushBytes += encoded.length;
+    // A concatenated string takes several times its length in memory until it is flattened.
+    if (last.valueBytes >= PUSHES_BYTES && encoded.length < SHORT_PUSH_BYTES)
+      (last.value as Pushes).flatten();
+    this.#grew(encoded.length);
+  }
+
+  #repliesAheadOfPushes(): number {
+    const ahead = (this.#pushToken - this.#first) & TOKEN_MASK;
+    return ahead > this.#length ? 0 : ahead;
+  }
+
+  get isPushNext(): boolean {
+    return this.#pushes.length > 0 && this.#pushes[0]?.token === this.#first;
+  }
+
+  /** Returns what is sent next: pushes, or the oldest request if its reply is known. */
+  ready(): PendingReply | undefined {
+    if (this.isPushNext) return this.#pushes[0];
+    if (this.#length === 0) return undefined;
+    const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
+    return reply.done ? reply : undefined;
+  }
+
+  /** Removes the record that `ready` returned, after it has been encoded. */
+  shift(): void {
+    if (this.isPushNext) {
+      const pushes = this.#pushes.shift() as PendingReply;
+      this.#pushBytes -= pushes.valueBytes;
+      pushes.unshare?.();
+      return;
+    }
+    const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
+    this.#heldBytes -= reply.valueBytes;
+    reply.value = NO_REPLY;
+    reply.valueBytes = 0;
+    reply.stream?.close();
+    reply.stream = undefined;
+    reply.bookmark = undefined;
+    reply.finish = undefined;
+    this.#first = (this.#first + 1) & TOKEN_MASK;
+    this.#length -= 1;
+  }
+
+  /** Whether an unsent reply says that the replica could not execute its request. */
+  get hasRefusal(): boolean {
+    return this.#ring.some(isRefusal);
+  }
+
+  /**
+   * Suppresses all replies from a refusal on. A refusal is kept if a later request may have had an effect,
+   * because clients match replies to requests by their position. All requests must be settled.
+   */
+  silenceLastRefusals(): void {
+    const unsent = Array.from(
+      { length: this.#length },
+      (_, index) => this.#ring[(this.#first + index) & (this.#ring.length - 1)] as PendingReply,
+    );
+    const lastEffect = unsent.findLastIndex(
+      (reply) => !reply.silent && reply.route !== 'server' && reply.route !== 'read' && !isRefusal(reply),
+    );
+    const first = unsent.findIndex((reply, index) => index > lastEffect && isRefusal(reply));
+    if (first >= 0) for (const reply of unsent.slice(first)) reply.silent = true;
+  }
+
+  /** Called when the connection closes. Drops its replies, and cancels its reads in steps. */
+  close(): void {
+    this.isClosed = true;
+    for (const reply of [...this.#ring, ...this.#pushes.splice(0)]) {
+      reply.stream?.close();
+      reply.unshare?.();
+      this.endReservation(reply);
+      reply.value = NO_REPLY;
+    }
+    this.#pushBytes = 0;
+  }
+
+  #count(reply: PendingReply, change: 1 | -1): void {
+    if (reply.route === 'read') this.#reads += change;
+    else if (reply.route === 'write' || reply.route === 'readInLog') this.#writes += change;
+    else {
+      this.#messages += change;
+      if (reply.route === 'message') this.#reads += change;
+      else this.#writes += change;
+    }
+    this.#requestBytes += change * reply.requestBytes;
+  }
+
+  #grow(): void {
+    const old = this.#ring;
+    const ring = Array.from({ length: old.length * 2 }, () => new PendingReply());
+    for (const reply of old) ring[reply.token & (ring.length - 1)] = reply;
+    this.#ring = ring;
+  }
+}

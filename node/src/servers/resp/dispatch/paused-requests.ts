@@ -1,0 +1,27 @@
+/** Decides which requests wait during CLIENT PAUSE. */
+import { categoriesOf, fullName } from '../../../kv/acl/catalog.ts';
+import type { PauseMode } from '../client/client-pause.ts';
+import type { CommandEntry } from './command-entry.ts';
+import { commandEntry } from './command-table.ts';
+import type { Transaction } from './transaction.ts';
+
+export function isPausedBy(
+  mode: PauseMode,
+  entry: CommandEntry,
+  args: readonly string[],
+  transaction: Transaction,
+): boolean {
+  // Unlike in Redis, an administrator can always log in and end a pause that was too long.
+  if (mode === 'all') return !entry.open && fullName(entry.name, args) !== 'client|unpause';
+  if (entry.transaction !== 'exec') return (!transaction.open || entry.unqueued) && mayWrite(entry, args);
+  for (const queued of transaction.requestsAfter([])) {
+    if (mayWrite(commandEntry(queued.name) as CommandEntry, queued.args)) return true;
+  }
+  return false;
+}
+
+/** As in Redis, messages and scripts that are not called as read-only count as writes. */
+function mayWrite({ name, flags, data }: CommandEntry, args: readonly string[]): boolean {
+  if (flags.includes('may_replicate') || categoriesOf(fullName(name, args)).includes('write')) return true;
+  return data?.group === 'scripting' && !flags.includes('readonly');
+}

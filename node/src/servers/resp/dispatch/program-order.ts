@@ -1,0 +1,46 @@
+/**
+ * Preserves the order of one connection's requests. Reads and writes can overtake each other inside the
+ * replica, so a connection never has both in flight. A read that follows a pending write also goes through
+ * the log, and a write waits for earlier reads.
+ */
+import { mayBeUploaded } from '../../../kv/wrappers/uploaded-request.ts';
+import type { CommandEntry } from './command-entry.ts';
+import type { ConnectionParts } from './connection-parts.ts';
+
+/** Whether a request must wait until the replica has answered earlier ones of its connection. */
+export function mustWaitForEarlier(
+  entry: CommandEntry,
+  { parser, replies, transaction }: ConnectionParts,
+  isResumable: boolean,
+): boolean {
+  const { reads, writes, messages } = replies;
+  // A large read must not follow a write into the log, and a large message must not overtake small ones.
+  if (mayBeUploaded(parser.bytes) && reads + writes > 0) return true;
+  if (entry.isPubSub && !transaction.open) {
+    if (entry.data === undefined) return reads + writes > 0;
+    // All messages of a resumable connection are writes.
+    if (isResumable) return reads > 0;
+    // A message follows a pending write through the log. If only messages are pending there, it waits, so
+    // that a stream of messages does not keep using the log.
+    return writes > 0 ? writes === messages : reads > messages;
+  }
+  if (entry.data !== undefined) {
+    if (transaction.open) return false;
+    if (entry.data.access === 'write') return reads > 0;
+    // A session cannot keep the reply to a read that blocks outside the log.
+    if (isResumable && writes > 0 && entry.data.watching?.(parser.args) !== undefined) return true;
+    // A long read would block the log. One at a time for each client, so that other clients are served in
+    // between.
+    return entry.data.mayTakeLong && writes + reads > 0;
+  }
+  // A delegated command may write, or read what an earlier one has written.
+  if (entry.delegate !== undefined || entry.waitsFor === 'all') return reads + writes > 0;
+  if (entry.waitsFor === 'writes') return writes > 0;
+  if (entry.transaction === 'select') return false;
+  const isSubmitted = entry.kind === 'session';
+  // EXEC needs the revisions that WATCH returns.
+  if (transaction.awaitsWatch && (isSubmitted || entry.transaction !== undefined || entry.name === 'reset')) {
+    return true;
+  }
+  return reads > 0 && (isSubmitted || entry.transaction === 'exec');
+}

@@ -1,0 +1,135 @@
+/** The races between requests and the steps of a split. The key `foo` moves, and `bar` stays. */
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { NotOwned, SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
+import { OK } from '../../../lib/redis/reply.ts';
+import { member, OTHER, SELF, StoreReplica } from '../../replica/testing/store-replica.ts';
+import { eventually } from '../../../lib/testing/eventually.ts';
+import { RawClient } from '../resp/testing/raw-client.ts';
+import { runServer } from '../resp/testing/running-server.ts';
+import { ScriptedReplica } from '../resp/testing/scripted-replica.ts';
+import { ScriptedShards, SECOND_SHARD, UPPER_HALF } from './testing/scripted-shards.ts';
+
+const MOVED = '-MOVED 12182 b.invalid:5379\r\n';
+const ABORTED = '+OK\r\n+QUEUED\r\n-EXECABORT Transaction discarded because of previous errors.\r\n';
+
+async function start(t: TestContext) {
+  const [replica, shards] = [new ScriptedReplica(), new ScriptedShards()];
+  const server = await runServer(t, replica, { mode: 'cluster', sharding: shards.sharding });
+  return { replica, shards, server, client: await RawClient.open(server.port) };
+}
+
+test('a request that a split overtakes is redirected, although the map changes only afterwards', async (t) => {
+  const { replica, shards, client } = await start(t);
+  client.send('set foo 1\r\nmulti\r\nincr foo\r\nexec\r\nset bar 1\r\n');
+  await replica.called(3);
+  for (const index of [0, 1]) replica.settle(index, new NotOwned(12_182));
+  replica.settle(2, OK);
+  shards.log('give');
+  await client.expect(`${MOVED}+OK\r\n+QUEUED\r\n${MOVED}+OK\r\n`);
+});
+
+test('a redirected WATCH does not fail the next transaction', async (t) => {
+  const { replica, shards, client } = await start(t);
+  client.send('watch foo\r\nmulti\r\nexec\r\n');
+  await replica.called(1);
+  shards.log('drop');
+  replica.settle(0, new NotOwned(12_182));
+  await client.expect(`${MOVED}+OK\r\n*0\r\n`);
+});
+
+test('a transaction does not run unwatched if its range returns after its WATCH was overtaken', async (t) => {
+  const { replica, client } = await start(t);
+  client.send('watch foo\r\nmulti\r\nincr {foo}2\r\nexec\r\n');
+  await replica.called(1);
+  replica.settle(0, new NotOwned(12_182));
+  await client.expect(`-MOVED 12182 127.0.0.1:5379\r\n${ABORTED}`);
+});
+
+test('a redirected WATCH fails only a transaction in its hash slot, and only until it is repeated', async (t) => {
+  const shards = new ScriptedShards();
+  const { port } = await runServer(t, new StoreReplica(), { mode: 'cluster', sharding: shards.sharding });
+  const client = await RawClient.open(port);
+  const executed = '+OK\r\n+QUEUED\r\n*1\r\n:1\r\n';
+  for (const [requests, replies] of [
+    ['multi|incr foo', ABORTED],
+    ['multi|eval return 0', ABORTED],
+    ['watch {foo}2|multi|incr foo', `+OK\r\n${ABORTED}`],
+    ['multi|incr bar', executed],
+    ['watch foo|multi|incr foo', `+OK\r\n${executed}`],
+    ['unwatch|multi|incr {foo}2', `+OK\r\n${executed}`],
+  ] as const) {
+    shards.log('drop');
+    await client.ask('watch foo\r\n', MOVED);
+    shards.log('reclaim');
+    await client.ask(`${requests}|exec|`.replaceAll('|', '\r\n'), replies);
+  }
+});
+
+test('requests wait for the election in a shard, unless they are stale reads', async (t) => {
+  const replica = new StoreReplica();
+  const members = [member(SELF, 5379), member(OTHER, 5380)];
+  replica.statusChanges = { role: 'follower', leader: undefined, members };
+  const { port } = await runServer(t, replica, { mode: 'cluster', sharding: new ScriptedShards().sharding });
+  const client = await RawClient.open(port);
+  await client.ask('readonly\r\nget foo\r\nset foo 1\r\n', '+OK\r\n$-1\r\n');
+  replica.statusChanges = { role: 'follower', leader: OTHER, members };
+  await client.expect('-MOVED 12182 127.0.0.1:5380\r\n');
+});
+
+test('a replica catches up before it redirects, but only while the range may return', async (t) => {
+  const { replica, shards, client } = await start(t);
+  shards.log('give');
+  client.send('get foo\r\n');
+  await replica.called(1);
+  shards.log('reclaim');
+  replica.settle(0, OK);
+  assert.deepEqual(await replica.called(2), ['read', 'read foo']);
+  replica.settle(1, null);
+  await client.expect('$-1\r\n');
+  shards.log('drop');
+  await client.ask('get foo\r\n', MOVED);
+});
+
+test('a redirection waits for the address of the owner, which may be a load balancer', async (t) => {
+  const { shards, client } = await start(t);
+  shards.report = null;
+  shards.log('drop');
+  await client.ask('ping\r\nget foo\r\n', '+PONG\r\n');
+  shards.report = { ...SECOND_SHARD, loadBalancer: { host: 'balancer.invalid', clusterPort: 7 } };
+  shards.log('drop');
+  await client.expect('-MOVED 12182 balancer.invalid:7\r\n');
+});
+
+for (const [request, outcome, reply] of [
+  ['flushdb', OK, '+OK\r\n'],
+  ['multi\r\nflushdb\r\nexec', [OK], '+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n'],
+] as const) {
+  test(`${JSON.stringify(request)} is repeated after a split, and before later requests`, async (t) => {
+    const { replica, shards, client } = await start(t);
+    client.send(`${request}\r\nset bar 1\r\n`);
+    const [sent] = await replica.called(1);
+    shards.log('give');
+    replica.settle(0, SPLIT_PENDING);
+    setImmediate(() => shards.log('drop'));
+    assert.deepEqual(await replica.called(2), [sent, sent]);
+    replica.settle(1, outcome);
+    await replica.called(3);
+    replica.settle(2, OK);
+    await client.expect(`${reply}+OK\r\n`);
+  });
+}
+
+test('a target holds requests until it takes its range, and drops a pop whose client has left', async (t) => {
+  const { replica, shards, server, client } = await start(t);
+  shards.target = { shard: 1, number: 1, slots: UPPER_HALF, endpoints: [] };
+  const leaving = await RawClient.open(server.port);
+  await leaving.ask('ping\r\nblpop foo 0\r\n', '+PONG\r\n');
+  leaving.close();
+  await eventually('the client has left', () => server.clients.size === 1);
+  await client.ask('ping\r\nset foo 1\r\n', '+PONG\r\n');
+  assert.equal(replica.calls.length, 0);
+  shards.target = null;
+  shards.log('reclaim');
+  assert.deepEqual(await replica.called(1), ['write foo 1']);
+});

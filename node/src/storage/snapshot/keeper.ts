@@ -1,0 +1,216 @@
+/**
+ * Coordinates the snapshots of a replica. It takes them, truncates the log that they cover, serves them to
+ * peers that are behind, and fetches one when this replica is behind.
+ *
+ *     applied ──► taker ──► file ──► old log segments are deleted
+ *                            │
+ *     fetch of deleted slot ─┴─► server ──offer, pieces──► fetcher of a peer ──► file ──► state, core
+ */
+import { isInProgress } from '../../../lib/admin-api/replication.ts';
+import type { SnapshotHeader } from './format/header.ts';
+import type { SnapshotMessage } from '../../codec/snapshot-message.ts';
+import { NewerData } from '../../../lib/errors.ts';
+import type { Store } from '../../kv/store.ts';
+import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
+import { DiskFailure, isOutOfSpace } from '../failures.ts';
+import type { Done } from '../files/files.ts';
+import type { WriteAheadLog } from '../write-ahead-log.ts';
+import {
+  LOG_RETAINED_BYTES,
+  SNAPSHOT_EVERY_BYTES_MIN,
+  SNAPSHOT_PIECE_BYTES,
+  SNAPSHOT_POSTPONED_BYTES_MAX,
+} from './limits.ts';
+import { LogRetention, type RetentionLimits } from './log-retention.ts';
+import type { SnapshotParts } from './parts.ts';
+import { SnapshotFetcher } from './fetcher.ts';
+import { SnapshotServer } from './server.ts';
+import { type LogGrowth, type SnapshotHistory, SnapshotTaker } from './taker.ts';
+
+/** The simulator uses tiny sizes, so that snapshots are taken and needed constantly. */
+export interface SnapshotSizes {
+  /** The minimum growth of the log between two snapshots. */
+  readonly everyBytes: number;
+  /** The growth up to which overwrites may postpone a snapshot. Without it, they never do. */
+  readonly postponedBytesMax?: number;
+  /** How much of the log is retained for slightly lagging peers, although a snapshot covers it. */
+  readonly logRetainedBytes: number;
+  /** The size of the pieces that a peer requests. */
+  readonly pieceBytes: number;
+}
+
+export const SNAPSHOT_SIZES: SnapshotSizes = {
+  everyBytes: SNAPSHOT_EVERY_BYTES_MIN,
+  postponedBytesMax: SNAPSHOT_POSTPONED_BYTES_MAX,
+  logRetainedBytes: LOG_RETAINED_BYTES,
+  pieceBytes: SNAPSHOT_PIECE_BYTES,
+};
+
+export interface SnapshotKeeperOptions extends Omit<SnapshotParts, 'failed'> {
+  readonly log: WriteAheadLog;
+  readonly sizes: SnapshotSizes;
+  /** The log after the newest snapshot, at startup. */
+  readonly replayed: LogGrowth;
+  readonly fatal: (error: Error) => void;
+  /** Called when a peer has sent a snapshot that only a newer release can read. */
+  readonly outdated: (error: NewerData) => void;
+  /** See `SnapshotInstaller.release`. */
+  readonly release: (header: SnapshotHeader) => void;
+  /** Switches to the state of a fetched snapshot, which is durable and ahead of the slots chosen here. */
+  readonly install: (header: SnapshotHeader, store: Store) => void;
+}
+
+export interface SnapshotFigures extends SnapshotHistory {
+  /** The size of the newest snapshot on disk, or 0 if there is none. */
+  readonly newestBytes: number;
+  /** The number of snapshots that this process has sent to peers. */
+  readonly served: number;
+  readonly logRetainedBytes: number;
+}
+
+export class SnapshotKeeper {
+  readonly retention: LogRetention;
+  readonly #options: SnapshotKeeperOptions;
+  readonly #taker: SnapshotTaker;
+  readonly #server: SnapshotServer;
+  readonly #fetcher: SnapshotFetcher;
+  #retentionLimits: RetentionLimits = { bytesMax: 0, spareBytes: 0 };
+  /** The slot up to which the log is obsolete, while some of it has not been removed yet. */
+  #postponedThrough: Slot | undefined;
+
+  constructor(options: SnapshotKeeperOptions) {
+    this.#options = options;
+    const parts: SnapshotParts = { ...options, failed: this.#failed };
+    const { sizes, clock, observe } = options;
+    this.retention = new LogRetention(clock, (text) =>
+      observe({ kind: 'notice', name: 'retention-ended', text }),
+    );
+    this.#taker = new SnapshotTaker(parts, sizes, options.replayed, () => this.#compact());
+    this.#server = new SnapshotServer(parts, sizes.pieceBytes);
+    this.#fetcher = new SnapshotFetcher(parts, sizes.pieceBytes, {
+      // This must happen before the replica can report these slots as chosen.
+      accept: (header) => options.log.skipThrough(header.applier.applied),
+      release: options.release,
+      install: (header, store) => {
+        options.install(header, store);
+        this.#taker.noteInstalled();
+        this.#compact();
+      },
+    });
+  }
+
+  get figures(): SnapshotFigures {
+    const { snapshots, sizes } = this.#options;
+    const newestBytes = snapshots.newest?.bytes ?? 0;
+    return {
+      ...this.#taker.history,
+      newestBytes,
+      served: this.#server.served,
+      logRetainedBytes: sizes.logRetainedBytes,
+    };
+  }
+
+  /** True while the replica must not apply entries. The condition clears without any entry being applied. */
+  get delaysApplying(): boolean {
+    return this.#options.applier.store.isReleased || this.#taker.isOutrun;
+  }
+
+  /** How much has been written of a snapshot for which applying waits, or 0 if there is none. */
+  get awaitedBytes(): number {
+    return this.#taker.isOutrun ? this.#taker.writtenBytes : 0;
+  }
+
+  /**
+   * The memory limit for the old pages that are kept for long reads. It includes the unused part of the data
+   * share.
+   */
+  get keptBytesMax(): number {
+    const { memory, memoryPressure, applier } = this.#options;
+    if (memoryPressure.isHigh) return memory.copiesBytes / 2;
+    return memory.copiesBytes + Math.max(0, memory.dataBytes - applier.store.quota.usedBytes);
+  }
+
+  /** Records that an entry of this size and work has been applied. */
+  noteApplied(bytes: number, work: number): void {
+    this.#taker.noteApplied(bytes, work);
+  }
+
+  /** See `SnapshotTaker.request`. */
+  request(done: Done<Slot>): void {
+    this.#taker.request(done);
+  }
+
+  /** Starts a snapshot if one is due, and retries stalled fetches. Called at the end of every turn. */
+  endTurn(nowMs: number): void {
+    this.#taker.takeIfDue(nowMs);
+    this.#fetcher.retryStalled();
+  }
+
+  receive(peer: ReplicaId, message: SnapshotMessage): void {
+    if (message.kind === 'snapshotFetch') this.#server.serve(peer, message);
+    else if (message.kind === 'snapshotOffer') this.#fetcher.receiveOffer(peer, message);
+    else this.#fetcher.receivePiece(peer, message);
+  }
+
+  /** See `SnapshotServer.offer`. */
+  offer(peer: ReplicaId, from: Slot): boolean {
+    return this.#server.offer(peer, from);
+  }
+
+  /** Removes the log that standbys no longer need, or that no longer fits. Called about once per second. */
+  reviewRetention(bytesMax: number, freeBytes: number): void {
+    // The log grows by the size of the data before a snapshot is due, and the snapshot needs as much again.
+    const neededBytes = 2 * this.#options.applier.store.quota.usedBytes + this.#options.sizes.everyBytes;
+    const { ownership = null, handover = null } = this.#options.applier.replication ?? {};
+    // A shard has no standby. For the target of a split, it keeps as much as the disk allows.
+    if (ownership !== null && !isInProgress(handover)) this.retention.release();
+    this.#retentionLimits = {
+      bytesMax: ownership === null ? bytesMax : Infinity,
+      spareBytes: freeBytes - neededBytes,
+    };
+    if (this.#postponedThrough !== undefined) this.#trimLog(this.#postponedThrough);
+  }
+
+  close(): void {
+    this.#postponedThrough = undefined;
+    this.#taker.close();
+    this.#fetcher.close();
+  }
+
+  /** Removes the log segments and the older snapshots that the newest durable snapshot has made obsolete. */
+  #compact(): void {
+    const { snapshots } = this.#options;
+    const newest = snapshots.newest?.slot ?? 0;
+    const held = this.#server.heldSlot();
+    // A peer that is fetching an older snapshot also needs the log after that snapshot.
+    this.#trimLog(Math.min(newest, held ?? newest));
+    snapshots.removeOlder(held, (error) => {
+      if (error !== undefined) this.#failed('removing a snapshot', error);
+    });
+  }
+
+  #trimLog(through: Slot): void {
+    const { log, sizes } = this.#options;
+    // A full disk retains nothing: a lagging peer can use the snapshot, but this replica needs space to
+    // continue.
+    const retainedBytes = log.full ? 0 : sizes.logRetainedBytes;
+    const limits = log.full ? { ...this.#retentionLimits, spareBytes: 0 } : this.#retentionLimits;
+    const removable = log.removable(through, retainedBytes);
+    const keptFrom = this.retention.review({ firstSlot: log.firstSlot, removable }, limits);
+    this.#postponedThrough = removable.length > 0 ? through : undefined;
+    log.dropThrough(Math.min(through, keptFrom - 1), retainedBytes);
+  }
+
+  readonly #failed = (what: string, error: Error): void => {
+    if (error instanceof NewerData) return this.#options.outdated(error);
+    if (isOutOfSpace(error)) {
+      this.#options.observe({
+        kind: 'notice',
+        name: 'no-space',
+        text: `no space for ${what}: ${error.message}`,
+      });
+      return;
+    }
+    this.#options.fatal(new DiskFailure(`${what} failed: ${error.message}`, { cause: error }));
+  };
+}

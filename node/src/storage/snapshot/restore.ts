@@ -1,0 +1,96 @@
+/**
+ * Builds a new store from the bytes of a snapshot, and verifies all of them. It works in pieces, so that it
+ * never blocks the event loop for long. It is used at startup, and while a snapshot is received from a peer.
+ */
+import { SnapshotReader, type SnapshotVerifier } from './format/snapshot.ts';
+import type { SnapshotHeader } from './format/header.ts';
+import { Corruption, NewerData } from '../../../lib/errors.ts';
+import type { Store } from '../../kv/store.ts';
+import type { Done } from '../files/files.ts';
+import { RESTORE_BYTES } from './limits.ts';
+
+export interface RestoredSnapshot {
+  readonly header: SnapshotHeader;
+  readonly store: Store;
+}
+
+/** Loads one snapshot into a store. */
+export class SnapshotRestore {
+  #store: Store | undefined;
+  #reader: SnapshotReader | SnapshotVerifier;
+  /** The number of bytes consumed so far. */
+  bytes = 0;
+
+  /** `store` must be empty. */
+  constructor(store: Store) {
+    this.#store = store;
+    this.#reader = new SnapshotReader(store);
+  }
+
+  /** Undefined after `dropStore`. */
+  get store(): Store | undefined {
+    return this.#store;
+  }
+
+  /** Discards what has been loaded. The remaining bytes are only verified. */
+  dropStore(): void {
+    if (this.#reader instanceof SnapshotReader) this.#reader = this.#reader.verifier;
+    this.#store = undefined;
+  }
+
+  /** Undefined until the header has been read. */
+  get header(): SnapshotHeader | undefined {
+    return this.#reader.header;
+  }
+
+  /**
+   * Consumes the next bytes. The caller may reuse the buffer afterward. Returns an error if they cannot be
+   * used.
+   */
+  add(bytes: Uint8Array): Corruption | NewerData | undefined {
+    this.bytes += bytes.length;
+    return catchDataError(() => {
+      this.#reader.push(bytes);
+      while (this.#reader.step());
+    });
+  }
+
+  /** Call this after the last bytes. Returns undefined if the store equals the one that was saved. */
+  finish(): Corruption | NewerData | undefined {
+    return catchDataError(() => this.#reader.finish());
+  }
+}
+
+function catchDataError(work: () => void): Corruption | NewerData | undefined {
+  try {
+    work();
+    return undefined;
+  } catch (damage) {
+    if (damage instanceof Corruption || damage instanceof NewerData) return damage;
+    throw damage;
+  }
+}
+
+/**
+ * Loads a snapshot into the empty `store`. `readInto` behaves like `File.readInto`. Fails with `Corruption`
+ * unless the bytes are exactly one complete snapshot.
+ */
+export function restoreSnapshot(
+  store: Store,
+  readInto: (offset: number, target: Uint8Array, done: Done<number>) => void,
+  done: Done<RestoredSnapshot>,
+): void {
+  const restore = new SnapshotRestore(store);
+  const target = new Uint8Array(RESTORE_BYTES);
+  const readNext = (): void => {
+    readInto(restore.bytes, target, (error, bytes) => {
+      if (error !== undefined) return done(error, undefined as never);
+      const isLast = bytes < target.length;
+      const damage = restore.add(target.subarray(0, bytes)) ?? (isLast ? restore.finish() : undefined);
+      if (damage !== undefined) return done(damage, undefined as never);
+      if (!isLast) return readNext();
+      done(undefined, { header: restore.header as SnapshotHeader, store });
+    });
+  };
+  readNext();
+}

@@ -1,0 +1,109 @@
+/**
+ * Serves this replica's snapshot to peers that are too far behind to catch up from its log. The peers request
+ * it piece by piece. A piece is read directly into the frame in which it is sent, and each peer's frames are
+ * reused for all pieces. See `File.readInto`.
+ */
+import { PIECE_HEAD_BYTES, type SnapshotFetch } from '../../codec/snapshot-message.ts';
+import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
+import { SNAPSHOT_FRAMES_PER_READER, SNAPSHOT_HOLD_MS, SNAPSHOT_PIECES_IN_FLIGHT_MAX } from './limits.ts';
+import type { SnapshotParts } from './parts.ts';
+
+/** A peer that is fetching a snapshot from this replica. */
+interface Reader {
+  readonly peer: ReplicaId;
+  slot: Slot;
+  requestedAtMs: number;
+  /** The requests that have not been started yet, oldest first. */
+  readonly requests: SnapshotFetch[];
+  /** The frames that are not in use. */
+  readonly freeFrames: Uint8Array[];
+}
+
+export class SnapshotServer {
+  /** How often the last piece of a snapshot has been sent. */
+  served = 0;
+  readonly #parts: SnapshotParts;
+  readonly #pieceBytes: number;
+  readonly #readers = new Map<ReplicaId, Reader>();
+
+  constructor(parts: SnapshotParts, pieceBytes: number) {
+    this.#parts = parts;
+    this.#pieceBytes = pieceBytes;
+  }
+
+  /** Offers the peer a snapshot that covers the slot `from`. Returns false if there is none. */
+  offer(peer: ReplicaId, from: Slot): boolean {
+    const { newest } = this.#parts.snapshots;
+    if (newest === undefined || newest.slot < from) return false;
+    const { slot, bytes } = newest;
+    this.#parts.outbox.send(peer, { kind: 'snapshotOffer', slot, bytes });
+    return true;
+  }
+
+  serve(peer: ReplicaId, fetch: SnapshotFetch): void {
+    if (this.#parts.snapshots.at(fetch.slot) === undefined) return this.#deny(peer, fetch);
+    const reader = this.#readerOf(peer, fetch.slot);
+    reader.slot = fetch.slot;
+    reader.requestedAtMs = this.#parts.core.patientMs;
+    // The peer retries a request that is dropped here.
+    if (reader.requests.length >= SNAPSHOT_PIECES_IN_FLIGHT_MAX) return;
+    reader.requests.push(fetch);
+    this.#serveNext(reader);
+  }
+
+  /**
+   * Returns the slot of the older snapshot that must be kept because a peer is reading it. If peers read
+   * several older ones, it is the newest of them.
+   */
+  heldSlot(): Slot | undefined {
+    const { core, snapshots } = this.#parts;
+    const nowMs = core.patientMs;
+    let held: Slot | undefined;
+    for (const [peer, { slot, requestedAtMs }] of this.#readers) {
+      if (nowMs - requestedAtMs > SNAPSHOT_HOLD_MS) this.#readers.delete(peer);
+      else if (snapshots.at(slot) !== undefined && slot !== snapshots.newest?.slot) {
+        held = Math.max(held ?? 0, slot);
+      }
+    }
+    return held;
+  }
+
+  #readerOf(peer: ReplicaId, slot: Slot): Reader {
+    const present = this.#readers.get(peer);
+    if (present !== undefined) return present;
+    const frameBytes = PIECE_HEAD_BYTES + this.#pieceBytes;
+    const freeFrames = Array.from({ length: SNAPSHOT_FRAMES_PER_READER }, () => new Uint8Array(frameBytes));
+    const reader = { peer, slot, requestedAtMs: 0, requests: [], freeFrames };
+    this.#readers.set(peer, reader);
+    return reader;
+  }
+
+  #serveNext(reader: Reader): void {
+    const { outbox, rest, snapshots } = this.#parts;
+    if (reader.freeFrames.length === 0) return;
+    const fetch = reader.requests.shift();
+    if (fetch === undefined) return;
+    const { slot, offset, length } = fetch;
+    // The snapshot was removed while this request was queued.
+    if (snapshots.at(slot) === undefined) return this.#deny(reader.peer, fetch);
+    const frame = reader.freeFrames.pop() as Uint8Array;
+    const free = (): void => {
+      reader.freeFrames.push(frame);
+      this.#serveNext(reader);
+    };
+    const target = frame.subarray(PIECE_HEAD_BYTES, PIECE_HEAD_BYTES + length);
+    snapshots.readInto(slot, offset, target, (error, bytes) => {
+      if (error !== undefined) return this.#parts.failed('reading a snapshot', error);
+      if (bytes === 0) return free();
+      rest(() => {
+        const whole = frame.subarray(0, PIECE_HEAD_BYTES + bytes);
+        if (!outbox.sendPiece(reader.peer, whole, slot, offset, free)) free();
+        else if (offset + bytes === snapshots.at(slot)?.bytes) this.served += 1;
+      });
+    });
+  }
+
+  #deny(peer: ReplicaId, { slot, offset }: SnapshotFetch): void {
+    this.#parts.outbox.send(peer, { kind: 'snapshotChunk', slot, offset, bytes: new Uint8Array(0) });
+  }
+}
