@@ -9,7 +9,7 @@ import { ReplicaDirectory } from '../../node/ctl/offline/replica-directory.ts';
 import { ReplicaState } from '../../node/ctl/offline/replica-state.ts';
 import { salvage } from '../../node/ctl/offline/salvage.ts';
 import { writeSeed } from '../../node/ctl/offline/seed.ts';
-import { elementPlaces } from '../../node/src/kv/collections/collection-value.ts';
+import { elementPlaces } from '../../node/src/kv/pages/collection-value.ts';
 import type { KeyRecord } from '../../node/src/kv/heap/key-record.ts';
 import type { Store } from '../../node/src/kv/store.ts';
 import type { Entry } from '../../node/src/paxos/entry.ts';

@@ -3,7 +3,7 @@
  * argument says, and counts work meanwhile. On the key `hang` it blocks forever, and counts nothing.
  */
 import { Executor } from '../../node/src/kv/execution/executor.ts';
-import { WorkMeter } from '../../node/src/kv/work/work-meter.ts';
+import { WorkMeter } from '../../node/src/kv/metering/work-meter.ts';
 
 const STEP_MS = 20;
 /** Waiting for it blocks the thread without using the processor. */

@@ -4,9 +4,9 @@
  * arrive.
  */
 import { Corruption } from '../../lib/errors.ts';
-import { elementPlaces, type ElementPlaces, placesValue } from '../../src/kv/collections/collection-value.ts';
-import { Pages } from '../../src/kv/collections/pages/pages.ts';
-import { Sequence, type SequenceRoot } from '../../src/kv/collections/pages/sequence.ts';
+import { elementPlaces, type ElementPlaces, placesValue } from '../../src/kv/pages/collection-value.ts';
+import { Pages } from '../../src/kv/pages/pages.ts';
+import { Sequence, type SequenceRoot } from '../../src/kv/pages/sequence.ts';
 import type { DatabaseHeader } from '../../src/kv/database/database-view.ts';
 import type { LocatedRecord } from '../../src/kv/heap/key-record.ts';
 import { RecordHeap } from '../../src/kv/heap/record-heap.ts';

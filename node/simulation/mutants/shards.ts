@@ -10,7 +10,7 @@ const GUARD = 'src/sharding/displacement-guard.ts';
 const SEARCH = 'src/sharding/owner-search.ts';
 const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
 const STORE = 'src/replica/sharding/shard-store.ts';
-const REACH = 'src/kv/sharding/request-slot.ts';
+const REACH = 'src/kv/execution/request-slot.ts';
 const EXECUTOR = 'src/kv/execution/executor.ts';
 
 const SPLITS: readonly Mutant[] = [

@@ -1,7 +1,7 @@
 /** Presents the records and the function libraries of a store as the items of an RDB file. */
 import type { FileItem } from '../../lib/redis/rdb/encoder/file.ts';
 import type { SourceValue } from '../../lib/redis/rdb/encoder/source-value.ts';
-import { contentsOfValue } from './collections/collection-value.ts';
+import { contentsOfValue } from './pages/collection-value.ts';
 import type { StoreView } from './database/store-view.ts';
 import { piecesPlace, StringPieces } from './database/strings/string-pieces.ts';
 import { type OpenSequence, storedCollection } from './dump/stored-value.ts';

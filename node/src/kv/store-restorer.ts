@@ -1,7 +1,7 @@
 /** Fills a new store from the items of a snapshot, in small steps. The store is unusable before `finish`. */
 import assert from 'node:assert/strict';
-import { elementMemory, elementPlaces, placesValue } from './collections/collection-value.ts';
-import type { Sequence } from './collections/pages/sequence.ts';
+import { elementMemory, elementPlaces, placesValue } from './pages/collection-value.ts';
+import type { Sequence } from './pages/sequence.ts';
 import type { DatabaseHeader } from './database/database-view.ts';
 import type { DatabaseStorage } from './database/storage.ts';
 import type { StoreHeader } from './database/store-view.ts';

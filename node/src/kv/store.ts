@@ -27,7 +27,7 @@ import { ScriptEnvironment } from './scope/script-environment.ts';
 import type { StoreRules, StoreScope } from './scope/store-scope.ts';
 import { gatewaysImage } from './state/gateway-images.ts';
 import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
-import { WorkMeter } from './work/work-meter.ts';
+import { WorkMeter } from './metering/work-meter.ts';
 
 export class Store implements StoreScope {
   readonly state: VersionedState;

@@ -1,5 +1,5 @@
 /** Decides where a command or transaction of an import runs in a sharded cluster. */
-import { RequestReach } from '../../../src/kv/sharding/request-slot.ts';
+import { RequestReach } from '../../../src/kv/execution/request-slot.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { commandEntry } from '../../../src/servers/resp/dispatch/command-table.ts';
 import type { DatabaseCommand } from '../../redis/database-commands.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from '../../../lib/testing/fast-check.ts';
 import { OUT_OF_MEMORY } from '../error-replies.ts';
-import { elementsOf, type ReplyPart } from '../work/lazy-reply.ts';
+import { elementsOf, type ReplyPart } from '../keyspace/lazy-reply.ts';
 import { Caller } from '../testing/caller.ts';
 
 /** For each type, the commands that add the element `#` to the key `$`, remove it, and read all elements. */

@@ -3,9 +3,14 @@ import type { KeyRecord } from '../heap/key-record.ts';
 import { RecordHeap } from '../heap/record-heap.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { ValueType } from '../heap/value-type.ts';
-import { type Contents, contentsMemory, type ElementPlaces, valueOfContents } from './collection-value.ts';
-import { Pages } from './pages/pages.ts';
-import { Sequence, type SequenceRoot } from './pages/sequence.ts';
+import {
+  type Contents,
+  contentsMemory,
+  type ElementPlaces,
+  valueOfContents,
+} from '../pages/collection-value.ts';
+import { Pages } from '../pages/pages.ts';
+import { Sequence, type SequenceRoot } from '../pages/sequence.ts';
 
 /**
  * `present` opens the key's current value. `new` opens an empty collection that replaces the key's value when

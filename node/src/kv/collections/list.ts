@@ -8,13 +8,13 @@
  */
 import { parseInteger } from '../../../lib/redis/integer.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
-import type { ElementMeter } from '../work/element-meter.ts';
+import type { ElementMeter } from '../metering/element-meter.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
-import { packedElements, packedValue } from './collection-value.ts';
-import { lengthBytes } from './pages/entry-text.ts';
-import { type StoredEntry, textOf, textsOf } from './pages/long-entry.ts';
-import { PackedEntries } from './pages/packed-entries.ts';
-import type { Sequence } from './pages/sequence.ts';
+import { packedElements, packedValue } from '../pages/collection-value.ts';
+import { lengthBytes } from '../pages/entry-text.ts';
+import { type StoredEntry, textOf, textsOf } from '../pages/long-entry.ts';
+import { PackedEntries } from '../pages/packed-entries.ts';
+import type { Sequence } from '../pages/sequence.ts';
 
 /**
  * A list whose packed elements exceed this size is large. Each change rewrites a packed list, which takes

@@ -15,7 +15,7 @@ import { THOROUGH_ONLY } from '../../../lib/testing/thorough.ts';
 import { PausedRead } from '../execution/paused-command.ts';
 import { Caller } from '../testing/caller.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
-import { lengthAt, lengthBytes, lengthText } from './pages/entry-text.ts';
+import { lengthAt, lengthBytes, lengthText } from '../pages/entry-text.ts';
 import { Store } from '../store.ts';
 import { setScriptMemory } from '../state/script-memory.ts';
 import { SnapshotReader } from '../../storage/snapshot/format/snapshot.ts';

@@ -2,7 +2,7 @@
  * Keeps the contents of recently used collections, by the ids of their records. Queues and scripts use the
  * same few collections again and again. No reply and no charge depends on this cache.
  */
-import type { Contents } from './collection-value.ts';
+import type { Contents } from '../pages/collection-value.ts';
 
 /** A power of two. */
 const SLOTS = 64;

@@ -5,9 +5,9 @@
 import { inBatches, type Steps } from '../work/long-work.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
-import { type Contents, packedElements, packedValue } from './collection-value.ts';
+import { type Contents, packedElements, packedValue } from '../pages/collection-value.ts';
 import { FewMembers } from './sorted/few-members.ts';
-import { isScanCursor } from './named/named-entries.ts';
+import { isScanCursor } from '../pages/named-entries.ts';
 import { changeCost, ManyMembers, type ScoredMember } from './sorted/sorted-members.ts';
 
 /**

@@ -4,13 +4,13 @@
  * its first change, and deleted records stay until the view is closed.
  */
 import assert from 'node:assert/strict';
-import { isLongLeaf, LongEntry, type StoredEntry } from '../collections/pages/long-entry.ts';
-import { childPages } from '../collections/pages/page-layout.ts';
-import { Pages } from '../collections/pages/pages.ts';
-import { Sequence, type SequenceRoot } from '../collections/pages/sequence.ts';
+import { isLongLeaf, LongEntry, type StoredEntry } from '../pages/long-entry.ts';
+import { childPages } from '../pages/page-layout.ts';
+import { Pages } from '../pages/pages.ts';
+import { Sequence, type SequenceRoot } from '../pages/sequence.ts';
 import type { OrderReader } from '../heap/id-order.ts';
 import { imageOf, type RecordImage } from '../heap/key-record.ts';
-import { UNMETERED } from '../work/element-meter.ts';
+import { UNMETERED } from '../metering/element-meter.ts';
 import type { Records } from './records.ts';
 
 /**

@@ -17,7 +17,7 @@ import { REFUSED_TYPE } from '../refused-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { evictionPolicyOf } from '../state/eviction-settings.ts';
 import { settingOf } from '../state/settings.ts';
-import type { WorkMeter } from '../work/work-meter.ts';
+import type { WorkMeter } from '../metering/work-meter.ts';
 import type { Effects } from './changes/effects.ts';
 import { isAbsent, isExpiredAt } from './record-expiry.ts';
 import type { Quota } from './quota.ts';

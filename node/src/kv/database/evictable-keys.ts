@@ -1,5 +1,5 @@
 /** Decides which keys of a database its eviction policy may delete. */
-import { elementMemory } from '../collections/collection-value.ts';
+import { elementMemory } from '../pages/collection-value.ts';
 import { RECORD_BYTES } from '../limits.ts';
 import type { ReadonlyDefinitions } from '../state/definitions.ts';
 import { type EvictionPolicy, evictionPolicyOf } from '../state/eviction-settings.ts';

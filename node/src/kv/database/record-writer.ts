@@ -2,14 +2,14 @@
  * Changes the records of a database. Every change passes through here, so that it takes a revision, leaves
  * copies for open views and for a rollback, and is reported to watchers, subscribers and blocked clients.
  */
-import type { Contents } from '../collections/collection-value.ts';
+import type { Contents } from '../pages/collection-value.ts';
 import { deadlinesIn, hashDeadlines } from '../collections/named/hash-deadlines.ts';
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
 import { type StoredType, type ValueType, valueTypeOf } from '../heap/value-type.ts';
 import type { StringPatch } from '../keyspace/keyspace.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { WorkMeter } from '../work/work-meter.ts';
+import type { WorkMeter } from '../metering/work-meter.ts';
 import type { AtomicUnits } from './rollback/atomic-units.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
 import type { ChangeSink, PreviousValue, RemovalReason, ReportedValue } from './changes/change-listener.ts';

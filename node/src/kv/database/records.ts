@@ -9,12 +9,12 @@ import {
   encodedBytes,
   valueOfContents,
   writePlaces,
-} from '../collections/collection-value.ts';
+} from '../pages/collection-value.ts';
 import { hashDeadlines } from '../collections/named/hash-deadlines.ts';
-import { PageHistory } from '../collections/pages/page-history.ts';
-import { childPages } from '../collections/pages/page-layout.ts';
-import { Pages } from '../collections/pages/pages.ts';
-import { Sequence } from '../collections/pages/sequence.ts';
+import { PageHistory } from '../pages/page-history.ts';
+import { childPages } from '../pages/page-layout.ts';
+import { Pages } from '../pages/pages.ts';
+import { Sequence } from '../pages/sequence.ts';
 import { RecentContents } from '../collections/recent-contents.ts';
 import { ExpiryHeap } from '../heap/expiry-heap.ts';
 import { IdOrder, type OrderReader } from '../heap/id-order.ts';

@@ -1,5 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { WorkMeter } from '../work/work-meter.ts';
+import type { WorkMeter } from '../metering/work-meter.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
 import type { Effects } from './changes/effects.ts';
 import type { DeletionHistory } from './deletion-history.ts';

@@ -7,14 +7,14 @@
  *     IdOrder by creation ───┤
  *     ExpiryHeap ────────────┘
  */
-import { contentsMemory, elementMemory } from '../collections/collection-value.ts';
-import { Pages } from '../collections/pages/pages.ts';
-import { Sequence, type SequenceRoot } from '../collections/pages/sequence.ts';
+import { contentsMemory, elementMemory } from '../pages/collection-value.ts';
+import { Pages } from '../pages/pages.ts';
+import { Sequence, type SequenceRoot } from '../pages/sequence.ts';
 import { keyHash } from '../heap/key-hash.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { Rules } from '../keyspace/keyspace.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { ElementMeter } from '../work/element-meter.ts';
+import type { ElementMeter } from '../metering/element-meter.ts';
 import type { DeletionHistory } from './deletion-history.ts';
 import type { DatabaseView } from './database-view.ts';
 import { qualifiedKey } from '../keyspace/qualified-key.ts';

@@ -2,8 +2,8 @@
  * The whole store as it was at one moment, which can be read over many turns while the store changes.
  * Snapshots are written from it.
  */
-import type { StoredEntry } from '../collections/pages/long-entry.ts';
-import type { SequenceRoot } from '../collections/pages/sequence.ts';
+import type { StoredEntry } from '../pages/long-entry.ts';
+import type { SequenceRoot } from '../pages/sequence.ts';
 import type { RecordImage } from '../heap/key-record.ts';
 import type { DefinitionImage } from '../state/definitions.ts';
 import type { DigestState } from '../state/digest.ts';

@@ -1,18 +1,13 @@
 /** Loads and saves the collections of one database, and accounts for the memory of their elements. */
-import {
-  type Contents,
-  contentsMemory,
-  elementMemory,
-  encodedBytes,
-} from '../collections/collection-value.ts';
-import type { Sequence, SequenceRoot } from '../collections/pages/sequence.ts';
+import { type Contents, contentsMemory, elementMemory, encodedBytes } from '../pages/collection-value.ts';
+import type { Sequence, SequenceRoot } from '../pages/sequence.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import type { CollectionStorage } from '../keyspace/keyspace.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import type { Waits } from '../state/waits.ts';
-import { ElementMeter } from '../work/element-meter.ts';
-import type { WorkMeter } from '../work/work-meter.ts';
+import { ElementMeter } from '../metering/element-meter.ts';
+import type { WorkMeter } from '../metering/work-meter.ts';
 import type { RecordWriter } from './record-writer.ts';
 import type { SharedParts } from './shared-parts.ts';
 import type { DatabaseStorage } from './storage.ts';

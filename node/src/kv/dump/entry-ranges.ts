@@ -1,9 +1,9 @@
 /** Reads the parts of the entries of a sequence without copying long ones. */
 import type { Text } from '../../../lib/redis/rdb/encoder/pieces.ts';
 import type { Counted } from '../../../lib/redis/rdb/encoder/source-value.ts';
-import { lengthBytes, lengthIn } from '../collections/pages/entry-text.ts';
-import { SHORT_ENTRY_BYTES_MAX, type StoredEntry } from '../collections/pages/long-entry.ts';
-import type { Sequence } from '../collections/pages/sequence.ts';
+import { lengthBytes, lengthIn } from '../pages/entry-text.ts';
+import { SHORT_ENTRY_BYTES_MAX, type StoredEntry } from '../pages/long-entry.ts';
+import type { Sequence } from '../pages/sequence.ts';
 
 export function countedIn<Item>(sequence: Sequence, read: (entry: StoredEntry) => Item): Counted<Item> {
   return { length: sequence.length, all: () => sequence.from(0).map(read) };

@@ -4,8 +4,8 @@
  *     "PXKV" · version 1 · content · CRC-32 of all before it 4
  */
 import { crc32 } from 'node:zlib';
-import { integerText } from '../collections/collection-value.ts';
-import { endIn, EntryReader } from '../collections/pages/entry-text.ts';
+import { integerText } from '../pages/collection-value.ts';
+import { endIn, EntryReader } from '../pages/entry-text.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 

@@ -5,11 +5,11 @@ import { inChunks, type Pieces } from '../../../lib/redis/rdb/encoder/pieces.ts'
 import type { SourceValue } from '../../../lib/redis/rdb/encoder/source-value.ts';
 import { encodeValue } from '../../../lib/redis/rdb/encoder/value.ts';
 import type { RdbTarget } from '../../../lib/redis/rdb/versions.ts';
-import { elementPlaces } from '../collections/collection-value.ts';
+import { elementPlaces } from '../pages/collection-value.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { STEP_COST } from '../limits.ts';
-import { LazyText } from '../work/lazy-reply.ts';
+import { LazyText } from '../keyspace/lazy-reply.ts';
 import { COST, COST_OF_WORK, LongWork, type ReadSteps } from '../work/long-work.ts';
 import { storedCollection } from './stored-value.ts';
 

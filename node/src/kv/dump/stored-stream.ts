@@ -7,9 +7,9 @@ import type {
   SourcePending,
   SourceStream,
 } from '../../../lib/redis/rdb/encoder/source-value.ts';
-import { textsIn } from '../collections/pages/entry-text.ts';
-import type { StoredEntry } from '../collections/pages/long-entry.ts';
-import type { Sequence } from '../collections/pages/sequence.ts';
+import { textsIn } from '../pages/entry-text.ts';
+import type { StoredEntry } from '../pages/long-entry.ts';
+import type { Sequence } from '../pages/sequence.ts';
 import { SortedRows } from '../collections/sorted/sorted-rows.ts';
 import { type Consumer, StreamGroup } from '../collections/stream/stream-group.ts';
 import { FIRST_ID, integerAt } from '../collections/stream/stream-id.ts';

@@ -9,20 +9,20 @@ import type {
   SourceMember,
   SourceValue,
 } from '../../../lib/redis/rdb/encoder/source-value.ts';
-import { type Contents, packedElements } from '../collections/collection-value.ts';
+import { type Contents, packedElements } from '../pages/collection-value.ts';
 import { HASH_RULES } from '../collections/hash.ts';
-import { HASH_BYTES } from '../collections/named/named-entries.ts';
+import { HASH_BYTES } from '../pages/named-entries.ts';
 import { PackedElements } from '../collections/named/packed-elements.ts';
-import { textsIn } from '../collections/pages/entry-text.ts';
-import type { StoredEntry } from '../collections/pages/long-entry.ts';
-import type { Sequence, SequenceRoot } from '../collections/pages/sequence.ts';
+import { textsIn } from '../pages/entry-text.ts';
+import type { StoredEntry } from '../pages/long-entry.ts';
+import type { Sequence, SequenceRoot } from '../pages/sequence.ts';
 import { SET_RULES } from '../collections/set.ts';
 import { FewMembers } from '../collections/sorted/few-members.ts';
 import { SCORE_BYTES, scoreIn } from '../collections/sorted/score-bytes.ts';
 import { ManyMembers } from '../collections/sorted/sorted-members.ts';
 import { isPast } from '../heap/key-record.ts';
 import type { CollectionType } from '../heap/value-type.ts';
-import { UNMETERED } from '../work/element-meter.ts';
+import { UNMETERED } from '../metering/element-meter.ts';
 import { countedIn, prefixedAt, rangeOf } from './entry-ranges.ts';
 import { largeStream, packedStream } from './stored-stream.ts';
 

@@ -9,7 +9,7 @@ import assert from 'node:assert/strict';
 import type { ActiveExpiry } from '../database/active-expiry.ts';
 import { isVolatile } from '../database/evictable-keys.ts';
 import { evictionPolicyOf, evictionSettingsOf } from '../state/eviction-settings.ts';
-import type { WorkMeter } from '../work/work-meter.ts';
+import type { WorkMeter } from '../metering/work-meter.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import {
   type EvictionGroup,

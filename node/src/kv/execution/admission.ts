@@ -5,14 +5,14 @@ import { usersOf } from '../acl/users.ts';
 import type { AtomicUnits } from '../database/rollback/atomic-units.ts';
 import { OUT_OF_MEMORY } from '../error-replies.ts';
 import type { AdmissionChecks } from '../scope/store-scope.ts';
-import { refuseAtShard } from '../sharding/request-slot.ts';
+import { refuseAtShard } from './request-slot.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { databaseCountOf } from '../state/settings.ts';
 import { grownDatabases } from './grown-databases.ts';
 import { growsData, knownCommand } from './registry.ts';
 import { STEPS_PER_WORK } from '../limits.ts';
-import type { WorkMeter } from '../work/work-meter.ts';
-import { chargeWrapper } from '../work/wrapper-work.ts';
+import type { WorkMeter } from '../metering/work-meter.ts';
+import { chargeWrapper } from '../metering/wrapper-work.ts';
 
 export class Admission implements AdmissionChecks {
   readonly #state: ClusterState;

@@ -11,7 +11,7 @@ import { HEAP_BYTES, refuseMemory } from '../work/budgets.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
 import type { OwnedSlots } from '../sharding/owned-slots.ts';
-import { RequestReach } from '../sharding/request-slot.ts';
+import { RequestReach } from './request-slot.ts';
 import { databaseCountOf } from '../state/settings.ts';
 import { LongWork, refuseCost, runAtOnce } from '../work/long-work.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';

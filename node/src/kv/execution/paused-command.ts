@@ -1,5 +1,5 @@
 /** A long command between two of its steps: see `work/long-work.ts`. */
-import type { MomentReader, PageHistory } from '../collections/pages/page-history.ts';
+import type { MomentReader, PageHistory } from '../pages/page-history.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { refuseCount } from '../work/budgets.ts';
 import { type LongWork, type ReadSteps, runAtOnce, type Steps } from '../work/long-work.ts';

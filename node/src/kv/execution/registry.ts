@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { VERSION } from '../../paxos/cluster-version.ts';
 import { type Command, fitsArity } from '../declaration/command.ts';
-import { asUserCommands } from '../commands/internal/as-user.ts';
+import { asUserCommands } from '../acl/commands/as-user.ts';
 import { inDatabaseCommands, SELECT } from '../commands/internal/databases.ts';
 import { ELEMENT_PAGE_COMMANDS } from '../commands/internal/element-pages.ts';
 import { EXEC } from '../commands/internal/exec.ts';
@@ -18,7 +18,7 @@ import { SUBSCRIBER_COMMANDS } from '../commands/pubsub/count-subscribers.ts';
 import { FOREIGN_PUBLISH, RELAYED_PUBLISH } from '../commands/pubsub/publish.ts';
 import { TXN_COMMANDS } from '../commands/internal/txn.ts';
 import { UPLOAD_COMMANDS } from '../commands/internal/uploads.ts';
-import { USER_COMMANDS } from '../commands/internal/users.ts';
+import { USER_COMMANDS } from '../acl/commands/users.ts';
 import { WAIT_COMMANDS } from '../commands/internal/waits.ts';
 import type { Rules } from '../keyspace/keyspace.ts';
 import { CURRENT_RULES } from '../rules/current.ts';

@@ -6,7 +6,7 @@ import type { Integer } from '../../../lib/redis/integer.ts';
 import type { RdbTarget } from '../../../lib/redis/rdb/versions.ts';
 import type { ErrorReply, Reply } from '../../../lib/redis/reply.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
-import type { LazyReply, ReplyPart } from '../work/lazy-reply.ts';
+import type { LazyReply, ReplyPart } from './lazy-reply.ts';
 
 /** `Keyspace` is a parameter because that interface contains this one. Other files use the alias `Rules`. */
 export interface DataRules<Keyspace> {

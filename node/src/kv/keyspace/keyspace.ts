@@ -5,11 +5,11 @@
  * No lookup consults a clock. A key is absent once the log's time has reached its expiry time, even if its
  * record has not been deleted yet.
  */
-import type { Contents } from '../collections/collection-value.ts';
-import type { Sequence, SequenceRoot } from '../collections/pages/sequence.ts';
+import type { Contents } from '../pages/collection-value.ts';
+import type { Sequence, SequenceRoot } from '../pages/sequence.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
-import type { ElementMeter } from '../work/element-meter.ts';
+import type { ElementMeter } from '../metering/element-meter.ts';
 import type { ChannelMessage } from './channel-message.ts';
 import type { Ceiling, DataRules } from './data-rules.ts';
 

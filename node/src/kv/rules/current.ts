@@ -4,7 +4,7 @@
  */
 import { clampedInteger } from '../../../lib/redis/integer.ts';
 import { errorInsteadOf } from '../acl/denial.ts';
-import { SHORT_ENTRY_BYTES_MAX } from '../collections/pages/long-entry.ts';
+import { SHORT_ENTRY_BYTES_MAX } from '../pages/long-entry.ts';
 import { BIT_OFFSET_TOO_HIGH } from '../commands/bitmap/bit-offsets.ts';
 import { BIT_OPERATIONS } from '../commands/bitmap/bit-operations.ts';
 import { DUMP_TOO_LARGE } from '../commands/generic/dump.ts';

@@ -25,7 +25,7 @@ import {
 import type { Runaway, ScriptBudget, ScriptCaller, SessionErrors } from '../scope/execution-rules.ts';
 import type { StoreRules, StoreScope } from '../scope/store-scope.ts';
 import { createScriptGlobals } from '../scripts/script-globals.ts';
-import { LazyList, type ReplyPart } from '../work/lazy-reply.ts';
+import { LazyList, type ReplyPart } from '../keyspace/lazy-reply.ts';
 import type { ReadSteps } from '../work/long-work.ts';
 import { textBytes } from '../work/reply-size.ts';
 import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';

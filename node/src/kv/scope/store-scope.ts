@@ -13,7 +13,7 @@ import type { ArgumentsOf } from '../declaration/syntax.ts';
 import type { Keyspace, Rules } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { WorkMeter } from '../work/work-meter.ts';
+import type { WorkMeter } from '../metering/work-meter.ts';
 import type { ExecutionRules } from './execution-rules.ts';
 import type { ScriptEnvironment } from './script-environment.ts';
 

@@ -2,7 +2,7 @@
 import type { Reply } from '../../../lib/redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { STEP_COST } from '../limits.ts';
-import { LazyList, type LazyReply, type ReplyPart } from './lazy-reply.ts';
+import { LazyList, type LazyReply, type ReplyPart } from '../keyspace/lazy-reply.ts';
 import { COST, inBatches, LongWork, type ReadSteps, refuseCost, type Resources } from './long-work.ts';
 import { mayStream, readTexts, refuseUnstreamed } from './reply-size.ts';
 

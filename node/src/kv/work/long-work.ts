@@ -8,7 +8,7 @@ import type { FixedLimit } from '../keyspace/data-rules.ts';
 import { STEP_COST } from '../limits.ts';
 import { overWorkBudget, refuseCount } from './budgets.ts';
 import type { ErrorReply, Reply } from '../../../lib/redis/reply.ts';
-import { isLazy, type LazyReply } from './lazy-reply.ts';
+import { isLazy, type LazyReply } from '../keyspace/lazy-reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { noteProgress } from '../../../lib/progress-counter.ts';
 import { buildWhole } from './whole-reply.ts';

@@ -20,7 +20,7 @@ import {
   type LazyReply,
   LazyText,
   type ReplyPart,
-} from './lazy-reply.ts';
+} from '../keyspace/lazy-reply.ts';
 import { textBytes } from './reply-size.ts';
 
 /** Builds a reply as a whole. Returns an error as soon as it exceeds the memory budget. */

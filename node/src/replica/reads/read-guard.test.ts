@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Sequence } from '../../kv/collections/pages/sequence.ts';
+import { Sequence } from '../../kv/pages/sequence.ts';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { SCRIPT_SUBCOMMANDS } from '../../kv/commands/scripting/scripts.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';

@@ -1,6 +1,6 @@
 /** The changes that the steps of a shard make to its store. */
 import { OwnedSlots } from '../../kv/sharding/owned-slots.ts';
-import { refuseAtShard } from '../../kv/sharding/request-slot.ts';
+import { refuseAtShard } from '../../kv/execution/request-slot.ts';
 import type { Store } from '../../kv/store.ts';
 import type { SharedState } from '../../replication/state.ts';
 

@@ -1,6 +1,6 @@
 /** Classifies the commands by the data that they may use, so that most requests need no search for keys. */
 import type { Command } from '../../kv/declaration/command.ts';
-import { WHOLE_DATABASE_COMMANDS } from '../../kv/sharding/request-slot.ts';
+import { WHOLE_DATABASE_COMMANDS } from '../../kv/execution/request-slot.ts';
 
 /**
  * - `key`: only the first argument, which is a key.

@@ -1,6 +1,6 @@
 /** Finds out where a request belongs in a sharded cluster. */
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
-import { RequestReach } from '../../kv/sharding/request-slot.ts';
+import { RequestReach } from '../../kv/execution/request-slot.ts';
 import { databaseCountOf } from '../../kv/state/settings.ts';
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import type { ErrorReply } from '../../../lib/redis/reply.ts';

@@ -7,8 +7,8 @@
  * dropped.
  */
 import { Corruption, NodeError } from '../../../lib/errors.ts';
-import { elementPlaces } from '../../kv/collections/collection-value.ts';
-import type { Sequence, SequenceRoot } from '../../kv/collections/pages/sequence.ts';
+import { elementPlaces } from '../../kv/pages/collection-value.ts';
+import type { Sequence, SequenceRoot } from '../../kv/pages/sequence.ts';
 import type { RecordImage } from '../../kv/heap/key-record.ts';
 import type { GatewayItem } from '../../kv/state/gateway-images.ts';
 import { StoreRestorer } from '../../kv/store-restorer.ts';

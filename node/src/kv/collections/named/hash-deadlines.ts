@@ -15,7 +15,7 @@ import {
   isSortedValue,
   ownPartAt,
   sequenceCount,
-} from '../collection-value.ts';
+} from '../../pages/collection-value.ts';
 
 export interface HashDeadlines {
   readonly firstMs: number;

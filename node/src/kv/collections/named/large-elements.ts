@@ -4,10 +4,10 @@
  */
 import { isPast } from '../../heap/key-record.ts';
 import type { CollectionRecord } from '../collection-record.ts';
-import type { ElementPlaces } from '../collection-value.ts';
+import type { ElementPlaces } from '../../pages/collection-value.ts';
 import { deadlinesIn, deadlinesText } from './hash-deadlines.ts';
-import { isScanCursor, NamedEntries, type NamedEntry } from './named-entries.ts';
-import type { StoredEntry } from '../pages/long-entry.ts';
+import { isScanCursor, NamedEntries, type NamedEntry } from '../../pages/named-entries.ts';
+import type { StoredEntry } from '../../pages/long-entry.ts';
 import { ManyMembers } from '../sorted/sorted-members.ts';
 
 /** The overhead of an element: its length prefixes and its share of the page. */

@@ -11,7 +11,7 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { CollectionRecord, type Opening } from '../collection-record.ts';
 import type { ElementRules } from './element-rules.ts';
 import { LargeElements } from './large-elements.ts';
-import type { NamedEntry } from './named-entries.ts';
+import type { NamedEntry } from '../../pages/named-entries.ts';
 import { PackedElements } from './packed-elements.ts';
 
 export class NamedElements {

@@ -9,12 +9,18 @@
  */
 import { parseInteger } from '../../../../lib/redis/integer.ts';
 import { isPast } from '../../heap/key-record.ts';
-import type { ElementMeter } from '../../work/element-meter.ts';
-import { integerAt, integerText, isSortedValue, packedElements, packedValue } from '../collection-value.ts';
+import type { ElementMeter } from '../../metering/element-meter.ts';
+import {
+  integerAt,
+  integerText,
+  isSortedValue,
+  packedElements,
+  packedValue,
+} from '../../pages/collection-value.ts';
 import type { ElementRules } from './element-rules.ts';
 import { DEADLINES_BYTES, deadlinesText } from './hash-deadlines.ts';
-import type { NamedEntry } from './named-entries.ts';
-import { isEntryAt, spliced } from '../pages/entry-text.ts';
+import type { NamedEntry } from '../../pages/named-entries.ts';
+import { isEntryAt, spliced } from '../../pages/entry-text.ts';
 
 interface PackedEntry extends NamedEntry {
   /** The expiry time, or 0 if there is none. */

@@ -6,8 +6,8 @@
  *
  * The member and the score each have a one-byte length prefix.
  */
-import type { ElementMeter } from '../../work/element-meter.ts';
-import { isEntryAt, withLength } from '../pages/entry-text.ts';
+import type { ElementMeter } from '../../metering/element-meter.ts';
+import { isEntryAt, withLength } from '../../pages/entry-text.ts';
 import { compareScoreIn, scoreBytes, scoreIn, shortScoreBytes } from './score-bytes.ts';
 import { compareTexts, type ScoredMember, type SortedMembers } from './sorted-members.ts';
 

@@ -2,7 +2,7 @@
  * The members of a sorted set, ordered by score and then by member. This file has the interface that both
  * encodings share, and the large encoding. A member's position in this order is its rank.
  */
-import type { SequenceRoot, Sequence } from '../pages/sequence.ts';
+import type { SequenceRoot, Sequence } from '../../pages/sequence.ts';
 import {
   compareBytes,
   type LongEntry,
@@ -10,11 +10,11 @@ import {
   type StoredEntry,
   textOf,
   textsOf,
-} from '../pages/long-entry.ts';
-import { NamedEntries } from '../named/named-entries.ts';
+} from '../../pages/long-entry.ts';
+import { NamedEntries } from '../../pages/named-entries.ts';
 import { SCORE_BYTES, scoreBytes, scoreIn, shortScoreBytes } from './score-bytes.ts';
-import type { SequenceCursor } from '../pages/sequence-cursor.ts';
-import { prefixOf, wordIn } from '../pages/page-layout.ts';
+import type { SequenceCursor } from '../../pages/sequence-cursor.ts';
+import { prefixOf, wordIn } from '../../pages/page-layout.ts';
 import { COST, inBatches, type Steps } from '../../work/long-work.ts';
 
 export interface ScoredMember {

@@ -4,10 +4,10 @@
  *
  *     row    key, with its length in front · value
  */
-import { EntryReader, lengthAt, lengthBytes, lengthText } from '../pages/entry-text.ts';
-import { compareBytes, entryLength, newEntry, type StoredEntry, textOf } from '../pages/long-entry.ts';
-import type { Sequence } from '../pages/sequence.ts';
-import type { SequenceCursor } from '../pages/sequence-cursor.ts';
+import { EntryReader, lengthAt, lengthBytes, lengthText } from '../../pages/entry-text.ts';
+import { compareBytes, entryLength, newEntry, type StoredEntry, textOf } from '../../pages/long-entry.ts';
+import type { Sequence } from '../../pages/sequence.ts';
+import type { SequenceCursor } from '../../pages/sequence-cursor.ts';
 
 /** The overhead of a row beyond its bytes and its length prefix: its share of the page. */
 const ROW_BYTES = 4;

@@ -14,7 +14,7 @@
  * A number is written in base 36, with its length in front.
  */
 import type { Integer } from '../../../../lib/redis/integer.ts';
-import { endIn, withLength } from '../pages/entry-text.ts';
+import { endIn, withLength } from '../../pages/entry-text.ts';
 import type { SortedRows } from '../sorted/sorted-rows.ts';
 import { eightBytes, FIRST_ID, integerAt, type StreamId } from './stream-id.ts';
 

@@ -16,18 +16,18 @@
  */
 import { addIntegers, type Integer } from '../../../../lib/redis/integer.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import type { ElementMeter } from '../../work/element-meter.ts';
+import type { ElementMeter } from '../../metering/element-meter.ts';
 import { CollectionRecord, type Opening } from '../collection-record.ts';
-import { type Contents, packedElements, packedValue } from '../collection-value.ts';
-import { lengthBytes, lengthText, textsIn, withLength } from '../pages/entry-text.ts';
+import { type Contents, packedElements, packedValue } from '../../pages/collection-value.ts';
+import { lengthBytes, lengthText, textsIn, withLength } from '../../pages/entry-text.ts';
 import {
   entryLength,
   type LongEntry,
   type NewEntry,
   SHORT_ENTRY_BYTES_MAX,
   type StoredEntry,
-} from '../pages/long-entry.ts';
-import type { Sequence } from '../pages/sequence.ts';
+} from '../../pages/long-entry.ts';
+import type { Sequence } from '../../pages/sequence.ts';
 import { SortedRows } from '../sorted/sorted-rows.ts';
 import { type GroupPosition, StreamGroup } from './stream-group.ts';
 import { eightBytes, FIRST_ID, idAfter, integerAt, type StreamId } from './stream-id.ts';

@@ -1,7 +1,7 @@
 /** `COPY` and `MOVE`. Each database has its own memory, so a move to another one copies the value, too. */
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
-import { type ElementPlaces, elementPlaces, placesValue } from '../../collections/collection-value.ts';
-import type { SequenceRoot } from '../../collections/pages/sequence.ts';
+import { type ElementPlaces, elementPlaces, placesValue } from '../../pages/collection-value.ts';
+import type { SequenceRoot } from '../../pages/sequence.ts';
 import { ArgumentReader, flag } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';

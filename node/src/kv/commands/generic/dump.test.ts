@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from '../../../../lib/testing/fast-check.ts';
-import { textsIn, withLength } from '../../collections/pages/entry-text.ts';
+import { textsIn, withLength } from '../../pages/entry-text.ts';
 import { openPayload, sealPayload } from '../../dump/payload.ts';
 import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';

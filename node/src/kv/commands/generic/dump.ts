@@ -4,8 +4,8 @@
  * these is prefixed with its length.
  */
 import { ErrorReply, limitError, OK, type Reply } from '../../../../lib/redis/reply.ts';
-import { elementPlaces } from '../../collections/collection-value.ts';
-import { lengthBytes, withLength } from '../../collections/pages/entry-text.ts';
+import { elementPlaces } from '../../pages/collection-value.ts';
+import { lengthBytes, withLength } from '../../pages/entry-text.ts';
 import { ArgumentReader, flag, integerArgument, refuse } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';

@@ -12,7 +12,7 @@ import {
   STEP_COST,
 } from '../../limits.ts';
 import { HEAP_BYTES, overWorkBudget, refuseElements } from '../../work/budgets.ts';
-import { LazyList } from '../../work/lazy-reply.ts';
+import { LazyList } from '../../keyspace/lazy-reply.ts';
 import { PART_BYTES } from '../../work/long-reads.ts';
 import { COST_OF_WORK, fitsBudget, LongWork, type ReadSteps } from '../../work/long-work.ts';
 import { refuseBuilt } from '../../work/reply-size.ts';

@@ -2,8 +2,8 @@
 import { addIntegers, parseInteger } from '../../../../lib/redis/integer.ts';
 import { ErrorReply, MapReply, OK, PairsReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
-import type { NamedEntry } from '../../collections/named/named-entries.ts';
-import { SHORT_ENTRY_BYTES_MAX } from '../../collections/pages/long-entry.ts';
+import type { NamedEntry } from '../../pages/named-entries.ts';
+import { SHORT_ENTRY_BYTES_MAX } from '../../pages/long-entry.ts';
 import {
   argumentAt,
   ArgumentReader,
@@ -18,13 +18,13 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { NOT_A_FLOAT, OUT_OF_RANGE_SUM } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { changeEach, COST, LongWork, type Steps } from '../../work/long-work.ts';
-import { addExtended, formatExtended, parseExtended } from '../string/extended-float.ts';
+import { addExtended, formatExtended, parseExtended } from '../support/extended-float.ts';
 import { refuseLookups } from '../support/element-limits.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
 import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
 import { requireLengths } from '../support/string-values.ts';
 import { answerEach, answerLazily, answerRange, readInParts } from '../../work/long-reads.ts';
-import { type ReplyPart } from '../../work/lazy-reply.ts';
+import { type ReplyPart } from '../../keyspace/lazy-reply.ts';
 
 export const HASH_COMMANDS: readonly Command[] = [
   command({

@@ -1,5 +1,5 @@
 /** The part of `MEMORY USAGE` that needs the store. */
-import { elementMemory } from '../../collections/collection-value.ts';
+import { elementMemory } from '../../pages/collection-value.ts';
 import type { Command } from '../../declaration/command.ts';
 import { RECORD_BYTES } from '../../limits.ts';
 import type { Reply } from '../../../../lib/redis/reply.ts';

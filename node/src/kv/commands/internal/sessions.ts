@@ -10,7 +10,7 @@ import { replyOfText, replyText } from '../../state/reply-text.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { SCANNED_BYTES } from '../../limits.ts';
-import { chargeWrapper } from '../../work/wrapper-work.ts';
+import { chargeWrapper } from '../../metering/wrapper-work.ts';
 import { isShardRefusal } from '../../sharding/refusals.ts';
 
 export const SESSION_COMMANDS: readonly Command[] = [

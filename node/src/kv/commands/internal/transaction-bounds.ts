@@ -8,7 +8,7 @@ import { scriptText } from '../../scripts/stored-scripts.ts';
 import type { StoreScope } from '../../scope/store-scope.ts';
 import type { Commands } from '../../wrappers/multi-exec.ts';
 import { runsScript } from '../../wrappers/internal-codes.ts';
-import { chargeWrapper, DECODED_COMMAND_WORK } from '../../work/wrapper-work.ts';
+import { chargeWrapper, DECODED_COMMAND_WORK } from '../../metering/wrapper-work.ts';
 
 /**
  * Returns an error if the transaction has too many commands, keys or compared keys, or too much script text.

@@ -13,7 +13,7 @@ import { commandOfWait } from '../../wrappers/wrapped-commands.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
-import { chargeWrapper } from '../../work/wrapper-work.ts';
+import { chargeWrapper } from '../../metering/wrapper-work.ts';
 
 export const WAIT_COMMANDS: readonly Command[] = [
   // Whether it enlarges the data depends on the command inside: see `growsData`.

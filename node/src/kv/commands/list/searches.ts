@@ -1,7 +1,7 @@
 /** Commands that search a list for an element, in steps if the list is long. */
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { ListElements } from '../../collections/list.ts';
-import { isSameEntry } from '../../collections/pages/long-entry.ts';
+import { isSameEntry } from '../../pages/long-entry.ts';
 import {
   ArgumentReader,
   integerArgument,

@@ -1,5 +1,5 @@
 /** The subcommands of `FUNCTION`. Their arguments begin with the name of the subcommand. */
-import { withLength } from '../../collections/pages/entry-text.ts';
+import { withLength } from '../../pages/entry-text.ts';
 import type { Context } from '../../declaration/command.ts';
 import { checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
 import { quotable } from '../../error-replies.ts';

@@ -12,7 +12,7 @@ import { COST, inBatches, LongWork, type ReadSteps, type Steps } from '../../wor
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { PAGED_ELEMENT_BYTES } from '../../work/budgets.ts';
 import { answerLazily, PART_COST, readInParts } from '../../work/long-reads.ts';
-import { LazyList } from '../../work/lazy-reply.ts';
+import { LazyList } from '../../keyspace/lazy-reply.ts';
 
 export const SET_OPERATION_COMMANDS: readonly Command[] = [
   command({

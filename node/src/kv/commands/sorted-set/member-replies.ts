@@ -2,7 +2,7 @@
 import { Double, PairsReply, type Reply } from '../../../../lib/redis/reply.ts';
 import type { SortedSet } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
-import type { ReplyPart } from '../../work/lazy-reply.ts';
+import type { ReplyPart } from '../../keyspace/lazy-reply.ts';
 
 export function pairReply(entry: ScoredMember): [Reply, Reply] {
   return [entry.member, new Double(entry.score)];

@@ -13,7 +13,7 @@ import { rangeReply } from './member-replies.ts';
 import { parseBounds, type RangeKind, type Ranks } from './range-bounds.ts';
 import { PAGED_ELEMENT_BYTES } from '../../work/budgets.ts';
 import { answerRange } from '../../work/long-reads.ts';
-import { type ReplyPart } from '../../work/lazy-reply.ts';
+import { type ReplyPart } from '../../keyspace/lazy-reply.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
 
 export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [

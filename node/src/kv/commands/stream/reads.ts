@@ -14,7 +14,7 @@ import { checkEntries, entriesFrom, entryReply } from './entry-replies.ts';
 import { endArgument, idArgument, startArgument } from './id-arguments.ts';
 import { parseReadRequest } from './read-request.ts';
 import { answerLazily, answerRange, readInParts } from '../../work/long-reads.ts';
-import { LazyKeyed, type LazyList } from '../../work/lazy-reply.ts';
+import { LazyKeyed, type LazyList } from '../../keyspace/lazy-reply.ts';
 import { mayStream, refuseUnstreamed } from '../../work/reply-size.ts';
 
 export const STREAM_READ_COMMANDS: readonly Command[] = [

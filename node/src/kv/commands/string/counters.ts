@@ -8,7 +8,7 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER, OUT_OF_RANGE_SUM } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { integerIn, saveString } from '../support/string-values.ts';
-import { addExtended, extendedWork, formatExtended, parseExtended } from './extended-float.ts';
+import { addExtended, extendedWork, formatExtended, parseExtended } from '../support/extended-float.ts';
 
 export const COUNTER_COMMANDS: readonly Command[] = [
   command({

@@ -3,7 +3,7 @@ import { ErrorReply, NULL_ARRAY, type Reply } from '../../../../lib/redis/reply.
 import type { Run } from '../../declaration/declaration.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { PopPlan } from '../../keyspace/wait-plan.ts';
-import { parseExtended } from '../string/extended-float.ts';
+import { parseExtended } from './extended-float.ts';
 
 const NOT_A_TIMEOUT = new ErrorReply('ERR timeout is not a float or out of range');
 const TIMEOUT_OUT_OF_RANGE = new ErrorReply('ERR timeout is out of range');

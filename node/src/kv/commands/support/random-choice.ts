@@ -9,7 +9,7 @@ import type { Choosable } from '../../keyspace/data-rules.ts';
 import { COST, inBatches, LongWork, type ReadSteps } from '../../work/long-work.ts';
 import { STEP_COST } from '../../limits.ts';
 import { PART_COST, returning } from '../../work/long-reads.ts';
-import { LazyList, type ReplyPart } from '../../work/lazy-reply.ts';
+import { LazyList, type ReplyPart } from '../../keyspace/lazy-reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { refuseCount } from '../../work/budgets.ts';
 

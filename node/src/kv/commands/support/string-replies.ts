@@ -3,7 +3,7 @@ import type { Reply } from '../../../../lib/redis/reply.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace, PinnedStrings, StringSource } from '../../keyspace/keyspace.ts';
 import { STEP_COST } from '../../limits.ts';
-import { LazyList, type LazyPart, LazyText } from '../../work/lazy-reply.ts';
+import { LazyList, type LazyPart, LazyText } from '../../keyspace/lazy-reply.ts';
 import { answerLazily, PART_BYTES, PART_COST } from '../../work/long-reads.ts';
 import { COST, inBatches, type LongWork } from '../../work/long-work.ts';
 import { mayStream, readTexts } from '../../work/reply-size.ts';

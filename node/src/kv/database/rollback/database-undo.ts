@@ -1,7 +1,7 @@
 /** The part of an undo journal that restores the records and pages of one database. */
 import { noteProgress } from '../../../../lib/progress-counter.ts';
-import { type Contents, valueOfContents } from '../../collections/collection-value.ts';
-import { WORD_BYTES, wordText } from '../../collections/pages/page-layout.ts';
+import { type Contents, valueOfContents } from '../../pages/collection-value.ts';
+import { WORD_BYTES, wordText } from '../../pages/page-layout.ts';
 import { type KeyRecord, withValue } from '../../heap/key-record.ts';
 import type { StoredType } from '../../heap/value-type.ts';
 import type { Records } from '../records.ts';

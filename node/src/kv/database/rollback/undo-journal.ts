@@ -6,7 +6,7 @@
  * Only values that are overwritten are copied, all but the first few outside of the JavaScript heap. The
  * journal lives within one command of the log, so no view is opened or read in the meantime.
  */
-import type { PageJournal } from '../../collections/pages/pages.ts';
+import type { PageJournal } from '../../pages/pages.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { RecordHeap } from '../../heap/record-heap.ts';
 import type { StringPatch } from '../../keyspace/keyspace.ts';

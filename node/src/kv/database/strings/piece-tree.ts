@@ -2,10 +2,10 @@
  * Builds the sequence of a whole string from its leaves upwards. Appending the pieces one by one would copy
  * each of them twice, and rewrite the nodes above it every time. `page-layout.ts` defines the format.
  */
-import { lengthText } from '../../collections/pages/entry-text.ts';
-import { type Child, prefixAt, wordText } from '../../collections/pages/page-layout.ts';
-import type { Pages } from '../../collections/pages/pages.ts';
-import { PAGE_SIZES } from '../../collections/pages/sequence.ts';
+import { lengthText } from '../../pages/entry-text.ts';
+import { type Child, prefixAt, wordText } from '../../pages/page-layout.ts';
+import type { Pages } from '../../pages/pages.ts';
+import { PAGE_SIZES } from '../../pages/sequence.ts';
 import { PIECE_BYTES, type PiecesPlace } from './string-pieces.ts';
 
 /** The string must not be empty. */

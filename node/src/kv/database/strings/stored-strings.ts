@@ -10,7 +10,7 @@ import type { AtomicUnitLimits, StringPatch, StringStorage } from '../../keyspac
 import { COPIED_BYTES, LONG_STRING_BYTES_MAX } from '../../limits.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
-import type { WorkMeter } from '../../work/work-meter.ts';
+import type { WorkMeter } from '../../metering/work-meter.ts';
 import type { ChangeFeed } from '../changes/change-feed.ts';
 import { REPORTED_BYTES_MAX } from '../changes/change-listener.ts';
 import type { Quota } from '../quota.ts';

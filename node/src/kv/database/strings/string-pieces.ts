@@ -4,8 +4,8 @@
  * the string a few pieces at a time. Every piece but the last is full, so an offset identifies its piece.
  */
 import assert from 'node:assert/strict';
-import { type ElementPlaces, elementPlaces, placesValue } from '../../collections/collection-value.ts';
-import type { Sequence, SequenceRoot } from '../../collections/pages/sequence.ts';
+import { type ElementPlaces, elementPlaces, placesValue } from '../../pages/collection-value.ts';
+import type { Sequence, SequenceRoot } from '../../pages/sequence.ts';
 
 /**
  * A piece and its length prefix fill one leaf of a sequence. Snapshots contain the pieces, so the size may

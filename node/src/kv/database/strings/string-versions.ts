@@ -11,7 +11,7 @@
  * A read that has to revert many changes leaves checkpoints, which are whole copies of some versions on its
  * way. Later reads start at the nearest one, so reading all versions takes time linear in their total length.
  */
-import type { SequenceRoot } from '../../collections/pages/sequence.ts';
+import type { SequenceRoot } from '../../pages/sequence.ts';
 import type { StringPatch } from '../../keyspace/keyspace.ts';
 import { type LongValue, REPORTED_BYTES_MAX } from '../changes/change-listener.ts';
 import type { PiecesPlace, StringPieces } from './string-pieces.ts';

@@ -1,6 +1,6 @@
 /** Reads the reply of `kv.get` for a long string, whose bytes are taken from the store as they are sent. */
 import type { PausedRead } from '../../../kv/execution/paused-command.ts';
-import type { LazyList, LazyPart, LazyText } from '../../../kv/work/lazy-reply.ts';
+import type { LazyList, LazyPart, LazyText } from '../../../kv/keyspace/lazy-reply.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { NextPiece } from '../transport/response-memory.ts';
 import type { FoundKey } from './found-key.ts';

@@ -5,7 +5,7 @@
 import { InvalidInput } from '../../../../lib/errors.ts';
 import { ALL_SLOTS, containsSlot, type SlotRange } from '../../../../lib/sharding/ownership.ts';
 import { NotOwned, SPLIT_PENDING } from '../../../kv/sharding/refusals.ts';
-import { slotOfRequest } from '../../../kv/sharding/request-slot.ts';
+import { slotOfRequest } from '../../../kv/execution/request-slot.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { Failure, type Outcome, type ReplicationApi } from '../../../replica/replica-api.ts';
 import type { ShardDirectory } from '../../../sharding/shard-directory.ts';

@@ -22,7 +22,7 @@ import {
 import { DEFAULT_USER, usersOf } from '../../../kv/acl/users.ts';
 import { wrongArity, fitsArity } from '../../../kv/declaration/command.ts';
 import { knownCommand } from '../../../kv/execution/registry.ts';
-import { refuseUserName } from '../../../kv/commands/internal/users.ts';
+import { refuseUserName } from '../../../kv/acl/commands/users.ts';
 import { NOT_AN_INTEGER, quotable } from '../../../kv/error-replies.ts';
 import { parseInteger } from '../../../../lib/redis/integer.ts';
 import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';

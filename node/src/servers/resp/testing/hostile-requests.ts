@@ -2,7 +2,7 @@
  * Seeded random requests that follow the syntax in the manual, with extreme arguments, on keys with extreme
  * contents.
  */
-import { withLength } from '../../../kv/collections/pages/entry-text.ts';
+import { withLength } from '../../../kv/pages/entry-text.ts';
 import { sealPayload } from '../../../kv/dump/payload.ts';
 import { COMMAND_TABLE } from '../dispatch/command-table.ts';
 import { manualOf } from '../manual/manual.ts';

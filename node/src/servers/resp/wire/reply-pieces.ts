@@ -11,7 +11,7 @@ import {
   type LazyPart,
   type LazyReply,
   LazyText,
-} from '../../../kv/work/lazy-reply.ts';
+} from '../../../kv/keyspace/lazy-reply.ts';
 import { KeyedReply, type Reply } from '../../../../lib/redis/reply.ts';
 import {
   type Aggregate,

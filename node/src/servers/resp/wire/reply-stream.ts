@@ -3,7 +3,7 @@
  * a read in steps. Such a read runs here, and a lazy result is read from the store only as it is sent.
  */
 import { PausedRead } from '../../../kv/execution/paused-command.ts';
-import { isLazy, type LazyReply } from '../../../kv/work/lazy-reply.ts';
+import { isLazy, type LazyReply } from '../../../kv/keyspace/lazy-reply.ts';
 import { PART_BYTES } from '../../../kv/work/long-reads.ts';
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { type ClientReply, memoryOf, type Protocol } from './client-reply.ts';

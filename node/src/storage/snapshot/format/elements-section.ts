@@ -13,9 +13,9 @@
  *     length of the entry 4 · offset of the piece 4 · piece
  */
 import { Corruption } from '../../../../lib/errors.ts';
-import { integerText } from '../../../kv/collections/collection-value.ts';
-import { endIn, withLength } from '../../../kv/collections/pages/entry-text.ts';
-import type { SequenceRoot } from '../../../kv/collections/pages/sequence.ts';
+import { integerText } from '../../../kv/pages/collection-value.ts';
+import { endIn, withLength } from '../../../kv/pages/entry-text.ts';
+import type { SequenceRoot } from '../../../kv/pages/sequence.ts';
 import { SINCE, VERSION } from '../../../paxos/cluster-version.ts';
 import type { StoreRestorer } from '../../../kv/store-restorer.ts';
 import type { RecordSource } from '../../../kv/database/database-view.ts';

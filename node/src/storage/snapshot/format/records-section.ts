@@ -9,7 +9,7 @@
  * says how many elements follow in a later section (`elements-section.ts`). Since version 4, the same holds
  * for a long string, whose elements are its pieces.
  */
-import { elementPlaces, withoutPages } from '../../../kv/collections/collection-value.ts';
+import { elementPlaces, withoutPages } from '../../../kv/pages/collection-value.ts';
 import { Corruption } from '../../../../lib/errors.ts';
 import {
   type LocatedRecord,
@@ -18,7 +18,7 @@ import {
   withValue,
 } from '../../../kv/heap/key-record.ts';
 import { STORED_TYPES } from '../../../kv/heap/value-type.ts';
-import type { SequenceRoot } from '../../../kv/collections/pages/sequence.ts';
+import type { SequenceRoot } from '../../../kv/pages/sequence.ts';
 import type { StoreRestorer } from '../../../kv/store-restorer.ts';
 import type { RecordSource } from '../../../kv/database/database-view.ts';
 import { readUint32, readUint48 } from '../../../codec/bytes.ts';

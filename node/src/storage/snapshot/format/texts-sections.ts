@@ -5,7 +5,7 @@
  *     length 4 · texts of a `WaitImage`, `DefinitionImage`, `UploadImage` or `GatewayItem`, with their lengths
  */
 import { Corruption, NewerData } from '../../../../lib/errors.ts';
-import { textsIn, withLength } from '../../../kv/collections/pages/entry-text.ts';
+import { textsIn, withLength } from '../../../kv/pages/entry-text.ts';
 import type { StoreRestorer } from '../../../kv/store-restorer.ts';
 import { DEFINITION_KINDS } from '../../../kv/state/definitions.ts';
 import { readUint32, writeUint32 } from '../../../codec/bytes.ts';

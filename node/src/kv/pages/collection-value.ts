@@ -12,7 +12,7 @@
  * elements in a separate section.
  */
 import type { StoredType } from '../heap/value-type.ts';
-import type { SequenceRoot } from './pages/sequence.ts';
+import type { SequenceRoot } from './sequence.ts';
 
 const PACKED = '\0';
 const SEQUENCES = '\u0001';

@@ -3,8 +3,8 @@
  * is open, a page is copied before its first change after the newest moment. That copy also serves all
  * earlier moments without their own, so the cost of a change does not depend on how many are open.
  */
-import { KEPT_PAGE_BYTES_MAX } from '../../limits.ts';
-import type { RecordHeap } from '../../heap/record-heap.ts';
+import { KEPT_PAGE_BYTES_MAX } from '../limits.ts';
+import type { RecordHeap } from '../heap/record-heap.ts';
 
 const NONE = -1;
 

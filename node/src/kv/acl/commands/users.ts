@@ -1,7 +1,7 @@
 /** The commands that change users. The server has already replaced passwords with their hashes. */
 import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
-import { newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../../acl/rules.ts';
-import { DEFAULT_USER, USERS_MAX, usersOf } from '../../acl/users.ts';
+import { newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../rules.ts';
+import { DEFAULT_USER, USERS_MAX, usersOf } from '../users.ts';
 import type { Command } from '../../declaration/command.ts';
 import { OVER_CEILING } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';

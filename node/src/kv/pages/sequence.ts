@@ -5,7 +5,7 @@
  * leaf and are made by `sequence-cursor.ts`. The others split or merge pages. A long entry has a leaf of its
  * own (`long-entry.ts`).
  */
-import { type ElementMeter, UNMETERED } from '../../work/element-meter.ts';
+import { type ElementMeter, UNMETERED } from '../metering/element-meter.ts';
 import { endIn, EntryReader, lengthBytes, lengthText, textsIn, withLength } from './entry-text.ts';
 import {
   entryLength,

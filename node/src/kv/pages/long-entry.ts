@@ -3,7 +3,7 @@
  * replaces the leaf. Views, paused reads and rollbacks therefore need no copy of it, and changes to its
  * neighbours do not touch it. It is written once, and only the parts that a command needs are read.
  */
-import type { ElementMeter } from '../../work/element-meter.ts';
+import type { ElementMeter } from '../metering/element-meter.ts';
 import { lengthAt, lengthBytes } from './entry-text.ts';
 
 /** An entry with more bytes than this is long. */

@@ -5,8 +5,8 @@ import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
 import { gatewaysImage, GatewaysRestorer } from '../state/gateway-images.ts';
 import { Store } from '../store.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
-import { OwnedSlots } from './owned-slots.ts';
-import { SPLIT_PENDING } from './refusals.ts';
+import { OwnedSlots } from '../sharding/owned-slots.ts';
+import { SPLIT_PENDING } from '../sharding/refusals.ts';
 
 const CONTEXT = { nowMs: 1_000, random: 0.5 };
 const OWNERSHIP = {

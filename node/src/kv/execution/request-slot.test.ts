@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { OK, type Reply } from '../../../lib/redis/reply.ts';
 import { OUT_OF_MEMORY } from '../error-replies.ts';
-import { commandByName } from '../execution/registry.ts';
-import { OUT_OF_TURN } from '../execution/session-request.ts';
+import { commandByName } from './registry.ts';
+import { OUT_OF_TURN } from './session-request.ts';
 import { Store } from '../store.ts';
 import { HIGH_IS_ELSEWHERE } from '../testing/shard-keys.ts';
 import { encodeTxn } from '../wrappers/conditional-txn.ts';
@@ -14,7 +14,7 @@ import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { encodeTransaction, type QueuedCommand, type Watch } from '../wrappers/multi-exec.ts';
 import { encodeOnce } from '../wrappers/session-command.ts';
 import { encodedBytes, piecesOf } from '../wrappers/uploaded-request.ts';
-import { OwnedSlots } from './owned-slots.ts';
+import { OwnedSlots } from '../sharding/owned-slots.ts';
 import {
   ALL_SLOTS_IN_SCRIPT,
   CROSS_DATABASE,
@@ -22,7 +22,7 @@ import {
   FOREIGN_PATTERN,
   NotOwned,
   SPLIT_PENDING,
-} from './refusals.ts';
+} from '../sharding/refusals.ts';
 import { slotOfRequest } from './request-slot.ts';
 
 type Request = string | QueuedCommand;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import * as fc from '../../../../lib/testing/fast-check.ts';
-import { RecordHeap } from '../../heap/record-heap.ts';
+import * as fc from '../../../lib/testing/fast-check.ts';
+import { RecordHeap } from '../heap/record-heap.ts';
 import { withLength } from './entry-text.ts';
 import { textOf, textsOf } from './long-entry.ts';
 import { Pages } from './pages.ts';

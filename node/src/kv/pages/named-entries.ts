@@ -5,20 +5,14 @@
  *
  *     entry    hash 4 · name, with its length in front · payload
  */
-import { keyHash } from '../../heap/key-hash.ts';
-import { LIST_BYTES_MAX } from '../../limits.ts';
-import { EntryReader, lengthAt, lengthBytes, lengthText } from '../pages/entry-text.ts';
-import {
-  compareBytes,
-  isSameEntry,
-  type LongEntry,
-  newEntry,
-  type StoredEntry,
-} from '../pages/long-entry.ts';
-import type { Sequence } from '../pages/sequence.ts';
-import type { CompareEntry } from '../pages/sequence-cursor.ts';
-import type { SequenceCursor } from '../pages/sequence-cursor.ts';
-import { prefixOf, wordIn, wordText } from '../pages/page-layout.ts';
+import { keyHash } from '../heap/key-hash.ts';
+import { LIST_BYTES_MAX } from '../limits.ts';
+import { EntryReader, lengthAt, lengthBytes, lengthText } from './entry-text.ts';
+import { compareBytes, isSameEntry, type LongEntry, newEntry, type StoredEntry } from './long-entry.ts';
+import type { Sequence } from './sequence.ts';
+import type { CompareEntry } from './sequence-cursor.ts';
+import type { SequenceCursor } from './sequence-cursor.ts';
+import { prefixOf, wordIn, wordText } from './page-layout.ts';
 
 /** The size of the hash that precedes the name. */
 export const HASH_BYTES = 4;

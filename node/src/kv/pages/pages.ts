@@ -2,7 +2,7 @@
  * The pages of large collections. A page is stored in the record heap as a record without a key, and is in no
  * index. Open views get a copy before a page is changed or removed.
  */
-import type { RecordHeap } from '../../heap/record-heap.ts';
+import type { RecordHeap } from '../heap/record-heap.ts';
 import { PageHistory } from './page-history.ts';
 import { WORD_BYTES } from './page-layout.ts';
 

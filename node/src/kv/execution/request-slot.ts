@@ -6,13 +6,13 @@ import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import { keysOfRequest, optionValuePositions } from '../declaration/command-keys.ts';
 import type { Command } from '../declaration/command.ts';
 import { asKeyword } from '../declaration/keyword.ts';
-import { knownCommand } from '../execution/registry.ts';
+import { knownCommand } from './registry.ts';
 import { decodeTxn } from '../wrappers/conditional-txn.ts';
 import { decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
 import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
 import { decodeTransaction } from '../wrappers/multi-exec.ts';
 import { isWrapper, wrappedCommands } from '../wrappers/wrapped-commands.ts';
-import type { OwnedSlots } from './owned-slots.ts';
+import type { OwnedSlots } from '../sharding/owned-slots.ts';
 import {
   ALL_SLOTS_IN_SCRIPT,
   AWAITS_JOIN,
@@ -21,7 +21,7 @@ import {
   FOREIGN_PATTERN,
   NotOwned,
   SPLIT_PENDING,
-} from './refusals.ts';
+} from '../sharding/refusals.ts';
 
 /** Matches a pattern whose hash tag is complete before the `*` that `SORT` replaces. */
 const SORT_PATTERN_WITH_HASH_TAG = /^[^*{]*\{[^*}]+\}/;

@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SEED } from '../../../../lib/testing/seed.ts';
-import { keyHash } from '../../heap/key-hash.ts';
-import { RecordHeap } from '../../heap/record-heap.ts';
+import { SEED } from '../../../lib/testing/seed.ts';
+import { keyHash } from '../heap/key-hash.ts';
+import { RecordHeap } from '../heap/record-heap.ts';
 import { textsIn, withLength } from './entry-text.ts';
 import { textsOf } from './long-entry.ts';
 import { PageHistory } from './page-history.ts';
