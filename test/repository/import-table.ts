@@ -428,7 +428,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Request tracing.
   'node/src/observe/trace': [
     'node/lib/installed-files.ts',
-    'type node/src/replica/writes/pending-writes.ts',
+    'type node/src/replica/bundles/pending-writes.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
     'node/lib/redis/',

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { markAsCopy } from '../../src/storage/files/directory-mark.ts';
+import { markAsCopy } from '../../src/storage/directory-mark.ts';
 import { syncDirectory } from '../../lib/sync-directory.ts';
 import { readOrders } from './startup-instructions.ts';
 

@@ -8,7 +8,7 @@ import type { Observer } from '../../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import type { CopiedDirectory } from '../../src/replica/members/quarantine-monitor.ts';
+import type { CopiedDirectory } from '../../src/replica/health/quarantine-monitor.ts';
 import { contentDigestOf } from '../../src/storage/snapshot/format/content-digest.ts';
 import type { SnapshotSizes } from '../../src/storage/snapshot/keeper.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';

@@ -4,7 +4,7 @@
  * content is kept, because a crash may restore it.
  */
 import { bytesOf } from '../../src/codec/bytes.ts';
-import { isZero } from '../../src/storage/segments/zeros.ts';
+import { isZero } from '../../src/storage/files/zeros.ts';
 import type { Random } from '../random.ts';
 
 export const SECTOR_BYTES = 512;

@@ -14,7 +14,7 @@ import {
   type Slot,
 } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
-import type { CopiedDirectory } from '../../src/replica/members/quarantine-monitor.ts';
+import type { CopiedDirectory } from '../../src/replica/health/quarantine-monitor.ts';
 import { Failure, type ReplySink } from '../../src/replica/replica-api.ts';
 import type { ChosenLog } from '../checkers/agreement-checker.ts';
 import { votersOf } from '../cluster/configurations.ts';

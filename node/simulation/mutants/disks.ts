@@ -27,7 +27,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'disks: hung replica stays ready',
-    file: 'src/replica/health/status.ts',
+    file: 'src/replica/status/status.ts',
     replace: '...disk.unreadyReasons',
     by: '...[]',
     why: 'a rolling restart continues although one voter cannot vote',

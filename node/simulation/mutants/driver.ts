@@ -6,10 +6,10 @@ import type { Mutant } from './mutant.ts';
 
 const APPLIED_LOG = 'src/replica/apply/applied-log.ts';
 const DEPARTURE = 'src/replica/health/drain.ts';
-const INTAKE = 'src/replica/writes/forwarded-writes.ts';
-const PROPOSER = 'src/replica/writes/proposer.ts';
+const INTAKE = 'src/replica/proposals/forwarded-writes.ts';
+const PROPOSER = 'src/replica/proposals/proposer.ts';
 const READ_QUEUE = 'src/replica/reads/pending-reads.ts';
-const REQUESTS = 'src/replica/writes/pending-writes.ts';
+const REQUESTS = 'src/replica/bundles/pending-writes.ts';
 
 export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
@@ -55,7 +55,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     by: '',
     why: 'a bundle sent to an earlier leader is executed in addition to its resubmission',
     seenBy: {
-      file: 'src/replica/writes/forwarded-writes.test.ts',
+      file: 'src/replica/proposals/forwarded-writes.test.ts',
       name: 'what was sent to another leadership is not taken, and what waited for an earlier one is gone',
     },
   },
@@ -156,14 +156,14 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'budget of scripts follows the leader alone',
-    file: 'src/replica/writes/memory-agreement.ts',
+    file: 'src/replica/members/memory-agreement.ts',
     replace: 'this.#figures.get(id)?.[figure] ??',
     by: 'this.#figures.get(self)?.[figure] ??',
     why: 'a script that fits the leader exhausts the memory of a smaller member',
   },
   {
     name: 'quota never agreed on',
-    file: 'src/replica/writes/space-limit-proposer.ts',
+    file: 'src/replica/proposals/space-limit-proposer.ts',
     replace: 'isDue(): boolean {',
     by: 'isDue(): boolean {\n    return false;',
     why: 'without an agreed quota replicas refuse different writes, or none',
@@ -191,7 +191,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'slots served as chosen that are not',
-    file: 'src/replica/peers/peer-router.ts',
+    file: 'src/replica/peer-router.ts',
     replace: 'catchUpServer.serve(peer, from, this.#loop.chosenDurable);',
     by: 'catchUpServer.serve(peer, from, this.#options.core.durableThrough);',
     why: 'a lagging replica learns a value that may never be chosen',

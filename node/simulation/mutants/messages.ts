@@ -66,20 +66,20 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'subscriber counts not logged for a script',
-    file: 'src/replica/writes/subscriber-count-proposer.ts',
+    file: 'src/replica/proposals/subscriber-count-proposer.ts',
     replace: 'else differences.set(name, proposed);',
     by: '',
     why: 'scripts keep the counts that the first script of the leadership saw',
   },
   {
     name: 'subscribers of a dead replica kept in the log',
-    file: 'src/replica/writes/subscriber-count-proposer.ts',
+    file: 'src/replica/proposals/subscriber-count-proposer.ts',
     replace: '[...logged.names(kind), ...this.#live.names(kind)]',
     by: 'this.#live.names(kind)',
     why: 'a new leader leaves the names that have lost their last subscriber',
     // The name must stay without subscribers until the end of the run.
     seenBy: {
-      file: 'src/replica/writes/subscriber-count-proposer.test.ts',
+      file: 'src/replica/proposals/subscriber-count-proposer.test.ts',
       name: 'a new leadership corrects what is in the log, and removes names before it adds any',
     },
   },

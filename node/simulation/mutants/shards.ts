@@ -9,7 +9,7 @@ const JOIN_PLAN = 'lib/sharding/join-plan.ts';
 const GUARD = 'src/sharding/displacement-guard.ts';
 const SEARCH = 'src/sharding/owner-search.ts';
 const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
-const STORE = 'src/replica/sharding/shard-store.ts';
+const STORE = 'src/replica/apply/shard-store.ts';
 const REACH = 'src/kv/execution/request-slot.ts';
 const EXECUTOR = 'src/kv/execution/executor.ts';
 

@@ -8,7 +8,7 @@ const COMMON_PLAN = 'src/replication/plan/handover-steps.ts';
 const PLAN = 'src/replication/plan/next-step.ts';
 const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
 const EXECUTOR = 'src/replica/apply/batch-executor.ts';
-const RESUME = 'src/replica/standby/resume-store.ts';
+const RESUME = 'src/replica/apply/resume-store.ts';
 const CLIENTS = 'src/replica/client-service.ts';
 
 const HANDOVER: readonly Mutant[] = [

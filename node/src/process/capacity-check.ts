@@ -11,7 +11,7 @@ import type { MemoryBudget } from '../../lib/memory/budget.ts';
 import { KERNEL_BYTES } from '../flow/guard/guard.ts';
 import type { ProcessMemory } from '../flow/guard/process-memory.ts';
 import type { ApplyGate, ApplyStep } from '../replica/apply/apply-failure.ts';
-import { mebibytesText } from '../replica/writes/memory-agreement.ts';
+import { mebibytesText } from '../replica/members/memory-agreement.ts';
 
 /** Measuring after every command would slow the replay down. */
 const MEASURED_GROWTH_BYTES = 1024 * 1024;

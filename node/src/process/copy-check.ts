@@ -3,7 +3,7 @@
  */
 import { join } from 'node:path';
 import type { NoticeName } from '../events/replica-events.ts';
-import type { CopiedDirectory } from '../replica/members/quarantine-monitor.ts';
+import type { CopiedDirectory } from '../replica/health/quarantine-monitor.ts';
 import {
   copyEvidence,
   DUPLICATE_NAME,
@@ -12,7 +12,7 @@ import {
   markAsDuplicate,
   markAsOriginal,
   renewStamp,
-} from '../storage/files/directory-mark.ts';
+} from '../storage/directory-mark.ts';
 
 /**
  * A copy that is younger than this may not be recognized when it is written over a replica that has crashed.

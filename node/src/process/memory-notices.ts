@@ -1,7 +1,7 @@
 /** The log messages about the memory of a replica. */
 import { LogThrottle } from '../../lib/logging/log-throttle.ts';
 import type { MemoryGuardOptions } from '../flow/guard/guard.ts';
-import { mebibytesText } from '../replica/writes/memory-agreement.ts';
+import { mebibytesText } from '../replica/members/memory-agreement.ts';
 import type { MemoryBudget } from '../../lib/memory/budget.ts';
 
 /** The level can change many times a second, so this is throttled. */

@@ -11,7 +11,7 @@ import type { ReadonlyLifecycle } from './health/lifecycle.ts';
 import type { Readiness } from './health/readiness.ts';
 import { CUT_OFF_REPEAT_MS, QUORUM_LOSS_TIMEOUT_MS, START_GRACE_MS } from './limits.ts';
 import type { AvailabilityApi, RoutingApi } from './replica-api.ts';
-import type { PendingWrites } from './writes/pending-writes.ts';
+import type { PendingWrites } from './bundles/pending-writes.ts';
 
 export interface AvailabilityOptions {
   readonly core: Pick<Paxos, 'role' | 'leader' | 'busyPeers' | 'configurations'>;

@@ -13,7 +13,7 @@ import type { Applier } from './apply/applier.ts';
 import type { Availability } from './availability.ts';
 import type { WaitingReads } from './blocking/waiting-reads.ts';
 import type { ReadonlyLifecycle } from './health/lifecycle.ts';
-import type { StatusReporter } from './health/status.ts';
+import type { StatusReporter } from './status/status.ts';
 import { LEADERLESS_GRACE_MS, READ_WORK_MAX } from './limits.ts';
 import type { FlowControl } from '../flow/flow-control.ts';
 import type { MessageRelay } from './pubsub/message-relay.ts';
@@ -24,10 +24,10 @@ import type { Outcome, LimitInputs, ReplicaApi, ReplicaStatus, ReplySink, Stalen
 import { Failure, waitingSinceMs } from './replica-api.ts';
 import { ResumableSessions } from './resumable/resumable-sessions.ts';
 import type { ServingGate } from './sharding/serving-gate.ts';
-import type { Clock } from './time/clock.ts';
+import type { Clock } from './clock.ts';
 import type { TimeKeeper } from './time/time-keeper.ts';
 import type { Turn } from './turn.ts';
-import type { PendingWrites } from './writes/pending-writes.ts';
+import type { PendingWrites } from './bundles/pending-writes.ts';
 import type { WriteAdmission } from './writes/write-admission.ts';
 
 export interface ClientServiceOptions {

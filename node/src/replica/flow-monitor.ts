@@ -7,7 +7,7 @@ import { SINCE } from '../paxos/cluster-version.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import type { Applier } from './apply/applier.ts';
 import type { Outbox } from './peers/outbox.ts';
-import type { Clock } from './time/clock.ts';
+import type { Clock } from './clock.ts';
 
 export interface FlowMonitorOptions {
   readonly core: Pick<

@@ -19,7 +19,7 @@ import type { ClusterAdmin } from './members/cluster-admin.ts';
 import type { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
 import type { DiskHandover } from './members/disk-handover.ts';
 import type { MemberHealth } from './members/member-health.ts';
-import type { QuarantineMonitor } from './members/quarantine-monitor.ts';
+import type { QuarantineMonitor } from './health/quarantine-monitor.ts';
 import type { Outbox } from './peers/outbox.ts';
 import type { PeerQueries } from './peers/peer-queries.ts';
 import type { PeerRegistry } from './peers/peer-registry.ts';
@@ -28,10 +28,10 @@ import type { ReplicaOptions } from './replica-options.ts';
 import type { GatewayExpiry } from './resumable/gateway-expiry.ts';
 import type { ReplicationService } from './standby/replication-service.ts';
 import type { TimeKeeper } from './time/time-keeper.ts';
-import type { LargeScripts } from './writes/large-scripts.ts';
-import type { PendingWrites } from './writes/pending-writes.ts';
-import type { Proposer } from './writes/proposer.ts';
-import type { MemoryAgreement } from './writes/memory-agreement.ts';
+import type { LargeScripts } from './members/large-scripts.ts';
+import type { PendingWrites } from './bundles/pending-writes.ts';
+import type { Proposer } from './proposals/proposer.ts';
+import type { MemoryAgreement } from './members/memory-agreement.ts';
 
 export interface LoopParts {
   // Consensus and its input and output.

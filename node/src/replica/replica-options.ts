@@ -14,12 +14,12 @@ import type { SnapshotParts } from '../storage/snapshot/parts.ts';
 import type { Snapshots } from '../storage/snapshot/snapshots.ts';
 import type { LogGrowth } from '../storage/snapshot/taker.ts';
 import type { Applier } from './apply/applier.ts';
-import type { LargeScripts } from './writes/large-scripts.ts';
+import type { LargeScripts } from './members/large-scripts.ts';
 import type { ApplyFailure } from './apply/apply-failure.ts';
-import type { ReadFailed } from './reads/read-guard.ts';
-import type { ProposalOptions } from './writes/proposer.ts';
-import type { CopiedDirectory } from './members/quarantine-monitor.ts';
-import type { PendingWrites } from './writes/pending-writes.ts';
+import type { ReadFailed } from './apply/read-guard.ts';
+import type { ProposalOptions } from './proposals/proposer.ts';
+import type { CopiedDirectory } from './health/quarantine-monitor.ts';
+import type { PendingWrites } from './bundles/pending-writes.ts';
 import type { SnapshotSizes } from '../storage/snapshot/keeper.ts';
 
 export interface ReplicaOptions extends ProposalOptions {

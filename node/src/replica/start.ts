@@ -17,11 +17,11 @@ import { snapshotName } from '../storage/snapshot/file-name.ts';
 import { Snapshots } from '../storage/snapshot/snapshots.ts';
 import { Applier } from './apply/applier.ts';
 import type { ApplyFailure, ApplyGate } from './apply/apply-failure.ts';
-import { LargeScripts, type LargeScriptsOptions } from './writes/large-scripts.ts';
+import { LargeScripts, type LargeScriptsOptions } from './members/large-scripts.ts';
 import { REPLAY_BYTES } from './limits.ts';
 import { type AssembledReplica, assembleReplica } from './assemble.ts';
 import type { ReplicaOptions } from './replica-options.ts';
-import { PendingWrites } from './writes/pending-writes.ts';
+import { PendingWrites } from './bundles/pending-writes.ts';
 import { restoreSnapshot } from '../storage/snapshot/restore.ts';
 
 export type StartOptions = Omit<

@@ -10,7 +10,7 @@ import type { Recovered } from './write-ahead-log.ts';
 import { MemoryFiles } from './files/memory-files.ts';
 import { recover, type Recovery } from './recovery.ts';
 import { SECTOR_BYTES } from './segments/sectors.ts';
-import { endOfNonzero } from './segments/zeros.ts';
+import { endOfNonzero } from './files/zeros.ts';
 
 type Images = Map<string, Uint8Array>;
 

@@ -5,7 +5,7 @@
  */
 import { BATCH_RECORD_BYTES, encodeRecord } from '../codec/wal-record.ts';
 import { batchStart, SECTOR_BYTES, sectorEnd } from './segments/sectors.ts';
-import { isZero } from './segments/zeros.ts';
+import { isZero } from './files/zeros.ts';
 
 const NO_RECORD: Uint8Array = new Uint8Array(0);
 

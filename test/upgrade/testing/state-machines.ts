@@ -10,7 +10,7 @@ import type { Store } from '../../../node/src/kv/store.ts';
 import type { Configuration } from '../../../node/src/paxos/configuration.ts';
 import type { Entry } from '../../../node/src/paxos/entry.ts';
 import type * as Appliers from '../../../node/src/replica/apply/applier.ts';
-import type { PendingBundle } from '../../../node/src/replica/writes/pending-writes.ts';
+import type { PendingBundle } from '../../../node/src/replica/bundles/pending-writes.ts';
 import type * as Snapshots from '../../../node/src/storage/snapshot/format/snapshot.ts';
 import { modulePath } from '../../testing/module-path.ts';
 import type { Release } from '../../testing/releases.ts';

@@ -19,7 +19,7 @@ import {
   type ReplySink,
   type Staleness,
 } from '../../replica/replica-api.ts';
-import type { WriteSink } from '../../replica/writes/pending-writes.ts';
+import type { WriteSink } from '../../replica/bundles/pending-writes.ts';
 import { SlotTimes } from './slot-times.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
 

@@ -9,7 +9,7 @@ import { type Ballot, compareBallots } from '../../paxos/ballot.ts';
 import { type Entry, NOOP } from '../../paxos/entry.ts';
 import * as fc from '../../../lib/testing/fast-check.ts';
 import { Applier } from './applier.ts';
-import { PendingWrites } from '../writes/pending-writes.ts';
+import { PendingWrites } from '../bundles/pending-writes.ts';
 import { Outcomes } from '../testing/outcomes.ts';
 import { commandOf } from '../testing/resumable-client.ts';
 

@@ -8,7 +8,7 @@ import { A, B, ballot } from '../../paxos/testing/members.ts';
 import { Applier } from './applier.ts';
 import { ApplyLoop } from './apply-loop.ts';
 import { APPLY_MS_MAX, UNTIMED_WORK_MAX } from '../limits.ts';
-import { PendingWrites } from '../writes/pending-writes.ts';
+import { PendingWrites } from '../bundles/pending-writes.ts';
 
 const SET = 2;
 const MIB = 1024 * 1024;

@@ -18,10 +18,10 @@ import {
 } from '../limits.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
 import type { Pacer } from '../../flow/pacing.ts';
-import type { TraceHook } from '../writes/proposer.ts';
-import type { Proposer } from '../writes/proposer.ts';
-import type { Clock } from '../time/clock.ts';
-import type { PendingWrites } from '../writes/pending-writes.ts';
+import type { TraceHook } from '../proposals/proposer.ts';
+import type { Proposer } from '../proposals/proposer.ts';
+import type { Clock } from '../clock.ts';
+import type { PendingWrites } from '../bundles/pending-writes.ts';
 import type { SnapshotKeeper } from '../../storage/snapshot/keeper.ts';
 
 type Snapshots = Pick<SnapshotKeeper, 'noteApplied' | 'delaysApplying' | 'keptBytesMax'>;

@@ -15,7 +15,7 @@ import type { Paxos } from '../../paxos/paxos.ts';
 import type { ReplicationState } from '../../replication/state.ts';
 import type { BackupSource, OpenBackup } from '../../storage/snapshot/backup.ts';
 import { ContentDigest, contentOf } from '../../storage/snapshot/format/content-digest.ts';
-import type { Clock } from '../time/clock.ts';
+import type { Clock } from '../clock.ts';
 import { Failure, type ReplicaApi } from '../replica-api.ts';
 
 /** One step hashes this much, which takes one or two milliseconds. A longer value is hashed in one step. */

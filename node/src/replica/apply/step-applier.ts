@@ -36,9 +36,9 @@ import {
 import { decodeStep, type LoggedRun, type LoggedStep } from '../../replication/step-command.ts';
 import { refuseStep, type StepOf } from '../../replication/steps.ts';
 import { afterResuming, afterStep, isResuming } from '../../replication/transitions.ts';
-import { clearOtherDatabases, enforceOwnership, sweepForeignKeys } from '../sharding/shard-store.ts';
-import { memoryProblem } from '../standby/memory-problem.ts';
-import { forgetGateways, forgetProcesses, raiseRevision, skipLostHistory } from '../standby/resume-store.ts';
+import { clearOtherDatabases, enforceOwnership, sweepForeignKeys } from './shard-store.ts';
+import { memoryProblem } from './memory-problem.ts';
+import { forgetGateways, forgetProcesses, raiseRevision, skipLostHistory } from './resume-store.ts';
 import { AppliedLog } from './applied-log.ts';
 import type { BatchExecutor, StepHandler } from './batch-executor.ts';
 

@@ -26,7 +26,7 @@ import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
 import { blockingDeadlineMs, Failure, NotPrimary, type Outcome } from '../replica-api.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
 import { isQuorumFailure } from '../quorum-failures.ts';
-import type { WriteSink } from '../writes/pending-writes.ts';
+import type { WriteSink } from '../bundles/pending-writes.ts';
 
 type WriteToLog = (code: number, args: readonly string[], sink: WriteSink, token: number) => void;
 

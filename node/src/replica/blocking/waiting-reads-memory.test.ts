@@ -5,7 +5,7 @@ import { Caller } from '../../kv/testing/caller.ts';
 import { queued } from '../../kv/testing/commands.arbitrary.ts';
 import { ErrorReply, NULL_ARRAY } from '../../../lib/redis/reply.ts';
 import type { Outcome } from '../replica-api.ts';
-import { ReadGuard } from '../reads/read-guard.ts';
+import { ReadGuard } from '../apply/read-guard.ts';
 import { WaitingReads } from './waiting-reads.ts';
 
 test('blocked reads are refused at the memory limit, until others leave or are answered', () => {

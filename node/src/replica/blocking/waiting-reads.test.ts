@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { KeyedReply, NULL_ARRAY } from '../../../lib/redis/reply.ts';
 import { Caller } from '../../kv/testing/caller.ts';
-import { ReadGuard } from '../reads/read-guard.ts';
+import { ReadGuard } from '../apply/read-guard.ts';
 import type { Outcome } from '../replica-api.ts';
 import { WaitingReads } from './waiting-reads.ts';
 

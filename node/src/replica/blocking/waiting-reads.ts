@@ -14,7 +14,7 @@ import { type ErrorReply, NULL_ARRAY } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import { WAIT_RETRY_MS, WAITING_READS_PER_TURN } from '../limits.ts';
 import { isQuorumFailure } from '../quorum-failures.ts';
-import type { ReadGuard } from '../reads/read-guard.ts';
+import type { ReadGuard } from '../apply/read-guard.ts';
 import {
   blockingDeadlineMs,
   type Failure,

@@ -15,7 +15,7 @@ import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { Applier } from '../apply/applier.ts';
-import type { LeaderCommandSource, NextBatch } from '../writes/leader-commands.ts';
+import type { LeaderCommandSource, NextBatch } from '../bundles/leader-commands.ts';
 
 /** This bounds the time that the leader spends on one batch, and the size of the list, at 128 KiB. */
 const CANDIDATES_MAX = 16_384;

@@ -6,7 +6,7 @@ import type { UsageHint } from '../../kv/eviction/usage-tracker.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { Outbox } from '../peers/outbox.ts';
-import type { Clock } from '../time/clock.ts';
+import type { Clock } from '../clock.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 
 /** With the tracker's limit for each message, a replica sends up to 80,000 hints, or 1 MB, a second. */

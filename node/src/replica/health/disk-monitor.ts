@@ -18,8 +18,8 @@ import type { WriteAheadLog } from '../../storage/write-ahead-log.ts';
 import { SPACE_RETRY_MS } from '../limits.ts';
 import type { Outbox } from '../peers/outbox.ts';
 import { LEADER_DISK_FULL } from '../space-failures.ts';
-import type { PendingWrites } from '../writes/pending-writes.ts';
-import type { LogSpace } from '../writes/proposer.ts';
+import type { PendingWrites } from '../bundles/pending-writes.ts';
+import type { LogSpace } from '../proposals/proposer.ts';
 import { DISK_HUNG, type DiskWatchdog } from './disk-watchdog.ts';
 
 /** How long a peer's report stays valid. The peer repeats it while its disk is full. */

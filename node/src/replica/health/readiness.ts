@@ -5,7 +5,7 @@
 import type { Slot } from '../../paxos/ballot.ts';
 import type { QuarantineStatus } from '../../paxos/quarantine.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
-import { quarantineReason } from '../members/quarantine-monitor.ts';
+import { quarantineReason } from './quarantine-monitor.ts';
 import { BEHIND_MS, BEHIND_SLOTS_MAX, CAUGHT_UP_LAG_MS_MAX } from '../limits.ts';
 
 /** A longer turn counts only this much, so that one long command does not make a replica unready. */

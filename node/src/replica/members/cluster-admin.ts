@@ -16,7 +16,7 @@ import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { ADMIN_DEADLINE_MS, ADMIN_REQUESTS_MAX, ALPHA } from '../limits.ts';
 import type { MemberHealth } from './member-health.ts';
 import { type Change, decide } from './membership.ts';
-import type { Clock } from '../time/clock.ts';
+import type { Clock } from '../clock.ts';
 import type { Turn } from '../turn.ts';
 import type { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
 

@@ -9,9 +9,9 @@ import type { Slot } from '../../paxos/ballot.ts';
 import type { ReadReady } from '../../paxos/message.ts';
 import { CostModel, type WorkListener } from '../../flow/cost-model.ts';
 import { NO_QUORUM } from '../quorum-failures.ts';
-import type { Clock } from '../time/clock.ts';
+import type { Clock } from '../clock.ts';
 import { PREFETCHED_READS, prefetchKeys } from './prefetch-keys.ts';
-import { ReadGuard } from './read-guard.ts';
+import { ReadGuard } from '../apply/read-guard.ts';
 import { Failure, handOver, type Outcome, type ReplySink } from '../replica-api.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
 

@@ -2,7 +2,7 @@
 import type { SessionTag } from '../../codec/session-tag.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
 import type { Outcome, ReplySink } from '../replica-api.ts';
-import type { WriteSink } from '../writes/pending-writes.ts';
+import type { WriteSink } from '../bundles/pending-writes.ts';
 
 export interface RequestOwner {
   nowMs(): number;

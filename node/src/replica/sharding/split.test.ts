@@ -13,7 +13,7 @@ import { parseStep } from '../../replication/step-fields.ts';
 import { request } from '../eviction/testing/cache.ts';
 import { NotPrimary } from '../replica-api.ts';
 import { LoggedCluster, primaryAndStandby, refusalOf } from '../standby/testing/logged-cluster.ts';
-import { SWEEP_KEYS_MAX } from './shard-store.ts';
+import { SWEEP_KEYS_MAX } from '../apply/shard-store.ts';
 
 const FIRST = { shard: 0, firstSlot: 0, endpoints: ['first:1'] };
 const SECOND = { shard: 1, firstSlot: 8_192, endpoints: ['second:1'] };

@@ -4,7 +4,7 @@ import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import { encodeStep } from '../../replication/step-command.ts';
 import type { Applier } from '../apply/applier.ts';
-import type { LeaderCommandSource, NextBatch } from '../writes/leader-commands.ts';
+import type { LeaderCommandSource, NextBatch } from '../bundles/leader-commands.ts';
 
 export class SweepProposer implements LeaderCommandSource {
   readonly #applier: Applier;

@@ -16,7 +16,7 @@ import { stepLabel } from '../apply/apply-failure.ts';
 import { type CheckedReplica, ContentChecks } from '../apply/content-checks.ts';
 import { request, script } from '../eviction/testing/cache.ts';
 import { NotPrimary } from '../replica-api.ts';
-import { leaderBundle } from '../writes/leader-commands.ts';
+import { leaderBundle } from '../bundles/leader-commands.ts';
 import {
   configurationOf,
   load,

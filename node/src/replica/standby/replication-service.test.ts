@@ -9,7 +9,7 @@ import { ConfigurationHistory } from '../../paxos/configuration-history.ts';
 import { UNLIMITED } from '../../replication/step-command.ts';
 import { Applier } from '../apply/applier.ts';
 import type { Failure, RoleChange } from '../replica-api.ts';
-import { leaderBundle } from '../writes/leader-commands.ts';
+import { leaderBundle } from '../bundles/leader-commands.ts';
 import { ReplicationService } from './replication-service.ts';
 import { configurationOf, load, type LoggedCluster, primaryAndStandby } from './testing/logged-cluster.ts';
 

@@ -35,10 +35,10 @@ import {
 import { enableObstacle } from '../sharding/enable-obstacle.ts';
 import type { ServingGate } from '../sharding/serving-gate.ts';
 import { shardNotices } from '../sharding/shard-notices.ts';
-import type { Clock } from '../time/clock.ts';
+import type { Clock } from '../clock.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
-import type { MemoryAgreement } from '../writes/memory-agreement.ts';
-import { memoryProblem } from './memory-problem.ts';
+import type { MemoryAgreement } from '../members/memory-agreement.ts';
+import { memoryProblem } from '../apply/memory-problem.ts';
 import { replicationNotices } from './replication-notices.ts';
 import type { RestartGuard } from './restart-guard.ts';
 import { RosterKeeper } from './roster-keeper.ts';

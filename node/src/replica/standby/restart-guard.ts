@@ -10,7 +10,7 @@ import type { Paxos } from '../../paxos/paxos.ts';
 import { rosterOf } from '../../replication/roster.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { PeerQueryApi } from '../replica-api.ts';
-import type { Clock } from '../time/clock.ts';
+import type { Clock } from '../clock.ts';
 
 /** Enough for a replicator that starts with the replicas. A lost standby must not stop its primary. */
 const NEWS_MS_MAX = 10_000;

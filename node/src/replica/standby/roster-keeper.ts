@@ -6,7 +6,7 @@ import { refuseRosterStep, rosterOf } from '../../replication/roster.ts';
 import { initialState } from '../../replication/state.ts';
 import type { LogRetention } from '../../storage/snapshot/log-retention.ts';
 import type { Applier } from '../apply/applier.ts';
-import type { Clock } from '../time/clock.ts';
+import type { Clock } from '../clock.ts';
 
 /** It outlasts most outages of a region. Until then, a deleted standby delays each restart of its primary. */
 export const FORGET_MS = 24 * 3_600_000;

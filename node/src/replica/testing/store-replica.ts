@@ -3,7 +3,7 @@
  */
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { FairQueue } from '../../flow/fair-queue.ts';
-import { dataStatus, gatewayStatus, keyCounts } from '../health/data-status.ts';
+import { dataStatus, gatewayStatus, keyCounts } from '../status/data-status.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';
@@ -23,7 +23,7 @@ import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import { EvictionProposer } from '../eviction/eviction-proposer.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { ResumableSessions } from '../resumable/resumable-sessions.ts';
-import type { WriteSink } from '../writes/pending-writes.ts';
+import type { WriteSink } from '../bundles/pending-writes.ts';
 
 export const SELF = 0x3f9a00c1d2e4;
 export const OTHER = 0x0000000000aa;

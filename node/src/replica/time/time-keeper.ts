@@ -12,7 +12,7 @@ import type { Applier } from '../apply/applier.ts';
 import { LOG_TIME_AHEAD_MS, LOG_TIME_MS } from '../limits.ts';
 import { LogTime } from './log-time.ts';
 import type { Outbox } from '../peers/outbox.ts';
-import type { Clock } from './clock.ts';
+import type { Clock } from '../clock.ts';
 
 export interface TimeKeeperOptions {
   readonly self: ReplicaId;

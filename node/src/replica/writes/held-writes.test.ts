@@ -4,7 +4,7 @@ import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { request } from '../eviction/testing/cache.ts';
 import { Failure, type Outcome } from '../replica-api.ts';
 import { HeldWrites } from './held-writes.ts';
-import { PendingWrites } from './pending-writes.ts';
+import { PendingWrites } from '../bundles/pending-writes.ts';
 
 const { code, args } = request('SET key value');
 

@@ -4,7 +4,7 @@ import { encodedBytes } from '../../kv/wrappers/uploaded-request.ts';
 import { runsInEveryRole } from '../apply/batch-executor.ts';
 import { NO_LEADER } from '../quorum-failures.ts';
 import { Failure, type ReplicaApi } from '../replica-api.ts';
-import type { PendingWrites, WriteSink } from './pending-writes.ts';
+import type { PendingWrites, WriteSink } from '../bundles/pending-writes.ts';
 
 interface HeldWrite {
   readonly code: number;

@@ -12,7 +12,7 @@ import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { encodedBytes, piecesOf, requestMemoryBytes } from '../../kv/wrappers/uploaded-request.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { Failure, type Outcome, type ReplicaApi, type ReplySink } from '../replica-api.ts';
-import type { WriteSink } from './pending-writes.ts';
+import type { WriteSink } from '../bundles/pending-writes.ts';
 
 /** Two pieces fill a batch. */
 const PIECE_BYTES = 512 * 1024;

@@ -27,12 +27,12 @@ import type { ReadonlyLifecycle } from '../health/lifecycle.ts';
 import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
 import { Failure, type ReplySink } from '../replica-api.ts';
 import type { ServingGate } from '../sharding/serving-gate.ts';
-import type { Clock } from '../time/clock.ts';
+import type { Clock } from '../clock.ts';
 import type { Turn } from '../turn.ts';
 import { HeldWrites, type HeldWritesOptions } from './held-writes.ts';
-import type { PendingWrites, WriteSink } from './pending-writes.ts';
+import type { PendingWrites, WriteSink } from '../bundles/pending-writes.ts';
 import { pressureRefusal } from './pressure-refusal.ts';
-import { growthRefusal } from './space-limit-proposer.ts';
+import { growthRefusal } from '../proposals/space-limit-proposer.ts';
 import { Uploader } from './uploader.ts';
 import { VersionGate } from './version-gate.ts';
 

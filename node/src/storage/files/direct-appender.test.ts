@@ -8,7 +8,7 @@ import { DIRECT_WRITE_BYTES_MAX, DirectAppender } from './direct-appender.ts';
 import { DiskFiles } from './disk-files.ts';
 import { hasDirectIo } from './file-system.ts';
 import type { File } from './files.ts';
-import { ZEROS } from '../segments/zeros.ts';
+import { ZEROS } from './zeros.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { toPromise } from '../to-promise.ts';
 

@@ -8,7 +8,7 @@
  */
 import fs from 'node:fs';
 import { bytesOf } from '../../codec/bytes.ts';
-import { ZEROS } from '../segments/zeros.ts';
+import { ZEROS } from './zeros.ts';
 import { hasDirectIo } from './file-system.ts';
 import type { Done } from './files.ts';
 

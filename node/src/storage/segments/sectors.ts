@@ -2,7 +2,7 @@
  * Arithmetic on sectors. A disk writes a sector atomically, so after a crash each one is either old or new.
  */
 import { BATCH_RECORD_BYTES } from '../../codec/wal-record.ts';
-import { isZero } from './zeros.ts';
+import { isZero } from '../files/zeros.ts';
 
 export const SECTOR_BYTES = 512;
 

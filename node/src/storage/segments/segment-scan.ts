@@ -54,7 +54,7 @@ import { Corruption, NewerData } from '../../../lib/errors.ts';
 import { logCorruption } from '../failures.ts';
 import { batchStart, SECTOR_BYTES, sectorEnd, zeroSectors } from './sectors.ts';
 import { segmentName } from './segment.ts';
-import { endOfNonzero, isZero } from './zeros.ts';
+import { endOfNonzero, isZero } from '../files/zeros.ts';
 
 export interface SegmentScan {
   /** Where the last intact batch ends; 0 when the segment has none. */

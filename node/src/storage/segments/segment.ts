@@ -5,7 +5,7 @@
  */
 import type { Done, File, Files, Preallocate } from '../files/files.ts';
 import { SECTOR_BYTES } from './sectors.ts';
-import { ZEROS } from './zeros.ts';
+import { ZEROS } from '../files/zeros.ts';
 
 const NAME = /^log-(\d{12})$/;
 const UNFINISHED_NAME = /^log-\d{12}\.new$/;

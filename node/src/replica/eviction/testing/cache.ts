@@ -10,8 +10,8 @@ import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { restored, snapshotOf } from '../../../storage/snapshot/format/testing/store-snapshots.ts';
 import { Applier } from '../../apply/applier.ts';
 import type { Outcome } from '../../replica-api.ts';
-import { PendingWrites } from '../../writes/pending-writes.ts';
-import { leaderBundle } from '../../writes/leader-commands.ts';
+import { PendingWrites } from '../../bundles/pending-writes.ts';
+import { leaderBundle } from '../../bundles/leader-commands.ts';
 import { EvictionProposer } from '../eviction-proposer.ts';
 
 const CONFIG_SET = 512;

@@ -17,7 +17,7 @@ import { SnapshotRewriter, standbyHeader } from '../../../storage/snapshot/forma
 import { Applier } from '../../apply/applier.ts';
 import { request } from '../../eviction/testing/cache.ts';
 import type { Outcome } from '../../replica-api.ts';
-import { PendingWrites } from '../../writes/pending-writes.ts';
+import { PendingWrites } from '../../bundles/pending-writes.ts';
 
 export const START_MS = 1_800_000_000_000;
 /** All clusters use the same number, so that a replayed bundle looks like one of the standby's own. */

@@ -6,7 +6,7 @@ import { SCRIPT_CODES } from '../../kv/wrappers/internal-codes.ts';
 import type { Ballot } from '../../paxos/ballot.ts';
 import * as fc from '../../../lib/testing/fast-check.ts';
 import { Failure, type Outcome } from '../replica-api.ts';
-import { ForwardedWrites } from './forwarded-writes.ts';
+import { ForwardedWrites } from '../proposals/forwarded-writes.ts';
 import { BATCH_BYTES_MAX } from '../limits.ts';
 import { PendingWrites } from './pending-writes.ts';
 import { Outcomes } from '../testing/outcomes.ts';

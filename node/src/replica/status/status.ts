@@ -11,13 +11,13 @@ import { TICK_MS } from '../limits.ts';
 import type { MemberHealth } from '../members/member-health.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import type { PeerStatus, ReplicaDetails, ReplicaStatus, ReplicationApi } from '../replica-api.ts';
-import type { Clock } from '../time/clock.ts';
+import type { Clock } from '../clock.ts';
 import type { WriteAdmission } from '../writes/write-admission.ts';
-import type { DiskMonitor } from './disk-monitor.ts';
-import type { Drain } from './drain.ts';
-import type { ReadonlyLifecycle } from './lifecycle.ts';
+import type { DiskMonitor } from '../health/disk-monitor.ts';
+import type { Drain } from '../health/drain.ts';
+import type { ReadonlyLifecycle } from '../health/lifecycle.ts';
 import { dataStatus, gatewayStatus, keyCounts } from './data-status.ts';
-import type { Readiness } from './readiness.ts';
+import type { Readiness } from '../health/readiness.ts';
 import { writeRefusal } from './write-refusal.ts';
 
 export interface StatusSources {

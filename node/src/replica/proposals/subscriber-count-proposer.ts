@@ -14,7 +14,7 @@ import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { mayRunScript } from './wrapped-scripts.ts';
 import { FRAME_LIST_BYTES } from '../../pubsub/limits.ts';
 import type { Subscriptions } from '../../pubsub/subscriptions.ts';
-import { leaderBundle } from './leader-commands.ts';
+import { leaderBundle } from '../bundles/leader-commands.ts';
 
 /** The approximate size of a change in a bundle, without its name. It limits a bundle to 4,096 changes. */
 const CHANGE_BYTES = 64;

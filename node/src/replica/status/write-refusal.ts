@@ -3,7 +3,7 @@ import { databaseQuotaBytes } from '../../kv/state/eviction-settings.ts';
 import type { Store } from '../../kv/store.ts';
 import type { MemoryPressure } from '../../flow/guard/pressure.ts';
 import type { WriteRefusal } from '../replica-api.ts';
-import type { DiskMonitor } from './disk-monitor.ts';
+import type { DiskMonitor } from '../health/disk-monitor.ts';
 
 export function writeRefusal(
   { state, quota, databases }: Store,

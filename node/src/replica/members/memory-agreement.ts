@@ -28,8 +28,8 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { type Capacity, UNLIMITED } from '../../replication/step-command.ts';
 import type { Applier } from '../apply/applier.ts';
-import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
-import type { LeaderCommandSource } from './leader-commands.ts';
+import type { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
+import type { LeaderCommandSource } from '../bundles/leader-commands.ts';
 
 const MIB = 1024 * 1024;
 

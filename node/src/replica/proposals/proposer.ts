@@ -18,10 +18,10 @@ import type { Subscriptions } from '../../pubsub/subscriptions.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { AppliedBatch } from '../apply/batch-executor.ts';
 import { SweepProposer } from '../sharding/sweep-proposer.ts';
-import { leaderBundle, type LeaderCommandSource, type NextBatch } from './leader-commands.ts';
+import { leaderBundle, type LeaderCommandSource, type NextBatch } from '../bundles/leader-commands.ts';
 import { SpaceLimitProposer } from './space-limit-proposer.ts';
 import { SubscriberCountProposer } from './subscriber-count-proposer.ts';
-import { ExpiryPace } from '../apply/expiry-pace.ts';
+import { ExpiryPace } from './expiry-pace.ts';
 import { EvictionProposer } from '../eviction/eviction-proposer.ts';
 import { type Bundle, ForwardedWrites } from './forwarded-writes.ts';
 import { Gathering } from './gathering.ts';
@@ -35,8 +35,8 @@ import {
   FORWARD_REPEAT_MS,
 } from '../limits.ts';
 import type { Outbox } from '../peers/outbox.ts';
-import type { Clock } from '../time/clock.ts';
-import type { PendingBundle, PendingWrites } from './pending-writes.ts';
+import type { Clock } from '../clock.ts';
+import type { PendingBundle, PendingWrites } from '../bundles/pending-writes.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 
 /**

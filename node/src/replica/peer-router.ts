@@ -2,32 +2,32 @@
  * Handles everything that the links report: hellos, links that come up or go down, and frames. Consensus
  * messages go to the inbox of the loop. Every other message goes straight to the part that it is meant for.
  */
-import { decodeMessage } from '../../codec/message.ts';
-import type { PeerMessage } from '../../codec/peer-message.ts';
-import { isPubSubMessage } from '../../codec/pubsub-message.ts';
-import { isSnapshotMessage } from '../../codec/snapshot-message.ts';
-import { Corruption, NewerData } from '../../../lib/errors.ts';
-import type { Observer } from '../../events/replica-events.ts';
-import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
-import type { Paxos } from '../../paxos/paxos.ts';
-import type { SnapshotKeeper } from '../../storage/snapshot/keeper.ts';
-import type { Applier } from '../apply/applier.ts';
-import type { ApplyLoop } from '../apply/apply-loop.ts';
-import type { UsageExchange } from '../eviction/usage-exchange.ts';
-import type { FlowMonitor } from '../flow-monitor.ts';
-import type { DiskMonitor } from '../health/disk-monitor.ts';
-import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
-import type { MessageRelay } from '../pubsub/message-relay.ts';
-import type { StaleReads } from '../reads/stale-reads.ts';
-import type { Replica } from '../replica.ts';
-import type { TimeKeeper } from '../time/time-keeper.ts';
-import type { LargeScripts } from '../writes/large-scripts.ts';
-import type { Proposer } from '../writes/proposer.ts';
-import type { MemoryFigures, MemoryAgreement } from '../writes/memory-agreement.ts';
-import type { CatchUpServer } from './catch-up-server.ts';
-import { messageText } from './message-text.ts';
-import type { PeerQueries } from './peer-queries.ts';
-import type { PeerRegistry } from './peer-registry.ts';
+import { decodeMessage } from '../codec/message.ts';
+import type { PeerMessage } from '../codec/peer-message.ts';
+import { isPubSubMessage } from '../codec/pubsub-message.ts';
+import { isSnapshotMessage } from '../codec/snapshot-message.ts';
+import { Corruption, NewerData } from '../../lib/errors.ts';
+import type { Observer } from '../events/replica-events.ts';
+import type { ReplicaId, Slot } from '../paxos/ballot.ts';
+import type { Paxos } from '../paxos/paxos.ts';
+import type { SnapshotKeeper } from '../storage/snapshot/keeper.ts';
+import type { Applier } from './apply/applier.ts';
+import type { ApplyLoop } from './apply/apply-loop.ts';
+import type { UsageExchange } from './eviction/usage-exchange.ts';
+import type { FlowMonitor } from './flow-monitor.ts';
+import type { DiskMonitor } from './health/disk-monitor.ts';
+import type { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
+import type { MessageRelay } from './pubsub/message-relay.ts';
+import type { StaleReads } from './reads/stale-reads.ts';
+import type { Replica } from './replica.ts';
+import type { TimeKeeper } from './time/time-keeper.ts';
+import type { LargeScripts } from './members/large-scripts.ts';
+import type { Proposer } from './proposals/proposer.ts';
+import type { MemoryFigures, MemoryAgreement } from './members/memory-agreement.ts';
+import type { CatchUpServer } from './peers/catch-up-server.ts';
+import { messageText } from './peers/message-text.ts';
+import type { PeerQueries } from './peers/peer-queries.ts';
+import type { PeerRegistry } from './peers/peer-registry.ts';
 
 /** The fields of a peer's hello that the replica uses. */
 export interface PeerHello extends MemoryFigures {

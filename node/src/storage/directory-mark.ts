@@ -21,8 +21,8 @@ import {
 } from 'node:fs';
 import { open, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { segmentNumber } from '../segments/segment.ts';
-import { syncDirectory } from '../../../lib/sync-directory.ts';
+import { segmentNumber } from './segments/segment.ts';
+import { syncDirectory } from '../../lib/sync-directory.ts';
 
 /** A directory with this file is a copy, whatever its marks say. Operators may create it, too. */
 const COPIED_NAME = 'copied';

@@ -15,7 +15,7 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Applier } from '../apply/applier.ts';
 import { LEADER_DISK_FULL } from '../space-failures.ts';
-import type { LeaderCommandSource, NextBatch } from './leader-commands.ts';
+import type { LeaderCommandSource, NextBatch } from '../bundles/leader-commands.ts';
 
 export class SpaceLimitProposer implements LeaderCommandSource {
   readonly #core: Paxos;

@@ -4,7 +4,7 @@ import type { Context } from '../../kv/declaration/command.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
 import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
-import { type ErrorDetails, errorDetails } from '../apply/apply-failure.ts';
+import { type ErrorDetails, errorDetails } from './apply-failure.ts';
 
 export type ReadFailed = (command: string, details: ErrorDetails) => void;
 

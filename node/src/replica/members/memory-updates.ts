@@ -2,9 +2,9 @@
 import type { MemoryBudget } from '../../../lib/memory/budget.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
-import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
+import type { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
 import type { PeerQueryApi } from '../replica-api.ts';
-import type { MemoryAgreement } from '../writes/memory-agreement.ts';
+import type { MemoryAgreement } from './memory-agreement.ts';
 
 /** The further words are the sender's id, its `scriptMemory` and its `dataMemory`. */
 const QUERY = 'memory';

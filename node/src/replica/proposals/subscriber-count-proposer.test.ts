@@ -9,7 +9,7 @@ import { CommandPacker, encodeTransaction, type QueuedCommand } from '../../kv/w
 import { encodeOnce } from '../../kv/wrappers/session-command.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Subscriptions } from '../../pubsub/subscriptions.ts';
-import { leaderBundle } from './leader-commands.ts';
+import { leaderBundle } from '../bundles/leader-commands.ts';
 import { SubscriberCountProposer } from './subscriber-count-proposer.ts';
 
 /** Its arguments must not be mistaken for codes. */

@@ -12,9 +12,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { eventually } from '../../../lib/testing/eventually.ts';
+import { eventually } from '../../lib/testing/eventually.ts';
 import { copyEvidence, markAsCopy, markAsOriginal, renewStamp } from './directory-mark.ts';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { temporaryDirectory } from './testing/temporary-directory.ts';
 
 const LOG = 'log-000000000001';
 
