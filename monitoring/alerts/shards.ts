@@ -1,5 +1,5 @@
 /** Shards and splits. Each shard has its own job, so the alerts for replicas already name a sick shard. */
-import { HOT_CHANGES_PER_SECOND, HOT_FACTOR } from '../../node/lib/sharding/hot-shard.ts';
+import { HOT_CHANGES_PER_SECOND, HOT_FACTOR } from '../../node/lib/shard-status/hot-shard.ts';
 import { type Alert, AT_LEADER, CLUSTER, PER_CLUSTER } from './alert.ts';
 
 /** One thread executes all requests of a shard, so this share of a core is close to its limit. */

@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import { refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
 import { parseArguments } from '../lib/cli/program-arguments.ts';
-import { PAXOSCTL } from './cli/paxosctl.ts';
+import { PAXOSCTL } from './paxosctl.ts';
 import { Connections } from './client/connections.ts';
 import { EXIT, type ExitCode } from '../lib/cli/exit-code.ts';
 import { Output } from '../lib/cli/output.ts';

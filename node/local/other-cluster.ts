@@ -1,6 +1,6 @@
 /** How `npm start` reaches the other cluster of a pair. */
 import { CONNECTION_OPTIONS, type Connections } from '../ctl/client/connections.ts';
-import { type Survey, surveyDistant } from '../ctl/cluster/cluster-status.ts';
+import { type Survey, surveyDistant } from '../ctl/client/cluster-status.ts';
 import { PEER_OPTIONS, peerConnections } from '../ctl/replication/peer-options.ts';
 import { CommandLine } from '../lib/cli/command-line.ts';
 import { CommandFailure } from '../lib/cli/failure.ts';

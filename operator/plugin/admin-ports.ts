@@ -10,7 +10,7 @@ import { parseReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
 import { CLUSTER_SECRET_KEY } from '../src/desired/cluster-secret.ts';
 import { clusterSecretName } from '../src/desired/names.ts';
 import { PORTS } from '../src/desired/ports.ts';
-import { rootName } from '../src/desired/sharding/shard-labels.ts';
+import { rootName } from '../src/desired/shard-labels.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { asFailure, type Kubectl } from './kubectl.ts';
 import { connectToPod, noAnswer, type Route } from './pod-socket.ts';

@@ -6,7 +6,7 @@ import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../node/lib/cli/failure.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
 import { suggestion } from '../../node/lib/logging/suggestion.ts';
-import { rootName } from '../src/desired/sharding/shard-labels.ts';
+import { rootName } from '../src/desired/shard-labels.ts';
 import { NAME_RULES } from '../src/resource/cluster-name.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import type { Condition, ConditionType } from '../src/resource/status/conditions.ts';

@@ -4,7 +4,7 @@ import type { OptionSpec } from '../../node/lib/cli/command-line.ts';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../node/lib/cli/failure.ts';
 import { externalAddresses } from '../src/desired/external-addresses.ts';
-import { isSharded, rootName } from '../src/desired/sharding/shard-labels.ts';
+import { isSharded, rootName } from '../src/desired/shard-labels.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { lagText, ROLE_NAMES } from '../src/resource/status/standby.ts';
 import { AdminPorts } from './admin-ports.ts';

@@ -3,7 +3,7 @@ import { CommandFailure } from '../../node/lib/cli/failure.ts';
 import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { authSecretName } from '../src/desired/auth-secret.ts';
 import { clusterSecretName, ordersName, userSecretName } from '../src/desired/names.ts';
-import { rootName } from '../src/desired/sharding/shard-labels.ts';
+import { rootName } from '../src/desired/shard-labels.ts';
 import { accessSecretName } from '../src/desired/standby/access.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { AdminPorts } from './admin-ports.ts';

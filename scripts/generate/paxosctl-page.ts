@@ -1,5 +1,5 @@
 /** Generates the end of the `paxosctl` reference from the help of every command. */
-import { PAXOSCTL } from '../../node/ctl/cli/paxosctl.ts';
+import { PAXOSCTL } from '../../node/ctl/paxosctl.ts';
 import { describeOptions } from '../../node/lib/cli/command-line.ts';
 import { describeCommand, synopsis } from '../../node/lib/cli/program-help.ts';
 import type { Draft, GeneratedFile } from './draft.ts';

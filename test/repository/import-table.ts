@@ -736,7 +736,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Descriptions of the Grafana dashboards, which `scripts` converts to JSON.
   'monitoring/dashboards': ['@grafana/grafana-foundation-sdk/'],
   // Descriptions of the alerts, which `scripts` converts to Prometheus rules.
-  'monitoring/alerts': ['node:', 'node/lib/sharding/hot-shard.ts'],
+  'monitoring/alerts': ['node:', 'node/lib/shard-status/hot-shard.ts'],
   scripts: [
     // The images of every release are built for the end-to-end stories.
     'test/e2e/images.ts',
@@ -774,7 +774,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'scripts/generate': [
     'node/src/',
     'node/lib/',
-    'node/ctl/cli/paxosctl.ts',
+    'node/ctl/paxosctl.ts',
     'node/gateway/metrics.ts',
     'node/gateway/options.ts',
     'operator/src/resource/',

@@ -14,7 +14,7 @@ import { FaultLog } from '../../node/ctl/replication/fault-log.ts';
 import { Following } from '../../node/ctl/replication/following.ts';
 import { ReplicationClient } from '../../node/ctl/replication/replication-client.ts';
 import { seedStandby } from '../../node/ctl/seeding/seed-standby.ts';
-import { SplitMover, type SplitMoverOptions } from '../../node/ctl/sharding/split-mover.ts';
+import { SplitMover, type SplitMoverOptions } from '../../node/ctl/replication/split-mover.ts';
 import { isInProgress, type ReplicationStatus } from '../../node/lib/admin-api/replication.ts';
 import { CommandLine } from '../../node/lib/cli/command-line.ts';
 import { Output } from '../../node/lib/cli/output.ts';

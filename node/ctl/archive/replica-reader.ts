@@ -6,7 +6,7 @@ import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 import { decodeEntries } from '../../src/codec/entry-records.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import { statusOf, survey, followersFirst } from '../cluster/cluster-status.ts';
+import { statusOf, survey, followersFirst } from '../client/cluster-status.ts';
 import type { Connections } from '../client/connections.ts';
 import { type ContentAnswer, contentDigestAt } from '../cluster/content-check.ts';
 import type { Endpoint } from '../client/endpoint.ts';

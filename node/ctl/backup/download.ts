@@ -13,7 +13,7 @@ import { problemOf, Refusal } from '../client/problem.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 import { readBody } from '../../lib/admin-api/response-body.ts';
 import { stalenessNotes } from '../offline/replicated-data.ts';
-import { type Reached, type Survey, survey } from '../cluster/cluster-status.ts';
+import { type Reached, type Survey, survey } from '../client/cluster-status.ts';
 import { chunksUntilSilence } from './backup-stream.ts';
 
 export interface Download extends SnapshotSummary {

@@ -4,7 +4,7 @@ import { refused } from '../../lib/cli/failure.ts';
 import { checkOutputFile } from '../../lib/cli/output-file.ts';
 import type { Invocation } from '../cli/command.ts';
 import { namedShards, requireShard, type ShardState } from '../cluster/cluster-shards.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { survey } from '../client/cluster-status.ts';
 import { type Download, downloadBackup } from './download.ts';
 
 export function shardFile(file: string, shard: number): string {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { COMMANDS } from './command-list.ts';
+import { COMMANDS } from '../command-list.ts';
 import { COMMON_OPTIONS } from './common-options.ts';
 import { completionScript } from './completion-script.ts';
 

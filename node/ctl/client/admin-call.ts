@@ -8,7 +8,7 @@ import type { Endpoint } from './endpoint.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { jsonObject, problemOf, Refusal } from './problem.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { survey } from './cluster-status.ts';
 
 /** During an election, replicas may redirect to each other in a loop. */
 const REDIRECTS_MAX = 5;

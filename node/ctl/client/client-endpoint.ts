@@ -5,7 +5,7 @@ import { type Endpoint, endpointOf } from './endpoint.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { Refusal } from './problem.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { survey } from './cluster-status.ts';
 
 export interface ClientEndpoint {
   readonly addresses: Addresses;

@@ -8,7 +8,7 @@ import { splitInProgress } from '../../src/replication/plan/growth.ts';
 import type { Connections } from '../client/connections.ts';
 import { isSameEndpoint } from '../client/endpoint.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
-import { type Survey, survey } from './cluster-status.ts';
+import { type Survey, survey } from '../client/cluster-status.ts';
 
 export interface ReachedShard {
   readonly shard: number;

@@ -2,10 +2,10 @@
 import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { Output } from '../../lib/cli/output.ts';
-import { FENCED_REMEDY, fencedText, isFenced } from '../../lib/sharding/displacement.ts';
+import { FENCED_REMEDY, fencedText, isFenced } from '../../lib/shard-status/displacement.ts';
 import { rangeText, type Split } from '../../lib/sharding/ownership.ts';
 import { replicationOf } from './cluster-shards.ts';
-import type { Survey } from './cluster-status.ts';
+import type { Survey } from '../client/cluster-status.ts';
 
 export function shardNotes(status: ReplicationStatus): string[] {
   const { ownership, target, handover } = status;

@@ -6,7 +6,7 @@ import { withRanges } from '../../lib/sharding/layout.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
 import type { Invocation } from '../cli/command.ts';
 import { replicationOf, requireShard } from './cluster-shards.ts';
-import { type Survey, survey } from './cluster-status.ts';
+import { type Survey, survey } from '../client/cluster-status.ts';
 
 const COLUMNS = ['shard', 'slots', 'ready', 'keys', 'endpoints'].map((field) => ({ field }));
 

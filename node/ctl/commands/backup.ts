@@ -10,7 +10,7 @@ import { type Download, downloadBackup, finishDownloads } from '../backup/downlo
 import { downloadAllShards, downloadSibling } from '../backup/shard-backups.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { replicationOf } from '../cluster/cluster-shards.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { survey } from '../client/cluster-status.ts';
 
 export const BACKUP: Command = {
   name: 'backup',

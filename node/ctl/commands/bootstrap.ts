@@ -7,7 +7,7 @@ import type { Endpoint } from '../client/endpoint.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { parseMemberAddress } from '../cluster/member-address.ts';
-import { statusOf } from '../cluster/cluster-status.ts';
+import { statusOf } from '../client/cluster-status.ts';
 import { changeTimeoutMs, parseId } from './member.ts';
 
 const CLUSTER_ID_BYTES = 16;

@@ -11,7 +11,7 @@ import { Glob } from '../../lib/redis/glob.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { sendToLeader } from '../client/admin-call.ts';
 import { replicationOf, visitShards } from '../cluster/cluster-shards.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { survey } from '../client/cluster-status.ts';
 
 type SettingRow = Readonly<Record<'name' | 'value' | 'source', string>>;
 

@@ -15,8 +15,8 @@ import {
   SlotCursor,
   type SlotSource,
   type SlotValue,
-} from '../cluster/slot-source.ts';
-import { survey } from '../cluster/cluster-status.ts';
+} from '../offline/slot-source.ts';
+import { survey } from '../client/cluster-status.ts';
 import { warnOfOtherShards } from '../cluster/shard-notes.ts';
 
 const SLOT_MAX = 2 ** 48 - 1;

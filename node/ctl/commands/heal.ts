@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { haltAdvice } from '../../lib/admin-api/halt.ts';
 import { sendWithRedirects } from '../client/admin-call.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { survey } from '../client/cluster-status.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf, isSameEndpoint } from '../client/endpoint.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';

@@ -15,7 +15,7 @@ import { stepsIn } from '../offline/logged-steps.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
 import type { Row } from '../../lib/cli/output.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
-import { type Reached, survey } from '../cluster/cluster-status.ts';
+import { type Reached, survey } from '../client/cluster-status.ts';
 
 const KINDS = [
   'header',

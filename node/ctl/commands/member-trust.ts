@@ -1,6 +1,6 @@
 /** `paxosctl member trust`: ends the quarantine of a replica that started from a copy of its directory. */
 import { sendWithRedirects } from '../client/admin-call.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { survey } from '../client/cluster-status.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { refused } from '../../lib/cli/failure.ts';

@@ -13,7 +13,7 @@ import { ADDRESS_HELP, parseMemberAddress } from '../cluster/member-address.ts';
 import { addition, promotion, removal } from '../cluster/member-requests.ts';
 import { jsonObject } from '../client/problem.ts';
 import { Progress } from '../../lib/cli/progress.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { survey } from '../client/cluster-status.ts';
 
 /** The response arrives when the change is active, which in the worst case takes as long as an election. */
 const CHANGE_TIMEOUT_MS_MIN = 15_000;

@@ -4,7 +4,7 @@ import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import type { Row } from '../../lib/cli/output.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { survey } from '../client/cluster-status.ts';
 import { warnOfOtherShards } from '../cluster/shard-notes.ts';
 
 /** A gigabyte takes seconds, and much longer on a busy machine. */

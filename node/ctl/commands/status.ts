@@ -9,7 +9,7 @@ import type { Column, Row } from '../../lib/cli/output.ts';
 import { capacityNotes } from '../cluster/capacity-notes.ts';
 import { replicationNotes } from '../cluster/replication-notes.ts';
 import { showShards } from '../cluster/shard-summary.ts';
-import { type Reached, type Survey, survey, type Unreached } from '../cluster/cluster-status.ts';
+import { type Reached, type Survey, survey, type Unreached } from '../client/cluster-status.ts';
 
 const WATCH_INTERVAL_MS = 1_000;
 /** Moves to the top left corner and clears everything below. */

@@ -17,7 +17,7 @@ import { bytesText, type Row } from '../../lib/cli/output.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 import { compareDigests, type DigestVerdict, DigestCollection } from '../cluster/digest-comparison.ts';
 import { digestsOf } from '../cluster/digests-call.ts';
-import { type Reached, type Survey, survey } from '../cluster/cluster-status.ts';
+import { type Reached, type Survey, survey } from '../client/cluster-status.ts';
 import { warnOfOtherShards } from '../cluster/shard-notes.ts';
 import { contentDigestAt, startContentCheck } from '../cluster/content-check.ts';
 import { combined, compareContents, type ContentVerdict, outvoted } from '../cluster/content-comparison.ts';

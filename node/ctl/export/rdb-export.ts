@@ -16,7 +16,7 @@ import { shardFile } from '../backup/shard-backups.ts';
 import type { Invocation } from '../cli/command.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 import { replicationOf } from '../cluster/cluster-shards.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { survey } from '../client/cluster-status.ts';
 import { SKIP_OPTIONS } from '../offline/skip-rules.ts';
 import { rdbOfCluster } from './live-rdb.ts';
 import { serversThatLoad } from './rdb-servers.ts';

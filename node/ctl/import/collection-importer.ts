@@ -6,11 +6,17 @@
 import { randomBytes } from 'node:crypto';
 import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import { commandIn, type DatabaseCommand } from '../redis/database-commands.ts';
-import { type CollectionPart, CollectionSteps, digitsOf, type Step, VARIADIC } from './collection-line.ts';
+import {
+  type CollectionPart,
+  CollectionSteps,
+  digitsOf,
+  type Step,
+  VARIADIC,
+} from '../records/collection-line.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import { identityOf, type ImportedKey, originOf } from './import-lines.ts';
-import { bytesOf } from './key-commands.ts';
+import { identityOf, type ImportedKey, originOf } from '../records/import-lines.ts';
+import { bytesOf } from '../records/key-commands.ts';
 import type { ImportSessions } from './import-sessions.ts';
 import { hashTagFor } from './sharding/slot-tags.ts';
 

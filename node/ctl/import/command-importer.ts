@@ -16,7 +16,7 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 import { ImportSessions } from './import-sessions.ts';
-import { badLine } from './line-fields.ts';
+import { badLine } from '../records/line-fields.ts';
 import { type Route, routeOf } from './sharding/command-route.ts';
 
 interface FailedLine {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { openImportFile } from './import-file.ts';
-import type { WarnOfLine } from './line-warnings.ts';
+import type { WarnOfLine } from '../records/line-warnings.ts';
 
 /** Yields the bytes in pieces of `length`, as a file or a pipe would. */
 async function* pieces(bytes: Buffer, length: number): AsyncGenerator<Buffer> {

@@ -2,13 +2,13 @@
 import { BASE_FILE_WARNING } from './append-only-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { type FileCommand, fileTransactions } from './command-file.ts';
-import type { DatabaseChoice } from './database-choice.ts';
+import type { DatabaseChoice } from '../records/database-choice.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import { type ImportedKey, importedKeys } from './import-lines.ts';
+import { type ImportedKey, importedKeys } from '../records/import-lines.ts';
 import type { ImportedData } from './key-importer.ts';
-import { badLine } from './line-fields.ts';
-import type { WarnOfLine } from './line-warnings.ts';
+import { badLine } from '../records/line-fields.ts';
+import type { WarnOfLine } from '../records/line-warnings.ts';
 import { RDB_HEADER, RdbReader } from '../rdb/rdb-reader.ts';
 
 export type ImportFile =

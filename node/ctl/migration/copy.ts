@@ -17,7 +17,7 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { IMPORT_STATE_KEY } from '../../lib/import-state.ts';
 import { quoted } from '../keys/json-bytes.ts';
-import type { DatabaseChoice } from '../import/database-choice.ts';
+import type { DatabaseChoice } from '../records/database-choice.ts';
 import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import type { RedisSession } from '../redis/redis-session.ts';

@@ -4,7 +4,7 @@
  */
 import { ErrorReply } from '../../lib/redis/reply.ts';
 import { refused } from '../../lib/cli/failure.ts';
-import type { ImportedKey } from '../import/import-lines.ts';
+import type { ImportedKey } from '../records/import-lines.ts';
 import { damaged } from '../../lib/redis/rdb/encodings.ts';
 import { asFailure } from '../redis/byte-input.ts';
 import type { RdbReader } from '../rdb/rdb-reader.ts';

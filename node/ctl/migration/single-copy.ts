@@ -3,7 +3,7 @@
  * replicas.
  */
 import { ErrorReply } from '../../lib/redis/reply.ts';
-import type { ImportedKey } from '../import/import-lines.ts';
+import type { ImportedKey } from '../records/import-lines.ts';
 import type { ImportedData } from '../import/key-importer.ts';
 import { librariesIn, RdbReader } from '../rdb/rdb-reader.ts';
 import { payloadParts } from '../rdb/values.ts';

@@ -1,6 +1,6 @@
 /** Checks the source's `INFO` before anything is copied. */
 import { refused } from '../../lib/cli/failure.ts';
-import { targetOf } from '../import/database-choice.ts';
+import { targetOf } from '../records/database-choice.ts';
 import type { Position } from './replication-link.ts';
 import type { Source } from './source.ts';
 

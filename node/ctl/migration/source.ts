@@ -8,7 +8,7 @@ import { type CommandLine, type OptionSpec, parseInteger } from '../../lib/cli/c
 import { InvalidInput } from '../../lib/errors.ts';
 import { ErrorReply } from '../../lib/redis/reply.ts';
 import { type FileName, readSecret, readTls } from '../client/access-files.ts';
-import { type DatabaseChoice, databaseChoiceOf, SOURCE_DATABASE_MAX } from '../import/database-choice.ts';
+import { type DatabaseChoice, databaseChoiceOf, SOURCE_DATABASE_MAX } from '../records/database-choice.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';

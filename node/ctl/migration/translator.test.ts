@@ -5,7 +5,7 @@ import { commandByName } from '../../src/kv/execution/registry.ts';
 import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import { Store } from '../../src/kv/store.ts';
 import { refused } from '../../lib/cli/failure.ts';
-import type { DatabaseChoice } from '../import/database-choice.ts';
+import type { DatabaseChoice } from '../records/database-choice.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import { releaseDeadlines } from './held-deadlines.ts';
 import { Translator } from './translator.ts';

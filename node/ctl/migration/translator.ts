@@ -6,12 +6,12 @@
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { isDeletionPolicy } from '../../src/kv/commands/stream/references.ts';
 import { DEADLINE_KINDS } from '../../src/kv/commands/support/deadline.ts';
-import { digitsOf } from '../import/collection-line.ts';
+import { digitsOf } from '../records/collection-line.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { quoted } from '../keys/json-bytes.ts';
-import { KeyCommands, loadCommand } from '../import/key-commands.ts';
-import { type DatabaseChoice, targetOf } from '../import/database-choice.ts';
+import { KeyCommands, loadCommand } from '../records/key-commands.ts';
+import { type DatabaseChoice, targetOf } from '../records/database-choice.ts';
 import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
 import { librariesIn } from '../rdb/rdb-reader.ts';
 import { payloadParts } from '../rdb/values.ts';

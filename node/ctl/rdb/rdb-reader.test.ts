@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ByteInput } from '../redis/byte-input.ts';
-import { KeyCommands } from '../import/key-commands.ts';
+import { KeyCommands } from '../records/key-commands.ts';
 import { RdbReader } from './rdb-reader.ts';
 
 /**

@@ -2,8 +2,8 @@
 import { asFailure, type ByteInput, type Cursor } from '../redis/byte-input.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import { type DatabaseChoice, targetOf } from '../import/database-choice.ts';
-import type { ImportedKey } from '../import/import-lines.ts';
+import { type DatabaseChoice, targetOf } from '../records/database-choice.ts';
+import type { ImportedKey } from '../records/import-lines.ts';
 import { Checksum, CRC_64_BYTES } from '../../lib/redis/rdb/checksum.ts';
 import {
   damaged,

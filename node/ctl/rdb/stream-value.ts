@@ -2,7 +2,7 @@
 import { idText, type StreamId } from '../../src/kv/collections/stream/stream-id.ts';
 import { decodeEntries, decodeStream, type RdbGroup, type RdbStream } from '../../lib/redis/rdb/stream.ts';
 import type { ByteInput } from '../redis/byte-input.ts';
-import { claimStep, EMPTY_STREAM, type Step } from '../import/collection-line.ts';
+import { claimStep, EMPTY_STREAM, type Step } from '../records/collection-line.ts';
 import { decodeInBatches, decodeWhole } from './decoding.ts';
 
 /**

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { PAYLOADS } from '../../lib/redis/testing/dump-payloads.ts';
-import { KeyCommands } from '../import/key-commands.ts';
+import { KeyCommands } from '../records/key-commands.ts';
 import { payloadParts } from './values.ts';
 
 async function commandsOf(payload: string): Promise<string> {

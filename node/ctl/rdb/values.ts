@@ -6,10 +6,10 @@ import { CREATED_KEY_BYTES_MAX } from '../../src/kv/limits.ts';
 import { BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';
 import type { CollectionType } from '../../src/kv/heap/value-type.ts';
 import { ByteInput, type Cursor } from '../redis/byte-input.ts';
-import { fieldSteps, type Step } from '../import/collection-line.ts';
+import { fieldSteps, type Step } from '../records/collection-line.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import { type ImportedKey, originOf } from '../import/import-lines.ts';
+import { type ImportedKey, originOf } from '../records/import-lines.ts';
 import {
   readByte,
   readLength,

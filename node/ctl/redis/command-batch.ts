@@ -2,7 +2,7 @@
  * Collects commands for one transaction. A batch consists of units that must be applied whole: single
  * commands, or the commands of a transaction or script of the source.
  */
-import { bytesOf } from '../import/key-commands.ts';
+import { bytesOf } from '../records/key-commands.ts';
 import type { DatabaseCommand } from './database-commands.ts';
 
 /**

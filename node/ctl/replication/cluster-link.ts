@@ -10,7 +10,7 @@ import { type Endpoint, endpointOf, isSameEndpoint, without } from '../client/en
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { renewed } from '../client/renewed-connections.ts';
 import { requiresTls, schemeMismatch } from '../client/scheme-mismatch.ts';
-import type { Reached } from '../cluster/cluster-status.ts';
+import type { Reached } from '../client/cluster-status.ts';
 import { mostInformative } from './cannot-follow.ts';
 import { hedged, type Patience } from './hedging.ts';
 import { peerFailure, type PeerOption } from './peer-options.ts';

@@ -4,7 +4,7 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
 import type { Destination } from '../archive/destination.ts';
-import type { Reached } from '../cluster/cluster-status.ts';
+import type { Reached } from '../client/cluster-status.ts';
 import { ArchivedLog } from './archived-log.ts';
 import { attempt } from './attempt.ts';
 import { CannotFollow, causeOf, mostInformative, problemFrom } from './cannot-follow.ts';

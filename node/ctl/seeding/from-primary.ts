@@ -20,7 +20,7 @@ import { chunksUntilSilence } from '../backup/backup-stream.ts';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { isRefusal, problemOf, Refusal } from '../client/problem.ts';
-import { type Reached, surveyDistant, followersFirst } from '../cluster/cluster-status.ts';
+import { type Reached, surveyDistant, followersFirst } from '../client/cluster-status.ts';
 import { peerFailure } from '../replication/peer-options.ts';
 import { requirePrimary } from './require-primary.ts';
 import { requireMemory } from './room.ts';

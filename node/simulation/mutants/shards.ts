@@ -5,7 +5,7 @@ const STEPS = 'src/replication/sharding/shard-steps.ts';
 const COMMON_PLAN = 'src/replication/plan/handover-steps.ts';
 const PLAN = 'src/replication/plan/next-split-step.ts';
 const FINISHING = 'src/replication/plan/finishing.ts';
-const JOIN_PLAN = 'lib/sharding/join-plan.ts';
+const JOIN_PLAN = 'lib/shard-status/join-plan.ts';
 const GUARD = 'src/sharding/displacement-guard.ts';
 const SEARCH = 'src/sharding/owner-search.ts';
 const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
@@ -266,7 +266,7 @@ const RECOVERY: readonly Mutant[] = [
     why: 'both targets serve the range',
     // The split must complete between the reads for one join, which is very rare in simulations.
     seenBy: {
-      file: 'lib/sharding/join-plan.test.ts',
+      file: 'lib/shard-status/join-plan.test.ts',
       name: 'a recovered target does not join while a second target may have taken the range since it was read',
     },
   },

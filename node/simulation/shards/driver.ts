@@ -1,6 +1,6 @@
 /** Does what the operator does: it opens splits, seeds and discards targets, and joins recovered shards. */
 import type { Handover } from '../../lib/admin-api/replication.ts';
-import { planJoin } from '../../lib/sharding/join-plan.ts';
+import { planJoin } from '../../lib/shard-status/join-plan.ts';
 import { nextSplit } from '../../lib/sharding/layout.ts';
 import { mayDiscard, splittingStep } from '../../src/replication/plan/next-split-step.ts';
 import type { AdminLink } from '../groups/admin-link.ts';

@@ -3,7 +3,7 @@
  * hash slot away, so any other group that serves it has displaced the shard (invariant OneOwner). Pure.
  */
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
-import { mayBeCopyOf, originOf } from '../../lib/sharding/displacement.ts';
+import { mayBeCopyOf, originOf } from '../../lib/shard-status/displacement.ts';
 import { containsSlot, type KnownShard, type Ownership } from '../../lib/sharding/ownership.ts';
 import { addressOf, splitTargets } from './shard-map.ts';
 

@@ -7,7 +7,7 @@ import { InvalidInput } from '../../../node/lib/errors.ts';
 import { DATABASES_MAX } from '../../../node/src/kv/limits.ts';
 import { authSecretName, PASSWORD_KEY } from '../../src/desired/auth-secret.ts';
 import { userSecretName } from '../../src/desired/names.ts';
-import { isSharded } from '../../src/desired/sharding/shard-labels.ts';
+import { isSharded } from '../../src/desired/shard-labels.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { readAwakeCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';

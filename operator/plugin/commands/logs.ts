@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { EXIT } from '../../../node/lib/cli/exit-code.ts';
 import { CommandFailure } from '../../../node/lib/cli/failure.ts';
 import { InvalidInput } from '../../../node/lib/errors.ts';
-import { possibleShardNames } from '../../src/desired/sharding/shard-labels.ts';
+import { possibleShardNames } from '../../src/desired/shard-labels.ts';
 import { readCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { ContainerLog } from '../container-log.ts';

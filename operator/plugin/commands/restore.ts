@@ -4,7 +4,7 @@ import { EXIT } from '../../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../../node/lib/cli/failure.ts';
 import { InvalidInput } from '../../../node/lib/errors.ts';
 import { podHost, podName } from '../../src/desired/names.ts';
-import { possibleShardNames } from '../../src/desired/sharding/shard-labels.ts';
+import { possibleShardNames } from '../../src/desired/shard-labels.ts';
 import { AWAIT_RESTORE_ANNOTATION } from '../../src/resource/annotations.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { KIND } from '../../src/resource/release.ts';

@@ -1,7 +1,7 @@
 /** The state of all shards as `status` shows it. The replicas decide which shards clients depend on. */
 import { isInProgress, type ReplicationStatus } from '../../../node/lib/admin-api/replication.ts';
 import type { CommandFailure } from '../../../node/lib/cli/failure.ts';
-import { changesPerSecond, hotShards } from '../../../node/lib/sharding/hot-shard.ts';
+import { changesPerSecond, hotShards } from '../../../node/lib/shard-status/hot-shard.ts';
 import { rangeText } from '../../../node/lib/sharding/ownership.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { shardName } from '../../src/resource/spec/shards.ts';

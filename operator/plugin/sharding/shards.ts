@@ -4,7 +4,7 @@ import { EXIT } from '../../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../../node/lib/cli/failure.ts';
 import { InvalidInput } from '../../../node/lib/errors.ts';
 import { SHARD_OF_LABEL } from '../../src/desired/labels.ts';
-import { possibleShardNames } from '../../src/desired/sharding/shard-labels.ts';
+import { possibleShardNames } from '../../src/desired/shard-labels.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { shardName } from '../../src/resource/spec/shards.ts';
 import { listClusters, readAwakeCluster } from '../cluster.ts';

@@ -1,7 +1,7 @@
 /** Reads the archiver and the restore of one cluster, and asks for backups. */
 import { ARCHIVER_PORT } from '../desired/archive/archiver.ts';
 import { archiveSecrets } from '../desired/archive/location.ts';
-import { SEED_STATUS_PORT } from '../desired/archive/restore-pod.ts';
+import { SEED_STATUS_PORT } from '../desired/restore-pod.ts';
 import { archiverName, restorePodName } from '../desired/names.ts';
 import { sourceSecrets } from '../desired/standby/source.ts';
 import { DEPLOYMENT } from '../kube/builtin-kinds.ts';

@@ -3,7 +3,7 @@
  * only to the observed versions and uids.
  */
 import { randomBytes } from 'node:crypto';
-import { firstClaim, restorePod, seedPod, shardSeedPod } from '../desired/archive/restore-pod.ts';
+import { firstClaim, restorePod, seedPod, shardSeedPod } from '../desired/restore-pod.ts';
 import { IMAGE_USER } from '../desired/pod-user.ts';
 import { keepsEarlierSpreading } from '../desired/spreading.ts';
 import { promotionPod } from '../desired/standby/replicator.ts';

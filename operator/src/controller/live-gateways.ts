@@ -17,7 +17,7 @@ import { templateSpec } from './pod-specs.ts';
 import { isReady } from './read-objects.ts';
 import type { RefusingSliceController } from './refusing-slice-controller.ts';
 import { dataOf } from './secret-data.ts';
-import { rootName } from '../desired/sharding/shard-labels.ts';
+import { rootName } from '../desired/shard-labels.ts';
 
 type Obstacle = ObservedGateways['obstacle'];
 

@@ -29,7 +29,7 @@ import { NamedSecrets } from './named-secrets.ts';
 import { podSpecs, secretVolumes, type Workload } from './pod-specs.ts';
 import { dataOf, lackingText } from './secret-data.ts';
 import { DEFAULT_NETWORK } from '../desired/cluster-network.ts';
-import { rootName } from '../desired/sharding/shard-labels.ts';
+import { rootName } from '../desired/shard-labels.ts';
 
 const SECRET_BYTES = 32;
 

@@ -12,7 +12,7 @@ import {
 import { inheritedMetadata, ownedMetadata, type OwnedObject } from './owned-object.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { DEFAULT_NETWORK } from './cluster-network.ts';
-import { possibleShardNames } from './sharding/shard-labels.ts';
+import { possibleShardNames } from './shard-labels.ts';
 
 export const IP_ADDRESS = /^[\d.]+$|:/;
 /** The limit of X.509. The bare name of a Service always fits. */

@@ -5,7 +5,7 @@ import { CLUSTER_LABEL, podSelector } from './labels.ts';
 import { serviceHost } from './names.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
-import { rootName, shardLabels } from './sharding/shard-labels.ts';
+import { rootName, shardLabels } from './shard-labels.ts';
 
 /** Only this Service has the admin port. */
 const PEER_SERVICE_LABEL = { 'paxoskv.dev/service': 'peers' };

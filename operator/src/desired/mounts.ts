@@ -11,7 +11,7 @@ import { ORDERS_KEY } from './orders.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { accessSecretName } from './standby/access.ts';
 import type { TlsSettings } from './tls-settings.ts';
-import { rootName } from './sharding/shard-labels.ts';
+import { rootName } from './shard-labels.ts';
 
 const directoryOf = (mount: string): string => `/run/paxoskv/${mount}`;
 

@@ -13,7 +13,7 @@ import { ownedMetadata, type Owned } from './owned-object.ts';
 import { CLIENT_PORTS, PEER_PORTS, policyPorts, type PortName } from './ports.ts';
 import { sentinelPorts } from './sentinel.ts';
 import type { OperatorPods, DesiredStateInput } from './desired-state-input.ts';
-import { isSharded, rootName } from './sharding/shard-labels.ts';
+import { isSharded, rootName } from './shard-labels.ts';
 
 /** Kubernetes sets this label. */
 const NAMESPACE_NAME_LABEL = 'kubernetes.io/metadata.name';

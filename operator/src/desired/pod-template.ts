@@ -14,7 +14,7 @@ import { probes } from './probes.ts';
 import { sentinelOptions, sentinelPorts } from './sentinel.ts';
 import { withSpreading } from './spreading.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
-import { shardTemplateLabels } from './sharding/shard-labels.ts';
+import { shardTemplateLabels } from './shard-labels.ts';
 
 const POD_NAME = { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 /** The default container of `kubectl exec` and `kubectl logs`. */

@@ -10,7 +10,7 @@ import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { podSelector } from './labels.ts';
 import type { Manifest } from './manifest.ts';
-import { shardsSelector } from './sharding/shard-labels.ts';
+import { shardsSelector } from './shard-labels.ts';
 
 type Pod = Manifest<V1PodSpec>;
 

@@ -9,7 +9,7 @@ import { trustedSecretName } from '../desired/tls-settings.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
-import { rootName } from '../desired/sharding/shard-labels.ts';
+import { rootName } from '../desired/shard-labels.ts';
 
 /**
  * The operator does not watch these Secrets, and a page retries every second or two while it gets no answer.

@@ -54,7 +54,7 @@ function pluginOptionsOf(root: string): string[] {
 
 /** One process prints the help of all commands, because a process for each would take a minute. */
 function paxosctlOptionsOf(root: string): string[] {
-  const source = `const { PAXOSCTL } = await import('./node/ctl/cli/paxosctl.ts');
+  const source = `const { PAXOSCTL } = await import('./node/ctl/paxosctl.ts');
     const { parseArguments } = await import('./node/lib/cli/program-arguments.ts');
     console.log(JSON.stringify(PAXOSCTL.commands.map(({ name }) =>
       [name, parseArguments(PAXOSCTL, [...name.split(' '), '--help'])])))`;

@@ -1,5 +1,5 @@
 /** The log messages about splits and about the hash slots of a shard. */
-import { fencedText } from '../../../lib/sharding/displacement.ts';
+import { fencedText } from '../../../lib/shard-status/displacement.ts';
 import { type Ownership, rangeText } from '../../../lib/sharding/ownership.ts';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
 import { type ReplicationState, servedOwnership } from '../../replication/state.ts';

@@ -1,7 +1,7 @@
 /** The effects of the steps whose conditions (`shard-steps.ts`) hold. */
 import assert from 'node:assert/strict';
 import type { Handover } from '../../../lib/admin-api/replication.ts';
-import { originOf } from '../../../lib/sharding/displacement.ts';
+import { originOf } from '../../../lib/shard-status/displacement.ts';
 import {
   ALL_SLOTS,
   containsSlot,

@@ -3,7 +3,7 @@ import { adminEndpoints } from '../../desired/archive/archive-pod.ts';
 import { MANAGED_BY } from '../../desired/labels.ts';
 import { podHost, podName, replicatorName } from '../../desired/names.ts';
 import { GENERATION_ANNOTATION } from '../../desired/owned-object.ts';
-import { possibleShardNames } from '../../desired/sharding/shard-labels.ts';
+import { possibleShardNames } from '../../desired/shard-labels.ts';
 import { shardResource } from '../../desired/sharding/shard-resource.ts';
 import { DEPLOYMENT, PERSISTENT_VOLUME_CLAIM } from '../../kube/builtin-kinds.ts';
 import { isRefusal } from '../../kube/errors.ts';

@@ -1,6 +1,6 @@
 /** What the reconcile of one shard needs to know about the others. */
 import { SHARD_LABEL, SHARD_OF_LABEL } from '../../desired/labels.ts';
-import { isSharded, rootName, shardLabels, shardsSelector } from '../../desired/sharding/shard-labels.ts';
+import { isSharded, rootName, shardLabels, shardsSelector } from '../../desired/shard-labels.ts';
 import { POD } from '../../kube/builtin-kinds.ts';
 import type { PaxosCluster } from '../../resource/paxos-cluster.ts';
 import type { PaxosClusterStatus } from '../../resource/status/status.ts';

@@ -9,7 +9,7 @@ import { type InheritedMetadata, inheritedMetadata } from '../owned-object.ts';
 import { ifGiven, podBasics, podTemplate, RESTRICTED } from '../pod-template.ts';
 import { PORTS } from '../ports.ts';
 import type { ArchiveAccess } from './location.ts';
-import { shardTemplateLabels } from '../sharding/shard-labels.ts';
+import { shardTemplateLabels } from '../shard-labels.ts';
 
 /**
  * Omits the labels that users select replicas by. An anti-affinity rule that matched this pod would keep a

@@ -5,7 +5,7 @@ import { networkPolicy } from '../network-policy.ts';
 import { statefulSet } from '../stateful-set.ts';
 import { FULL_SPEC, inputExample, specOf } from '../testing/input-example.ts';
 import { archiverObjects } from './archiver.ts';
-import { restorePod } from './restore-pod.ts';
+import { restorePod } from '../restore-pod.ts';
 
 const destination = { s3: { bucket: 'backups', secretName: 'keys', authoritySecretName: 'house' } };
 const SPEC = { ...FULL_SPEC, backup: { destination } };

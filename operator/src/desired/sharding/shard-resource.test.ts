@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ShardOrigin } from '../../resource/spec/shards.ts';
-import { restorePod, shardSeedPod } from '../archive/restore-pod.ts';
+import { restorePod, shardSeedPod } from '../restore-pod.ts';
 import { managedCertificateHosts } from '../certificate.ts';
 import { desiredObjects, surplusObjects } from '../desired-objects.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';

@@ -10,7 +10,7 @@ import { userSecretName } from '../names.ts';
 import { GENERATION_ANNOTATION, type ObjectHeader, ownedMetadata } from '../owned-object.ts';
 import { ifGiven } from '../pod-template.ts';
 import { wantedTls } from '../tls-settings.ts';
-import { shardLabels } from './shard-labels.ts';
+import { shardLabels } from '../shard-labels.ts';
 
 type Parent = Pick<PaxosCluster, 'metadata' | 'spec'>;
 

@@ -5,7 +5,7 @@ import { SERVING } from '../labels.ts';
 import { shardsServiceName } from '../names.ts';
 import { type Owned, ownedMetadata } from '../owned-object.ts';
 import { servicePorts } from '../ports.ts';
-import { shardsSelector } from './shard-labels.ts';
+import { shardsSelector } from '../shard-labels.ts';
 
 export function shardsService(input: DesiredStateInput): Owned<V1Service> | undefined {
   if (input.spec.shards === undefined) return undefined;

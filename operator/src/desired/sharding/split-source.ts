@@ -6,7 +6,7 @@ import { CLUSTER_SECRET_KEY } from '../cluster-secret.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { secretMount } from '../mounts.ts';
 import { clusterSecretName } from '../names.ts';
-import { rootName } from './shard-labels.ts';
+import { rootName } from '../shard-labels.ts';
 
 const TLS_FILES = {
   'primary-ca-file': 'ca.crt',

@@ -1,5 +1,5 @@
 /** The size and load of each shard. They are updated rarely, because each new status starts a reconcile. */
-import { changesPerSecond } from '../../../../node/lib/sharding/hot-shard.ts';
+import { changesPerSecond } from '../../../../node/lib/shard-status/hot-shard.ts';
 import type { ShardStatus } from '../../resource/status/shards.ts';
 import type { ObservedShard, RecordedShards } from '../observed.ts';
 

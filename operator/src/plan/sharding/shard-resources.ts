@@ -1,5 +1,5 @@
 /** Decides which shards have a PaxosCluster, and joins shards after a restore or a forced recovery. */
-import { planJoin } from '../../../../node/lib/sharding/join-plan.ts';
+import { planJoin } from '../../../../node/lib/shard-status/join-plan.ts';
 import type { ShardOrigin } from '../../resource/spec/shards.ts';
 import type { Action, Step } from '../decision.ts';
 import type { ObservedShard } from '../observed.ts';

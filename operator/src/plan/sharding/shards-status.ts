@@ -1,5 +1,5 @@
 /** `status.shards`, the condition `ShardsReady`, and the events of their changes. */
-import { hotShards } from '../../../../node/lib/sharding/hot-shard.ts';
+import { hotShards } from '../../../../node/lib/shard-status/hot-shard.ts';
 import { reachableCounts, withRanges } from '../../../../node/lib/sharding/layout.ts';
 import { rangeText } from '../../../../node/lib/sharding/ownership.ts';
 import { statusMessage } from '../../resource/status/message.ts';

@@ -2,7 +2,7 @@
 import { adminAddressText, memberName } from '../../../../lib/admin-api/member-name.ts';
 import { isInProgress } from '../../../../lib/admin-api/replication.ts';
 import { servingMember, type ShardView } from '../../../../lib/admin-api/shards.ts';
-import { changesPerSecond, type RevisionSample } from '../../../../lib/sharding/hot-shard.ts';
+import { changesPerSecond, type RevisionSample } from '../../../../lib/shard-status/hot-shard.ts';
 import { rangeText } from '../../../../lib/sharding/ownership.ts';
 
 /** A report may be 5 s old, so a rate needs a much longer window to be steady. */

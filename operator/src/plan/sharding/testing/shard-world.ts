@@ -16,7 +16,7 @@ import {
 } from '../../../../../node/src/replication/state.ts';
 import { healthy, NOW_MS, volumeExample } from '../../../../testing/observed-example.ts';
 import { statusAfter } from '../../../../testing/reconciled-status.ts';
-import { possibleShardNames } from '../../../desired/sharding/shard-labels.ts';
+import { possibleShardNames } from '../../../desired/shard-labels.ts';
 import type { ShardOrigin } from '../../../resource/spec/shards.ts';
 import { decide } from '../../decide.ts';
 import { isShardAction, type ShardAction } from '../../decision.ts';

@@ -3,19 +3,19 @@
  * `docs/internals/decisions/0044`.
  */
 import type { V1Affinity, V1PersistentVolumeClaim, V1Pod } from '@kubernetes/client-node';
-import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
-import type { StandbySource } from '../../resource/spec/standby.ts';
-import type { DesiredStateInput } from '../desired-state-input.ts';
-import type { Manifest } from '../manifest.ts';
-import { claimName, DATA_VOLUME, podHost, podName, restorePodName } from '../names.ts';
-import { GENERATION_ANNOTATION, ownedMetadata, type Owned, retainedMetadata } from '../owned-object.ts';
-import { sourceAccess, sourceAffinity } from '../standby/source.ts';
-import { claimSpec } from '../stateful-set.ts';
-import { type ArchiveContainer, archivePodMetadata, archivePodSpec } from './archive-pod.ts';
-import { type ArchiveAccess, archiveAccess, claimMount, givenOptions } from './location.ts';
-import { isSharded } from '../sharding/shard-labels.ts';
-import { splitSourceAccess } from '../sharding/split-source.ts';
-import type { SplitSpec } from '../../resource/spec/shards.ts';
+import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
+import type { StandbySource } from '../resource/spec/standby.ts';
+import type { DesiredStateInput } from './desired-state-input.ts';
+import type { Manifest } from './manifest.ts';
+import { claimName, DATA_VOLUME, podHost, podName, restorePodName } from './names.ts';
+import { GENERATION_ANNOTATION, ownedMetadata, type Owned, retainedMetadata } from './owned-object.ts';
+import { sourceAccess, sourceAffinity } from './standby/source.ts';
+import { claimSpec } from './stateful-set.ts';
+import { type ArchiveContainer, archivePodMetadata, archivePodSpec } from './archive/archive-pod.ts';
+import { type ArchiveAccess, archiveAccess, claimMount, givenOptions } from './archive/location.ts';
+import { isSharded } from './shard-labels.ts';
+import { splitSourceAccess } from './sharding/split-source.ts';
+import type { SplitSpec } from '../resource/spec/shards.ts';
 
 /** `paxosctl seed` reports only its progress there. */
 export const SEED_STATUS_PORT = 9479;

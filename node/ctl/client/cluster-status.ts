@@ -7,11 +7,11 @@ import {
   type ReplicaStatus,
 } from '../../lib/admin-api/replica-status.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
-import type { Connections } from '../client/connections.ts';
-import { type Endpoint, endpointOf, isSameEndpoint } from '../client/endpoint.ts';
+import type { Connections } from './connections.ts';
+import { type Endpoint, endpointOf, isSameEndpoint } from './endpoint.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
+import { jsonObject, problemOf, Refusal } from './problem.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
 
 export interface Reached {

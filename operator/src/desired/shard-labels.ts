@@ -1,8 +1,8 @@
 /** How the shards of one cluster are named and selected. */
-import { SHARDS_MAX } from '../../../../node/lib/sharding/layout.ts';
-import { shardName } from '../../resource/spec/shards.ts';
-import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
-import { COMPONENT_LABEL, SHARD_LABEL, SHARD_OF_LABEL } from '../labels.ts';
+import { SHARDS_MAX } from '../../../node/lib/sharding/layout.ts';
+import { shardName } from '../resource/spec/shards.ts';
+import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
+import { COMPONENT_LABEL, SHARD_LABEL, SHARD_OF_LABEL } from './labels.ts';
 
 interface Named {
   readonly metadata: { readonly name: string };

@@ -1,6 +1,6 @@
 /** `planJoin` relies on being shown every group, and a person can easily forget the target of a split. */
 import { type Handover, isInProgress, type ReplicationStatus } from '../admin-api/replication.ts';
-import type { Split } from './ownership.ts';
+import type { Split } from '../sharding/ownership.ts';
 
 export interface AbsentTarget {
   readonly source: ReplicationStatus;

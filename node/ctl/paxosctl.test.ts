@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseArguments } from '../../lib/cli/program-arguments.ts';
-import { commandHelp, overview } from '../../lib/cli/program-help.ts';
+import { parseArguments } from '../lib/cli/program-arguments.ts';
+import { commandHelp, overview } from '../lib/cli/program-help.ts';
 import { COMMANDS } from './command-list.ts';
-import type { Command } from './command.ts';
+import type { Command } from './cli/command.ts';
 import { PAXOSCTL } from './paxosctl.ts';
 
 const helpOf = (command: Command): string => commandHelp(PAXOSCTL, [command]);

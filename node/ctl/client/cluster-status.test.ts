@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { CommandLine } from '../../lib/cli/command-line.ts';
 import { status } from '../../src/servers/admin/testing/console-world.ts';
 import { initialState } from '../../src/replication/state.ts';
-import { CONNECTION_OPTIONS, Connections } from '../client/connections.ts';
+import { CONNECTION_OPTIONS, Connections } from './connections.ts';
 import { survey } from './cluster-status.ts';
 
 /** Serves the status of a shard's leader. A higher shard has the higher ballot. */

@@ -4,8 +4,14 @@
  */
 import { isInProgress, type ReplicationStatus, type ReplicationStep } from '../admin-api/replication.ts';
 import { fencedText, isFenced, mayBeCopyOf } from './displacement.ts';
-import { withRanges } from './layout.ts';
-import { type KnownShard, type Ownership, rangeText, type ShardStart, type SlotRange } from './ownership.ts';
+import { withRanges } from '../sharding/layout.ts';
+import {
+  type KnownShard,
+  type Ownership,
+  rangeText,
+  type ShardStart,
+  type SlotRange,
+} from '../sharding/ownership.ts';
 
 /** A shard, or the target of a split. */
 export interface JoinGroup {

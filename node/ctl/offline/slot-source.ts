@@ -3,7 +3,7 @@ import { valueSummary } from '../../src/codec/value-checksum.ts';
 import { ballotText } from '../../src/paxos/ballot.ts';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
-import type { ReplicaDirectory } from '../offline/replica-directory.ts';
+import type { ReplicaDirectory } from './replica-directory.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 
 export interface SlotValue {

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { inputExample, specOf } from '../testing/input-example.ts';
+import { inputExample, specOf } from './testing/input-example.ts';
 import { restorePod } from './restore-pod.ts';
 
 test('the result of an earlier restore stays until another one has succeeded', (t) => {

@@ -16,12 +16,12 @@ import {
   type SplitObservation,
   waitsOnlyForLag,
 } from '../../src/replication/plan/next-split-step.ts';
-import { attempt } from '../replication/attempt.ts';
-import { type ClusterLink, jsonOf } from '../replication/cluster-link.ts';
-import type { FaultLog } from '../replication/fault-log.ts';
-import { logStep } from '../replication/log-step.ts';
-import { SWITCHOVER_POLL_MS } from '../replication/observation.ts';
-import type { ReplicationClient } from '../replication/replication-client.ts';
+import { attempt } from './attempt.ts';
+import { type ClusterLink, jsonOf } from './cluster-link.ts';
+import type { FaultLog } from './fault-log.ts';
+import { logStep } from './log-step.ts';
+import { SWITCHOVER_POLL_MS } from './observation.ts';
+import type { ReplicationClient } from './replication-client.ts';
 import { archiveReadiness } from './target-archive.ts';
 
 /** The intervals of observations while the target catches up, and when no split is in progress. */

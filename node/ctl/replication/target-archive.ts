@@ -1,7 +1,7 @@
 /** Asks the archiver of a new shard whether that shard could be restored. */
 import { parseArchiveStatus } from '../../lib/admin-api/archive-status.ts';
-import { attempt } from '../replication/attempt.ts';
-import { type ClusterLink, jsonOf } from '../replication/cluster-link.ts';
+import { attempt } from './attempt.ts';
+import { type ClusterLink, jsonOf } from './cluster-link.ts';
 
 export interface ArchiveReadiness {
   /** Undefined if the shard is archived. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Handover, ReplicationStatus } from '../admin-api/replication.ts';
 import { absentTarget } from './absent-target.ts';
 import { planJoin } from './join-plan.ts';
-import { ALL_SLOTS, type Ownership, rangeText } from './ownership.ts';
+import { ALL_SLOTS, type Ownership, rangeText } from '../sharding/ownership.ts';
 
 const [LOWER, UPPER] = [
   { first: 0, last: 8_191 },
