@@ -11,7 +11,7 @@ import { describeGateway } from './gateway-report.ts';
 import { measureJobRates, queueLoads } from './job-rates.ts';
 import { Lineup } from './lineup.ts';
 import { LOAD_GROUPS } from './load.ts';
-import { RECORDED_FILE, regenerateDocuments } from './manual/files.ts';
+import { RECORDED_FILE, regenerateDocuments } from '../scripts/generate/benchmark-pages.ts';
 import { measure, type Measurements } from './measure.ts';
 import { parseBenchOptions } from './options.ts';
 import { measureOutages, type Outage, type OutageTimes } from './outage.ts';

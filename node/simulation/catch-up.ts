@@ -6,8 +6,8 @@
 import type { Slot } from '../src/paxos/ballot.ts';
 import { NotHeld } from '../src/storage/failures.ts';
 import { type ChosenLog, valueOf } from './checkers/agreement-checker.ts';
-import type { Machine } from './cluster/machine.ts';
-import { Violation } from './checkers/violation.ts';
+import type { Machine } from './machine/machine.ts';
+import { Violation } from './violation.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 

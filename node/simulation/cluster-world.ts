@@ -1,6 +1,6 @@
 /** A cluster of random size and its faults, for the simulations of replicas and of gateways. */
-import { Violation } from './checkers/violation.ts';
-import type { ClusterOptions } from './cluster/cluster-options.ts';
+import { Violation } from './violation.ts';
+import type { ClusterOptions } from './machine/cluster-options.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { drawDiskOptions } from './disk/disk.ts';
 import { drawFaultOptions } from './faults/fault-options.ts';

@@ -5,7 +5,7 @@
 import { commandByName } from '../src/kv/execution/registry.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
 import { FIELDS } from './clients/collection-calls.ts';
-import type { Machine } from './cluster/machine.ts';
+import type { Machine } from './machine/machine.ts';
 
 /** Describes the first remaining key that has a TTL. Undefined if there is none. */
 export function endlessKey(machines: readonly Machine[]): string | undefined {

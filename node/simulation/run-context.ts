@@ -1,8 +1,8 @@
 /** What the runs of all four simulations have: virtual time, a trace, and counts of events. */
 import { clearCompiledLibraries } from '../src/kv/scripts/libraries.ts';
 import { clearCompiledScripts } from '../src/kv/scripts/stored-scripts.ts';
-import { Violation } from './checkers/violation.ts';
-import { Time } from './cluster/time.ts';
+import { Violation } from './violation.ts';
+import { Time } from './runtime/time.ts';
 import { Trace } from './trace.ts';
 
 export interface RunContext {

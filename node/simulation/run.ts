@@ -6,8 +6,8 @@ import type { CopyCounts } from './faults/copied-directories.ts';
 import { endlessKey } from './deadlines.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { FaultCounts } from './faults/fault-options.ts';
-import { checkSickDisks } from './faults/sick-disks.ts';
-import { History } from './checkers/history.ts';
+import { checkSickDisks } from './sick-disks.ts';
+import { History } from './clients/history.ts';
 import { hasEvictionSettings } from './clients/eviction-calls.ts';
 import { ChangingSubscribers } from './clients/changing-subscribers.ts';
 import { Listeners } from './clients/listeners.ts';
@@ -17,14 +17,14 @@ import type { OperatorCounts } from './faults/membership-changer.ts';
 import { Random } from './random.ts';
 import { checkOnce } from './checkers/once-checker.ts';
 import { ReplyChecker } from './checkers/reply-checker.ts';
-import type { Time } from './cluster/time.ts';
+import type { Time } from './runtime/time.ts';
 import { CatchUpChecker } from './catch-up.ts';
 import { beginRun, within } from './run-context.ts';
 import { WatchChecker } from './checkers/watch-checker.ts';
 import { Watchers, type WatchCounts } from './clients/watchers.ts';
 import { isRolledBack } from './checkers/whole-or-nothing.ts';
 import { Client, drawWorkloadOptions, readingOnly } from './clients/workload.ts';
-import { Violation } from './checkers/violation.ts';
+import { Violation } from './violation.ts';
 
 /**
  * Runs with leases have clients that only read. A client that writes to an isolated leader waits for the

@@ -4,15 +4,15 @@
 import assert from 'node:assert/strict';
 import { commandByName } from '../src/kv/execution/registry.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
-import { WALL_EPOCH_MS } from './cluster/clock.ts';
+import { WALL_EPOCH_MS } from './runtime/clock.ts';
 import { Cluster } from './cluster/cluster.ts';
-import type { ClusterOptions } from './cluster/cluster-options.ts';
+import type { ClusterOptions } from './machine/cluster-options.ts';
 import { drawDiskOptions } from './disk/disk.ts';
-import type { Machine } from './cluster/machine.ts';
+import type { Machine } from './machine/machine.ts';
 import { Network } from './network/network.ts';
 import { drawNetworkOptions } from './network/network-options.ts';
 import type { Random } from './random.ts';
-import { Time } from './cluster/time.ts';
+import { Time } from './runtime/time.ts';
 import { Trace } from './trace.ts';
 
 /** Far more time than any run needs to elect a stable leader. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Time } from './cluster/time.ts';
+import { Time } from './runtime/time.ts';
 import { Trace } from './trace.ts';
 
 function record(events: readonly (readonly [delayMs: number, text: string])[]): string {

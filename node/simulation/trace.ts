@@ -2,7 +2,7 @@
  * A 64-bit hash of everything significant that happens in a run, so two runs that differ anywhere end with
  * different hashes. Readable lines are produced only when a seed is replayed, and do not affect the hash.
  */
-import type { Time } from './cluster/time.ts';
+import type { Time } from './runtime/time.ts';
 
 export class Trace {
   #time: Time;

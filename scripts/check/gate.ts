@@ -2,8 +2,8 @@
  * The stages that every change must pass, the cheapest first. Together they must take less than 20 minutes
  * on two cores. A test that does not fit belongs in the release check.
  */
-import { RELEASE_IMAGES } from '../../test/e2e/images.ts';
-import type { Stage } from './stage.ts';
+import { RELEASE_IMAGES } from '../kubernetes/images.ts';
+import type { Stage } from '../stages/stage.ts';
 
 export const STATIC_STAGES: readonly Stage[] = [
   { name: 'format', commands: ['npm run format'] },

@@ -16,7 +16,7 @@ import { GATE } from './gate.ts';
 import { hasPassed, loadProgress, type Progress, summaryOf } from './progress.ts';
 import { RELEASE_CHECK } from './release-check.ts';
 import { runStages } from './run-stages.ts';
-import { interruptionSignal } from './shell.ts';
+import { interruptionSignal } from '../stages/shell.ts';
 
 /** Tests derive further seeds from this one by multiplication, and the products must stay exact. */
 const SEED_MAX = 1_000_000_000;

@@ -7,7 +7,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { hasOwnScript, startsClusters, testFiles } from '../test-files.ts';
 import { GATE } from './gate.ts';
 import { RELEASE_CHECK } from './release-check.ts';
-import type { Stage } from './stage.ts';
+import type { Stage } from '../stages/stage.ts';
 
 const files = testFiles();
 const commandsOf = (stages: readonly Stage[]) => stages.flatMap(({ commands }) => commands);

@@ -1,7 +1,7 @@
 /** The stages of the release check. A test verifies that they run every test file and every test script. */
 import { STATIC_STAGES } from './gate.ts';
-import type { Requirement } from './requirements.ts';
-import type { Stage } from './stage.ts';
+import type { Requirement } from '../stages/requirements.ts';
+import type { Stage } from '../stages/stage.ts';
 
 const TEST = 'npm test -- --fail-on-skip';
 const LANGUAGES: readonly Requirement[] = ['go', 'java', 'python', 'sidekiq'];

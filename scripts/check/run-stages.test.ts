@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { loadProgress, summaryOf } from './progress.ts';
 import { type Run, runStages } from './run-stages.ts';
-import type { Stage } from './stage.ts';
+import type { Stage } from '../stages/stage.ts';
 
 function setUp(t: TestContext, stages: readonly Stage[]) {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxoskv-check-'));

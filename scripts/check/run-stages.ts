@@ -3,9 +3,9 @@
  */
 import { withKubernetes } from '../kubernetes/test-cluster.ts';
 import { hasPassed, type Progress, saveProgress } from './progress.ts';
-import { unmetRequirements } from './requirements.ts';
-import { runCommand, StageFailure } from './shell.ts';
-import type { Environment, Stage } from './stage.ts';
+import { unmetRequirements } from '../stages/requirements.ts';
+import { runCommand, StageFailure } from '../stages/shell.ts';
+import type { Environment, Stage } from '../stages/stage.ts';
 
 export interface Run {
   readonly stages: readonly Stage[];

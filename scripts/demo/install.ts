@@ -1,7 +1,7 @@
 /** Installs the demo on a running Kubernetes cluster. Each step can be repeated. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { applyDefinition } from '../../test/crd/api-server.ts';
+import { applyDefinition } from '../../test/testing/api-server.ts';
 import { Cluster } from '../../test/e2e/testing/cluster.ts';
 import { isReady, Namespace, type Pod } from '../../test/e2e/testing/kube.ts';
 import { Operator, PRESENT } from '../../test/e2e/testing/operator.ts';

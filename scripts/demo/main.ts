@@ -11,7 +11,7 @@ import {
 import { refuseOptionsOfNpm } from '../../node/lib/cli/npm-options.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
 import { printEvidence } from '../../test/e2e/testing/evidence.ts';
-import { interruptionSignal, StageFailure } from '../check/shell.ts';
+import { interruptionSignal, StageFailure } from '../stages/shell.ts';
 import { KIND, Provider } from '../kubernetes/provider.ts';
 import { openAddresses } from './addresses.ts';
 import { createCluster, IMAGES, installOperator, NAMESPACE, startWorkloads } from './install.ts';

@@ -43,7 +43,7 @@ export const GENERATORS: readonly FileGenerator[] = [
   },
   {
     name: 'the benchmark tables',
-    generate: async (draft) => (await import('../../bench/manual/files.ts')).benchmarkDocuments(draft),
+    generate: async (draft) => (await import('./benchmark-pages.ts')).benchmarkDocuments(draft),
   },
   {
     name: 'the CRD, charts, dashboards and alerts',

@@ -9,11 +9,11 @@ import {
   OPERATOR_IMAGE,
   OTHER_NODE_IMAGE,
   RELEASE_IMAGES,
-} from '../../test/e2e/images.ts';
+} from './images.ts';
 import { writeSources } from '../../test/testing/commit-sources.ts';
 import { RELEASES, sourcesMissing } from '../../test/testing/releases.ts';
-import { StageFailure } from '../check/shell.ts';
-import type { ImageSet } from '../check/stage.ts';
+import { StageFailure } from '../stages/shell.ts';
+import type { ImageSet } from '../stages/stage.ts';
 import type { Provider } from './provider.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');

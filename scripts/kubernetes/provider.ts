@@ -1,8 +1,8 @@
 /** A program that manages a Kubernetes cluster. `test/e2e/README.md` describes its subcommands. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import path from 'node:path';
-import { runCommand, shellWords } from '../check/shell.ts';
-import type { Environment } from '../check/stage.ts';
+import { runCommand, shellWords } from '../stages/shell.ts';
+import type { Environment } from '../stages/stage.ts';
 
 export const KIND = path.join(import.meta.dirname, 'kind.sh');
 

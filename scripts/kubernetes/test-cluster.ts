@@ -3,8 +3,8 @@
  * it may name a cluster in production, and the tests replace the CRD.
  */
 import { spawnSync } from 'node:child_process';
-import { StageFailure } from '../check/shell.ts';
-import type { Environment, Stage } from '../check/stage.ts';
+import { StageFailure } from '../stages/shell.ts';
+import type { Environment, Stage } from '../stages/stage.ts';
 import { IMAGE_BUILDERS } from './build-images.ts';
 import { KIND, Provider } from './provider.ts';
 

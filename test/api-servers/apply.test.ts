@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import { FULL_SPEC } from '../../operator/src/desired/testing/input-example.ts';
-import { kubectl, mustKubectl, untilEstablished } from '../crd/api-server.ts';
+import { kubectl, mustKubectl, untilEstablished } from '../testing/api-server.ts';
 import { droppedFields } from '../crd/dropped-fields.ts';
 import { type Manifest, objectsIn } from '../testing/helm.ts';
 import {

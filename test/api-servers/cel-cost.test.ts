@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tryToCreate } from '../crd/api-server.ts';
+import { tryToCreate } from '../testing/api-server.ts';
 import { manifestsIn } from './testing/installation.ts';
 import { assertHeadroom } from './testing/limits.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FULL_SPEC } from '../../operator/src/desired/testing/input-example.ts';
-import { makeNamespace, mustKubectl, removeNamespace, untilEstablished } from '../crd/api-server.ts';
+import { makeNamespace, mustKubectl, removeNamespace, untilEstablished } from '../testing/api-server.ts';
 import {
   ALL_FEATURES,
   DEFINITION,

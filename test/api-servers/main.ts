@@ -8,8 +8,8 @@ import {
 } from '../../node/lib/cli/command-line.ts';
 import { refuseOptionsOfNpm } from '../../node/lib/cli/npm-options.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
-import { interruptionSignal, runCommand, shellWords, StageFailure } from '../../scripts/check/shell.ts';
-import type { Environment } from '../../scripts/check/stage.ts';
+import { interruptionSignal, runCommand, shellWords, StageFailure } from '../../scripts/stages/shell.ts';
+import type { Environment } from '../../scripts/stages/stage.ts';
 import { HELM_VERSIONS, installHelm, installKubernetes, KUBERNETES_VERSIONS } from './programs.ts';
 import { withControlPlane } from './testing/control-plane.ts';
 

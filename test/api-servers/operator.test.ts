@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { CLUSTER_PERMISSIONS, LEASE_PERMISSIONS } from '../../operator/src/controller/permissions.ts';
-import { makeNamespace, mustKubectl, untilEstablished } from '../crd/api-server.ts';
+import { makeNamespace, mustKubectl, untilEstablished } from '../testing/api-server.ts';
 import { droppedFields } from '../crd/dropped-fields.ts';
 import { poll } from '../testing/poll.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';

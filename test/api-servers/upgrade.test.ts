@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { beforeEach, test } from 'node:test';
-import { makeNamespace, mustKubectl, removeNamespace, untilEstablished } from '../crd/api-server.ts';
+import { makeNamespace, mustKubectl, removeNamespace, untilEstablished } from '../testing/api-server.ts';
 import { droppedFields } from '../crd/dropped-fields.ts';
 import { writeSources } from '../testing/commit-sources.ts';
 import { RELEASES } from '../testing/releases.ts';

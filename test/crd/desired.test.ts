@@ -19,7 +19,7 @@ import {
   removeNamespace,
   tryToApply,
   tryToCreate,
-} from './api-server.ts';
+} from '../testing/api-server.ts';
 import { droppedFields } from './dropped-fields.ts';
 
 const missing = await apiServerMissing();

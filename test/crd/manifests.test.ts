@@ -15,7 +15,7 @@ import {
   makeNamespace,
   mustKubectl,
   removeNamespace,
-} from './api-server.ts';
+} from '../testing/api-server.ts';
 
 const missing = await apiServerMissing();
 const ROOT = path.join(import.meta.dirname, '../..');

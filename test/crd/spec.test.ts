@@ -18,7 +18,7 @@ import {
   removeNamespace,
   tryToApply,
   tryToCreate,
-} from './api-server.ts';
+} from '../testing/api-server.ts';
 
 const missing = await apiServerMissing();
 /** Starting kubectl takes longer than the API server takes to respond. */

@@ -7,9 +7,9 @@ import { WriteAheadLog } from '../../node/src/storage/write-ahead-log.ts';
 import type { Recovered } from '../../node/src/storage/write-ahead-log.ts';
 import { Snapshots } from '../../node/src/storage/snapshot/snapshots.ts';
 import { Disk, drawDiskOptions } from '../../node/simulation/disk/disk.ts';
-import { Process } from '../../node/simulation/cluster/process.ts';
+import { Process } from '../../node/simulation/runtime/process.ts';
 import { Random } from '../../node/simulation/random.ts';
-import { Time } from '../../node/simulation/cluster/time.ts';
+import { Time } from '../../node/simulation/runtime/time.ts';
 
 const CLUSTER = '00112233445566778899aabbccddeeff';
 const SEGMENT_BYTES = 4 * 1024;

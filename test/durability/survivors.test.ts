@@ -20,11 +20,11 @@ import { Cluster } from '../../node/simulation/cluster/cluster.ts';
 import { type Disk, drawDiskOptions } from '../../node/simulation/disk/disk.ts';
 import { drawFaultOptions } from '../../node/simulation/faults/fault-options.ts';
 import { Nemesis } from '../../node/simulation/faults/nemesis.ts';
-import { History } from '../../node/simulation/checkers/history.ts';
+import { History } from '../../node/simulation/clients/history.ts';
 import { Network } from '../../node/simulation/network/network.ts';
 import { drawNetworkOptions } from '../../node/simulation/network/network-options.ts';
 import { Random } from '../../node/simulation/random.ts';
-import { Time } from '../../node/simulation/cluster/time.ts';
+import { Time } from '../../node/simulation/runtime/time.ts';
 import { Trace } from '../../node/simulation/trace.ts';
 import { Client, drawWorkloadOptions } from '../../node/simulation/clients/workload.ts';
 

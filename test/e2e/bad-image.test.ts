@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { Cluster, conditionOf } from './testing/cluster.ts';
-import { NODE_IMAGE } from './images.ts';
+import { NODE_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { isReady } from './testing/kube.ts';
 import { CREATION_TIMEOUT_MS, SMALL_SPEC, story } from './testing/story.ts';
 

@@ -1,7 +1,7 @@
 /** A cluster from its chart, with a pod template, inherited labels and a Service for reads. */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { NODE_IMAGE } from './images.ts';
+import { NODE_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { Cluster } from './testing/cluster.ts';
 import { installCluster } from './testing/cluster-chart.ts';
 import { CREATION_TIMEOUT_MS, SMALL_SPEC, story } from './testing/story.ts';

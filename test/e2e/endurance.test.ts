@@ -1,7 +1,7 @@
 /** Gateways, shards and the operator together, under real job queues, for an hour of faults. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { OTHER_NODE_IMAGE } from './images.ts';
+import { OTHER_NODE_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { type CarelessClients, startCarelessClients } from './testing/careless.ts';
 import { FALLIBLE_CLOCK, haveClockAccident } from './testing/clock-accident.ts';
 import { Cluster, inPod } from './testing/cluster.ts';

@@ -1,6 +1,6 @@
 /** Gateways on nodes that join, are tainted, and leave. */
 import assert from 'node:assert/strict';
-import { mustKubectl } from '../crd/api-server.ts';
+import { mustKubectl } from '../testing/api-server.ts';
 import { type Application, fromGatewayBinding, startApplication } from './testing/application.ts';
 import type { Cluster } from './testing/cluster.ts';
 import type { Pod } from './testing/kube.ts';

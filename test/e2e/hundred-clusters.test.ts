@@ -6,8 +6,8 @@
  * healthy ones. Volumes are never bound, so the condition `StorageReady` stays False.
  */
 import assert from 'node:assert/strict';
-import { mustKubectl } from '../crd/api-server.ts';
-import { OPERATOR_IMAGE } from './images.ts';
+import { mustKubectl } from '../testing/api-server.ts';
+import { OPERATOR_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { type Cluster, conditionOf, type PaxosCluster } from './testing/cluster.ts';
 import type { Namespace, Pod } from './testing/kube.ts';
 import { startProgramPod } from './testing/program-pod.ts';

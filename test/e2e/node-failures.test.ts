@@ -1,6 +1,6 @@
 /** What an application sees through the Services while nodes are drained, cut off and switched off. */
 import assert from 'node:assert/strict';
-import { OPERATOR_IMAGE } from './images.ts';
+import { OPERATOR_IMAGE } from '../../scripts/kubernetes/images.ts';
 import type { Cluster } from './testing/cluster.ts';
 import { type Connector, startConnector } from './testing/connector.ts';
 import type { KubeObject, Pod } from './testing/kube.ts';

@@ -1,5 +1,5 @@
 /** A node never returns, and the cluster gets its third voter back. */
-import { mustKubectl } from '../crd/api-server.ts';
+import { mustKubectl } from '../testing/api-server.ts';
 import { succeeded } from '../testing/paxosctl.ts';
 import { scratchFolder, startIn } from '../testing/plugin.ts';
 import {

@@ -4,7 +4,7 @@
  * the right to delete an object to set its owner.
  */
 import assert from 'node:assert/strict';
-import { mustKubectl } from '../crd/api-server.ts';
+import { mustKubectl } from '../testing/api-server.ts';
 import type { KubeObject } from './testing/kube.ts';
 import { CREATION_TIMEOUT_MS, SMALL_SPEC, story } from './testing/story.ts';
 import { Cluster } from './testing/cluster.ts';

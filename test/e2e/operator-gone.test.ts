@@ -1,6 +1,6 @@
 /** Stops the operator. */
 import assert from 'node:assert/strict';
-import { OTHER_NODE_IMAGE } from './images.ts';
+import { OTHER_NODE_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { story } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { writeSources } from '../testing/commit-sources.ts';
 import { type Release, RELEASES, sourcesMissing } from '../testing/releases.ts';
-import { imagesOfRelease, NODE_IMAGE, OPERATOR_IMAGE } from './images.ts';
+import { imagesOfRelease, NODE_IMAGE, OPERATOR_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { Cluster } from './testing/cluster.ts';
 import { installCluster } from './testing/cluster-chart.ts';
 import type { Namespace } from './testing/kube.ts';

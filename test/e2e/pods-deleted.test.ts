@@ -1,6 +1,6 @@
 /** Deletes pods faster than they can restart, during a rolling update. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { OTHER_NODE_IMAGE } from './images.ts';
+import { OTHER_NODE_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { story } from './testing/story.ts';
 
 const STORM_MS = 60_000;

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { kubectl, mustKubectl, NO_CLUSTER, useTestCluster } from '../crd/api-server.ts';
+import { kubectl, mustKubectl, NO_CLUSTER, useTestCluster } from '../testing/api-server.ts';
 import { scratchFolder } from '../testing/plugin.ts';
 import { printEvidence } from './testing/evidence.ts';
 import { until } from './testing/waiting.ts';

@@ -1,7 +1,7 @@
 /** Holds the cluster version during an upgrade, and returns to the previous release. */
 import assert from 'node:assert/strict';
 import { RELEASES } from '../testing/releases.ts';
-import { imagesOfRelease, NODE_IMAGE } from './images.ts';
+import { imagesOfRelease, NODE_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { story } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 

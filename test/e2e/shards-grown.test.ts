@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { THOROUGH } from '../../node/lib/testing/thorough.ts';
-import { imagesOfRelease, NODE_IMAGE } from './images.ts';
+import { imagesOfRelease, NODE_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { fromGatewayBinding } from './testing/application.ts';
 import {
   assertFilled,

@@ -1,7 +1,7 @@
 /** Replicas spread over nodes and zones wherever that is possible, and still run where it is not. */
 import assert from 'node:assert/strict';
-import { mustKubectl } from '../crd/api-server.ts';
-import { NODE_IMAGE } from './images.ts';
+import { mustKubectl } from '../testing/api-server.ts';
+import { NODE_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { Cluster } from './testing/cluster.ts';
 import type { KubeObject } from './testing/kube.ts';
 import { ZONE } from './testing/nodes.ts';

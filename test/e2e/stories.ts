@@ -1,5 +1,5 @@
 /** All stories in the order in which they run. Each has a test file of this name. */
-import type { ImageSet } from '../../scripts/check/stage.ts';
+import type { ImageSet } from '../../scripts/stages/stage.ts';
 
 export interface Story {
   readonly name: string;

@@ -739,7 +739,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'monitoring/alerts': ['node:', 'node/lib/shard-status/hot-shard.ts'],
   scripts: [
     // The images of every release are built for the end-to-end stories.
-    'test/e2e/images.ts',
+    'scripts/kubernetes/images.ts',
     'test/testing/commit-sources.ts',
     'test/testing/releases.ts',
     'package.json',
@@ -755,9 +755,9 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   // The demo installs PaxosKV with the code of the end-to-end stories.
   'scripts/demo': [
-    'scripts/check/shell.ts',
+    'scripts/stages/shell.ts',
     'scripts/kubernetes/',
-    'test/crd/api-server.ts',
+    'test/testing/api-server.ts',
     'test/e2e/testing/cluster.ts',
     'test/e2e/testing/evidence.ts',
     'test/e2e/testing/kube.ts',
@@ -782,7 +782,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'operator/src/metrics.ts',
     'monitoring/dashboards/',
     'monitoring/alerts/',
-    'bench/manual/files.ts',
+    'scripts/generate/benchmark-pages.ts',
     // These fixtures provide the registries of metrics without a running cluster.
     'node/ctl/archive/testing/example-metrics.ts',
     'node/src/observe/testing/example-metrics.ts',

@@ -5,8 +5,8 @@
 import type { Entry } from '../../src/paxos/entry.ts';
 import { type Ballot, BALLOT_NONE, type Slot } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
-import { Configurations } from '../cluster/configurations.ts';
-import { Violation } from './violation.ts';
+import { Configurations } from './configurations.ts';
+import { Violation } from '../violation.ts';
 
 export class ChosenLog {
   readonly #values: Uint8Array[] = [];

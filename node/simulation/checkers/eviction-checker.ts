@@ -10,7 +10,7 @@ import { BALLOT_NONE, type Slot } from '../../src/paxos/ballot.ts';
 import { NOOP } from '../../src/paxos/entry.ts';
 import { Applier } from '../../src/replica/apply/applier.ts';
 import type { NaiveStore } from '../model/naive-store.ts';
-import { Violation } from './violation.ts';
+import { Violation } from '../violation.ts';
 
 /** A leader that is behind in applying may offer outdated candidates, but not for long. */
 const FUTILE_OFFERS_MAX = 100;

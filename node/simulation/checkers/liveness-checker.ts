@@ -2,9 +2,9 @@
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { OK } from '../../lib/redis/reply.ts';
 import { Failure, type Outcome, type ReplySink } from '../../src/replica/replica-api.ts';
-import type { History, Operation } from './history.ts';
-import type { Machine } from '../cluster/machine.ts';
-import type { Time } from '../cluster/time.ts';
+import type { History, Operation } from '../clients/history.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { Time } from '../runtime/time.ts';
 
 /** No client of the workload has this number. */
 const CLIENT = 0;

@@ -9,7 +9,7 @@ import { SESSION_BYTES } from '../../src/kv/state/session-limits.ts';
 import { Store } from '../../src/kv/store.ts';
 import type { Outcome } from '../../src/replica/replica-api.ts';
 import * as fc from '../../lib/testing/fast-check.ts';
-import { History } from './history.ts';
+import { History } from '../clients/history.ts';
 import { NaiveStore } from '../model/naive-store.ts';
 import { checkOnce } from './once-checker.ts';
 

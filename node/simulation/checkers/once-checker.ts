@@ -3,8 +3,8 @@
  * must be equal, and at most one of them may report a first execution.
  */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
-import { Violation } from './violation.ts';
-import type { History } from './history.ts';
+import { Violation } from '../violation.ts';
+import type { History } from '../clients/history.ts';
 
 export function checkOnce(history: History): void {
   const done = new Map<string, { fresh: number; reply: string }>();

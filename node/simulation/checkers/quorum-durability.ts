@@ -9,8 +9,8 @@
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { type ChosenLog, valueOf } from './agreement-checker.ts';
-import { isMajority } from '../cluster/configurations.ts';
-import { Violation } from './violation.ts';
+import { isMajority } from './configurations.ts';
+import { Violation } from '../violation.ts';
 
 /** The parts of a machine that this checker needs. */
 export interface Holder {

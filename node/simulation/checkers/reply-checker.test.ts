@@ -6,8 +6,8 @@ import { commandByName } from '../../src/kv/execution/registry.ts';
 import { OK } from '../../lib/redis/reply.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { ChosenLog } from './agreement-checker.ts';
-import { Violation } from './violation.ts';
-import { History, type Operation } from './history.ts';
+import { Violation } from '../violation.ts';
+import { History, type Operation } from '../clients/history.ts';
 import { ReplyChecker } from './reply-checker.ts';
 
 const PROCESS = 7;

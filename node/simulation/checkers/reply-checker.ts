@@ -13,9 +13,9 @@ import { Failure } from '../../src/replica/replica-api.ts';
 import type { ChosenLog } from './agreement-checker.ts';
 import { hasEvictionSettings } from '../clients/eviction-calls.ts';
 import { EvictionChecker } from './eviction-checker.ts';
-import { isSameReply, replyText } from './same-reply.ts';
-import { Violation } from './violation.ts';
-import type { History, Operation } from './history.ts';
+import { isSameReply, replyText } from '../model/same-reply.ts';
+import { Violation } from '../violation.ts';
+import type { History, Operation } from '../clients/history.ts';
 import { type NaiveChange, NaiveStore } from '../model/naive-store.ts';
 import { checkWholeOrNothing } from './whole-or-nothing.ts';
 

@@ -1,7 +1,7 @@
 /** VersionIsSupported: the cluster version rises only when the release of every member supports it. */
 import type { Configuration } from '../../src/paxos/configuration.ts';
-import type { Machine } from '../cluster/machine.ts';
-import { Violation } from './violation.ts';
+import type { Machine } from '../machine/machine.ts';
+import { Violation } from '../violation.ts';
 
 /** Checks the configuration that was just chosen against the one before it. */
 export function checkVersionIsSupported(

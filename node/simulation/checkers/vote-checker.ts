@@ -20,9 +20,9 @@ import {
 } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import type { ChosenLog } from './agreement-checker.ts';
-import { isMajority, votersOf } from '../cluster/configurations.ts';
-import { Violation } from './violation.ts';
-import { sentKind } from '../faults/crash-points.ts';
+import { isMajority, votersOf } from './configurations.ts';
+import { Violation } from '../violation.ts';
+import { sentKind } from '../runtime/crash-points.ts';
 
 /** The parts of an acceptor's state that this checker needs. */
 export interface Memory {

@@ -4,7 +4,7 @@
  */
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { ChangeEvent } from '../../src/watch/change-event.ts';
-import { Violation } from './violation.ts';
+import { Violation } from '../violation.ts';
 import type { NaiveChange } from '../model/naive-store.ts';
 import type { Story } from '../clients/watchers.ts';
 

@@ -5,8 +5,8 @@
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../lib/redis/reply.ts';
 import { clientCommand } from '../../src/kv/wrappers/wrapped-commands.ts';
-import type { Operation } from './history.ts';
-import { Violation } from './violation.ts';
+import type { Operation } from '../clients/history.ts';
+import { Violation } from '../violation.ts';
 
 /**
  * The errors of the limits that the workload reaches. They are matched by text, so that the check does not

@@ -1,6 +1,6 @@
 /** The settings with which clients turn databases into caches, and back, in the middle of a run. */
 import { EVICTION_POLICIES } from '../../src/kv/state/eviction-settings.ts';
-import type { History } from '../checkers/history.ts';
+import type { History } from './history.ts';
 import type { Random } from '../random.ts';
 import type { Call } from './session-client.ts';
 

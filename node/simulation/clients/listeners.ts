@@ -11,11 +11,11 @@ import { SINCE } from '../../src/paxos/cluster-version.ts';
 import type { Subscriber } from '../../src/pubsub/subscriptions.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { Random } from '../random.ts';
-import type { Time } from '../cluster/time.ts';
-import { isSameReply } from '../checkers/same-reply.ts';
-import { Violation } from '../checkers/violation.ts';
+import type { Time } from '../runtime/time.ts';
+import { isSameReply } from '../model/same-reply.ts';
+import { Violation } from '../violation.ts';
 
 export const CHANNEL = 'news';
 const THINK_MEAN_MS = 60;

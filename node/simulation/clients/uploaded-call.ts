@@ -7,8 +7,8 @@ import { UPLOAD_LOST } from '../../src/kv/commands/internal/uploads.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { Uploader } from '../../src/replica/writes/uploader.ts';
-import { Violation } from '../checkers/violation.ts';
-import type { Time } from '../cluster/time.ts';
+import { Violation } from '../violation.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Random } from '../random.ts';
 import type { Call } from './session-client.ts';
 

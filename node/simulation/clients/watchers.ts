@@ -10,10 +10,10 @@ import { Failure, type Outcome, type ReplySink } from '../../src/replica/replica
 import type { ChangeEvent } from '../../src/watch/change-event.ts';
 import type { WatchHub } from '../../src/watch/watch-hub.ts';
 import { type Subscriber, Watch, type WatchEnd } from '../../src/watch/watch.ts';
-import type { History } from '../checkers/history.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { History } from './history.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { Random } from '../random.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Trace } from '../trace.ts';
 
 /** An item that a watcher received. A closing watch also sends a bookmark, which says where to resume. */

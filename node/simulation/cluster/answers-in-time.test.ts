@@ -9,7 +9,7 @@ import { TIMING } from '../../src/paxos/timing.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { THOROUGH } from '../../lib/testing/thorough.ts';
-import type { Machine } from './machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 

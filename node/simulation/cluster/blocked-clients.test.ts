@@ -7,7 +7,7 @@ import { TIMING } from '../../src/paxos/timing.ts';
 import { KeyedReply, NULL_ARRAY } from '../../lib/redis/reply.ts';
 import { Failure, type Outcome, type ReplySink } from '../../src/replica/replica-api.ts';
 import { THOROUGH } from '../../lib/testing/thorough.ts';
-import type { Machine } from './machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 

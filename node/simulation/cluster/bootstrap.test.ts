@@ -11,7 +11,7 @@ import type { Addresses, Configuration } from '../../src/paxos/configuration.ts'
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import type { PeerAddress } from '../../lib/net/peer-address.ts';
 import { Random } from '../random.ts';
-import { Time } from './time.ts';
+import { Time } from '../runtime/time.ts';
 
 const RUNS = 150;
 const PEER_PORT = 7_379;

@@ -10,8 +10,8 @@ import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { THOROUGH } from '../../lib/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
-import type { ClusterOptions } from './cluster-options.ts';
-import type { Machine } from './machine.ts';
+import type { ClusterOptions } from '../machine/cluster-options.ts';
+import type { Machine } from '../machine/machine.ts';
 
 const STORIES = THOROUGH ? 5 : 1;
 /** Two election timeouts, in case the first two candidates prevent each other, on slow clocks. */

@@ -13,8 +13,8 @@ import { ResumableClient } from '../../src/replica/testing/resumable-client.ts';
 import { THOROUGH } from '../../lib/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
-import type { ClusterOptions } from './cluster-options.ts';
-import type { Machine } from './machine.ts';
+import type { ClusterOptions } from '../machine/cluster-options.ts';
+import type { Machine } from '../machine/machine.ts';
 
 const MIB = 1024 * 1024;
 

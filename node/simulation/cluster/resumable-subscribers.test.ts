@@ -9,7 +9,7 @@ import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { THOROUGH } from '../../lib/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
-import type { Machine } from './machine.ts';
+import type { Machine } from '../machine/machine.ts';
 
 const SEEDS = THOROUGH ? 40 : 1;
 const CHANNEL = 'news';

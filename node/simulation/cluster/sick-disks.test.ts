@@ -8,8 +8,8 @@ import { OK } from '../../lib/redis/reply.ts';
 import type { AdminAnswer } from '../../src/replica/admin-api.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
-import type { ClusterOptions } from './cluster-options.ts';
-import type { Machine } from './machine.ts';
+import type { ClusterOptions } from '../machine/cluster-options.ts';
+import type { Machine } from '../machine/machine.ts';
 
 const TOLERATED = 'SickMinorityIsTolerated';
 const STEADY = 'HandoverHelps';

@@ -8,7 +8,7 @@ import { drawDiskOptions } from '../disk/disk.ts';
 import { Network } from '../network/network.ts';
 import { drawNetworkOptions } from '../network/network-options.ts';
 import { Random } from '../random.ts';
-import { Time } from './time.ts';
+import { Time } from '../runtime/time.ts';
 import { Trace } from '../trace.ts';
 
 const SEEDS = 400;

@@ -9,7 +9,7 @@ import { Failure, type Outcome, type ReplySink } from '../../src/replica/replica
 import { THOROUGH } from '../../lib/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
-import type { Machine } from './machine.ts';
+import type { Machine } from '../machine/machine.ts';
 
 const STORIES = THOROUGH ? 3 : 1;
 const MESSAGE = { isSharded: false, channel: 'news', payload: 'text' };

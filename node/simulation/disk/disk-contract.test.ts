@@ -6,9 +6,9 @@ import type { TestContext } from 'node:test';
 import type { Files } from '../../src/storage/files/files.ts';
 import { testFiles } from '../../src/storage/files/files.contract.ts';
 import { Disk, drawDiskOptions } from './disk.ts';
-import { Process } from '../cluster/process.ts';
+import { Process } from '../runtime/process.ts';
 import { Random } from '../random.ts';
-import { Time } from '../cluster/time.ts';
+import { Time } from '../runtime/time.ts';
 
 function makeFiles(context: TestContext): Files {
   const time = new Time();

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { Done, File, Files } from '../../src/storage/files/files.ts';
 import { type CrashKind, Disk, type DiskOptions } from './disk.ts';
 import { SECTOR_BYTES } from './inode.ts';
-import { Process } from '../cluster/process.ts';
+import { Process } from '../runtime/process.ts';
 import { Random } from '../random.ts';
-import { Time } from '../cluster/time.ts';
+import { Time } from '../runtime/time.ts';
 
 const OPTIONS: DiskOptions = {
   latencyMinMs: 0.1,

@@ -11,11 +11,11 @@ import { bytesOf } from '../../src/codec/bytes.ts';
 import type { Done, File, Files } from '../../src/storage/files/files.ts';
 import { type Change, Directory } from './directory.ts';
 import { Inode, SECTOR_BYTES } from './inode.ts';
-import type { Trigger } from '../faults/crash-points.ts';
-import type { Process } from '../cluster/process.ts';
+import type { Trigger } from '../runtime/crash-points.ts';
+import type { Process } from '../runtime/process.ts';
 import type { Random } from '../random.ts';
 import { SimulatedFile } from './simulated-file.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Trace } from '../trace.ts';
 
 export interface DiskOptions {

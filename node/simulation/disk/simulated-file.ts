@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { bytesOf } from '../../src/codec/bytes.ts';
 import type { Done, File } from '../../src/storage/files/files.ts';
 import type { Inode } from './inode.ts';
-import type { DiskMoment, Trigger } from '../faults/crash-points.ts';
+import type { DiskMoment, Trigger } from '../runtime/crash-points.ts';
 
 /** What a file needs from the disk that stores it. */
 interface FileDisk {

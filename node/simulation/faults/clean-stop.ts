@@ -1,7 +1,7 @@
 /** Simulates a graceful shutdown in virtual time, with the same steps as `Shutdown`. */
 import { TICK_MS } from '../../src/replica/limits.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
-import type { Process } from '../cluster/process.ts';
+import type { Process } from '../runtime/process.ts';
 import type { Random } from '../random.ts';
 
 /** The timeouts of a shutdown, which range from zero to the production values. */

@@ -17,16 +17,16 @@ import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { CopiedDirectory } from '../../src/replica/health/quarantine-monitor.ts';
 import { Failure, type ReplySink } from '../../src/replica/replica-api.ts';
 import type { ChosenLog } from '../checkers/agreement-checker.ts';
-import { votersOf } from '../cluster/configurations.ts';
+import { votersOf } from '../checkers/configurations.ts';
 import type { Directory } from '../disk/directory.ts';
-import type { History } from '../checkers/history.ts';
-import type { Machine } from '../cluster/machine.ts';
-import type { Placement } from '../cluster/placement.ts';
+import type { History } from '../clients/history.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { Placement } from './placement.ts';
 import { RestoreDrills } from './restore-drills.ts';
 import type { Random } from '../random.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Trace } from '../trace.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import type { VoteChecker } from '../checkers/vote-checker.ts';
 
 /** The number under which the history lists the requests of quarantined replicas. */

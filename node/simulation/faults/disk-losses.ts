@@ -5,12 +5,12 @@
 import assert from 'node:assert/strict';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Directory } from '../disk/directory.ts';
-import type { Placement } from '../cluster/placement.ts';
+import type { Placement } from './placement.ts';
 import type { ChosenLog } from '../checkers/agreement-checker.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { Random } from '../random.ts';
 import type { VoteChecker } from '../checkers/vote-checker.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Time } from '../runtime/time.ts';
 import { VolumeCopies } from './volume-copies.ts';
 
 export class DiskLosses {

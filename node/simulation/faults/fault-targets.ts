@@ -1,10 +1,10 @@
 /** The targets of the nemesis: the replicas of a run and their environment. */
-import type { Clock } from '../cluster/clock.ts';
+import type { Clock } from '../runtime/clock.ts';
 import type { CrashKind, Disk } from '../disk/disk.ts';
-import type { Moment } from './crash-points.ts';
+import type { Moment } from '../runtime/crash-points.ts';
 import type { Network } from '../network/network.ts';
 import type { RequestTimeouts } from './clean-stop.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Trace } from '../trace.ts';
 
 /** What the cluster lets the nemesis do to its replicas, by place. */

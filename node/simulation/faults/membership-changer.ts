@@ -7,9 +7,9 @@ import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Configuration, Member } from '../../src/paxos/configuration.ts';
 import type { AdminAnswer, ReplicaAdmin } from '../../src/replica/admin-api.ts';
 import type { Random } from '../random.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Trace } from '../trace.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 
 /** The desired number of voters, which is redrawn occasionally. */
 const VOTERS_CHOICES = [1, 2, 3, 3, 4, 5];

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RequestTimeouts } from './clean-stop.ts';
-import { Clock } from '../cluster/clock.ts';
+import { Clock } from '../runtime/clock.ts';
 import { type CrashKind, Disk, drawDiskOptions } from '../disk/disk.ts';
 import { drawFaultOptions, FAULT_KINDS } from './fault-options.ts';
 import type { FaultTargets, World } from './fault-targets.ts';
 import { Nemesis } from './nemesis.ts';
-import type { Moment } from './crash-points.ts';
+import type { Moment } from '../runtime/crash-points.ts';
 import { drawNetworkOptions } from '../network/network-options.ts';
 import { Network } from '../network/network.ts';
 import { drawPartition, PARTITION_SHAPES } from '../network/partition.ts';
-import { Process } from '../cluster/process.ts';
+import { Process } from '../runtime/process.ts';
 import { Random } from '../random.ts';
-import { Time } from '../cluster/time.ts';
+import { Time } from '../runtime/time.ts';
 import { Trace } from '../trace.ts';
 
 const CALM_MS = 30_000;

@@ -9,12 +9,12 @@
 import assert from 'node:assert/strict';
 import { drawPatience } from './clean-stop.ts';
 import type { CrashKind } from '../disk/disk.ts';
-import { DiskFaults } from '../disk/disk-faults.ts';
+import { DiskFaults } from './disk-faults.ts';
 import { ABSENCE_MS, drawKind, DURATION_MAX_MS, FAULT_KINDS, HANG_DURATION_MS } from './fault-options.ts';
 import type { FaultCounts, FaultKind, FaultOptions } from './fault-options.ts';
 import type { FaultTargets, World } from './fault-targets.ts';
 import { LeaderFaults } from './leader-faults.ts';
-import { drawMoment } from './crash-points.ts';
+import { drawMoment } from '../runtime/crash-points.ts';
 import type { Notice } from '../network/network.ts';
 import { drawPartition } from '../network/partition.ts';
 import type { Random } from '../random.ts';

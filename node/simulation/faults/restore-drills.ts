@@ -8,9 +8,9 @@ import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { DiskState } from '../../src/paxos/rollback-detector.ts';
 import { OriginalSearch, type ProbeReply } from '../../src/process/original-search.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
-import { Violation } from '../checkers/violation.ts';
-import type { Machine } from '../cluster/machine.ts';
-import type { Time } from '../cluster/time.ts';
+import { Violation } from '../violation.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Random } from '../random.ts';
 
 const DRILL_MEAN_MS = 1_500;

@@ -3,9 +3,9 @@
  */
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import type { CrashKind } from '../disk/disk.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { Random } from '../random.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Time } from '../runtime/time.ts';
 
 const UPGRADE_MS_MAX = 20_000;
 /** How long an upgrade is postponed if the cluster has not formed yet. */

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import type { Ballot, ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Directory } from '../disk/directory.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { Random } from '../random.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Time } from '../runtime/time.ts';
 
 /** The mean interval between copies of a volume. */
 const COPY_MEAN_MS = 1_500;

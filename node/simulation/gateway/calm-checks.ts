@@ -1,6 +1,6 @@
 /** Mistakes and loads that a gateway must handle in a healthy cluster. They follow the faults of a run. */
 import { START_MS_MAX } from '../../gateway/core/limits.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Random } from '../random.ts';
 import { within } from '../run-context.ts';

@@ -4,8 +4,8 @@ import type { CloseReason, GatewayEvent, GatewayOptions } from '../../gateway/co
 import { Gateway } from '../../gateway/core/gateway.ts';
 import { ELECTION_MS_MAX, TICK_MS } from '../../gateway/core/limits.ts';
 import type { LinkRequest } from '../../lib/gateway-protocol/handshake.ts';
-import type { Machine } from '../cluster/machine.ts';
-import { Process } from '../cluster/process.ts';
+import type { Machine } from '../machine/machine.ts';
+import { Process } from '../runtime/process.ts';
 import type { Random } from '../random.ts';
 import { SimulatedLinkSocket } from './link-socket.ts';
 import type { RedisPorts } from './redis-ports.ts';

@@ -1,5 +1,5 @@
 /** Checks what no single connection can check: the jobs and the messages that connections exchange. */
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 
 /** It is published after all other messages have been acknowledged or are in doubt. */
 export const LAST_MESSAGE = 'last';

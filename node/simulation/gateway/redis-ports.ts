@@ -9,8 +9,8 @@ import { RespPort } from '../../src/servers/resp/port.ts';
 import { RdbTransfers } from '../../src/servers/resp/rdb-transfers.ts';
 import { Saves } from '../../src/servers/resp/saves.ts';
 import type { ShardDirectory } from '../../src/sharding/shard-directory.ts';
-import type { Machine, MachineOwner } from '../cluster/machine.ts';
-import type { Process } from '../cluster/process.ts';
+import type { Machine, MachineOwner } from '../machine/machine.ts';
+import type { Process } from '../runtime/process.ts';
 
 export interface PortOwner extends Pick<MachineOwner, 'observe'> {
   /** Only a cluster that may be sharded has one. */

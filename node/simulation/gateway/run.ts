@@ -5,11 +5,11 @@
 import { RENEW_INTERVAL_MS } from '../../lib/gateway-protocol/limits.ts';
 import { SESSION_LIMITS } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
-import { History } from '../checkers/history.ts';
-import { Violation } from '../checkers/violation.ts';
+import { History } from '../clients/history.ts';
+import { Violation } from '../violation.ts';
 import { drawClusterWorld, form, startNemesis, startOperator } from '../cluster-world.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Time } from '../runtime/time.ts';
 import { Random } from '../random.ts';
 import { beginRun, type CountedResult, within } from '../run-context.ts';
 import type { ApplicationConnection } from './application-connection.ts';

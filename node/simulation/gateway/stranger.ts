@@ -1,8 +1,8 @@
 /** An empty cluster of another lineage, which an operator has left at one endpoint of the gateways. */
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import { form } from '../cluster-world.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import { drawDiskOptions } from '../disk/disk.ts';
 import { drawNetworkOptions } from '../network/network-options.ts';
 import { Network } from '../network/network.ts';

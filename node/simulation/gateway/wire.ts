@@ -4,8 +4,8 @@ import type {
   ClientTransport,
   TransportListener,
 } from '../../src/servers/resp/connection/client-transport.ts';
-import type { Process } from '../cluster/process.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Process } from '../runtime/process.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Random } from '../random.ts';
 
 const READ_BYTES_MAX = 64 * 1024;

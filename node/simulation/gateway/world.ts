@@ -1,5 +1,5 @@
 /** The parameters of a run with gateways, and what its parts share. */
-import type { Machine } from '../cluster/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { Random } from '../random.ts';
 import type { RunContext } from '../run-context.ts';
 import type { RedisPorts } from './redis-ports.ts';

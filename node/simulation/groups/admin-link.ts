@@ -13,7 +13,7 @@ import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure } from '../../src/replica/replica-api.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { Random } from '../random.ts';
 import type { Group } from './group.ts';
 import type { World } from './world.ts';

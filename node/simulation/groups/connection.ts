@@ -2,9 +2,9 @@
 import { knownCommand } from '../../src/kv/execution/registry.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import type { Call } from '../clients/session-client.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { Group } from './group.ts';
 
 const CLOSED = new Failure('unknown', 'the replica has crashed');

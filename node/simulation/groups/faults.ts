@@ -1,6 +1,6 @@
 /** The faults of machines, links and clocks. Each is short, so that a run has room for many. */
 import { VERSION } from '../../src/paxos/cluster-version.ts';
-import { type Machine, newestLeader } from '../cluster/machine.ts';
+import { type Machine, newestLeader } from '../machine/machine.ts';
 import type { Random } from '../random.ts';
 import type { Group } from './group.ts';
 import type { Groups } from './groups.ts';

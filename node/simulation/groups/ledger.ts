@@ -4,7 +4,7 @@
  *
  * A forced promotion begins a new *branch* of the history. Each branch must be linearizable by itself.
  */
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 
 /** The length that each branch was known to have when a request was first sent. */
 export type Lengths = readonly number[];

@@ -7,8 +7,8 @@ import { SnapshotRewriter, standbyHeader } from '../../src/storage/snapshot/form
 import { Snapshots } from '../../src/storage/snapshot/snapshots.ts';
 import type { Done, Files } from '../../src/storage/files/files.ts';
 import { WriteAheadLog } from '../../src/storage/write-ahead-log.ts';
-import { Process } from '../cluster/process.ts';
-import type { Time } from '../cluster/time.ts';
+import { Process } from '../runtime/process.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Group } from './group.ts';
 
 /** Closes the backup, and starts the group as a standby, or as the target that is to become `shard`. */

@@ -1,7 +1,7 @@
 /** Takes one backup at a time, and reads it only after a delay, during which its source changes. */
 import type { OpenBackup } from '../../src/storage/snapshot/backup.ts';
-import type { Machine } from '../cluster/machine.ts';
-import type { Time } from '../cluster/time.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Random } from '../random.ts';
 
 export class SlowBackups {

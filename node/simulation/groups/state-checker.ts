@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { contentDigestOf } from '../../src/storage/snapshot/format/content-digest.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import type { Group } from './group.ts';
 import type { World } from './world.ts';
 

@@ -1,6 +1,6 @@
 /** The clocks of all groups. They do not drift, so the checkers know exactly how wrong they have been. */
-import { Clock, WALL_EPOCH_MS } from '../cluster/clock.ts';
-import type { Time } from '../cluster/time.ts';
+import { Clock, WALL_EPOCH_MS } from '../runtime/clock.ts';
+import type { Time } from '../runtime/time.ts';
 import type { Random } from '../random.ts';
 
 export class WallClocks {

@@ -2,7 +2,7 @@
 import { SESSION_LIMITS } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { type Timing, TIMING } from '../../src/paxos/timing.ts';
-import { type ClusterOptions, drawClusterOptions } from '../cluster/cluster-options.ts';
+import { type ClusterOptions, drawClusterOptions } from '../machine/cluster-options.ts';
 import type { Random } from '../random.ts';
 import { beginRun, type CountedResult, type RunContext, within } from '../run-context.ts';
 import { WallClocks } from './wall-clocks.ts';

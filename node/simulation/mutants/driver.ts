@@ -198,7 +198,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'wiped disk keeps its id',
-    file: 'simulation/cluster/machine.ts',
+    file: 'simulation/machine/machine.ts',
     replace: 'generateReplicaId: () => random.integer(1, REPLICA_ID_MAX),',
     by: 'generateReplicaId: () => ((this as unknown as { kept?: number }).kept ??= random.integer(1, REPLICA_ID_MAX)),',
     why: 'a replica votes after it has forgotten its votes',

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { Links } from '../../src/link/links.ts';
 import { drawNetworkOptions, type NetworkOptions } from './network-options.ts';
 import { Network } from './network.ts';
-import { Process } from '../cluster/process.ts';
+import { Process } from '../runtime/process.ts';
 import { Random } from '../random.ts';
-import { Time } from '../cluster/time.ts';
+import { Time } from '../runtime/time.ts';
 import { Trace } from '../trace.ts';
 
 const CONNECTION: NetworkOptions = {

@@ -19,9 +19,9 @@ import type { LinkListener, Links } from '../../src/link/links.ts';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import { type NetworkCounts, type NetworkOptions, noCounts } from './network-options.ts';
 import { type Frame, type Lane, type Link, type Path, newLane, resetLane } from './path.ts';
-import type { Process } from '../cluster/process.ts';
+import type { Process } from '../runtime/process.ts';
 import type { Random } from '../random.ts';
-import type { Scheduled, Time } from '../cluster/time.ts';
+import type { Scheduled, Time } from '../runtime/time.ts';
 import type { Trace } from '../trace.ts';
 
 /**

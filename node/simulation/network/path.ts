@@ -2,7 +2,7 @@
  * The state between two places of the simulated network: a link has two directions, and each direction has
  * one lane for ordinary frames and one for bulk frames. Only `network.ts` modifies this state.
  */
-import type { Scheduled } from '../cluster/time.ts';
+import type { Scheduled } from '../runtime/time.ts';
 
 /** A pair of places. A generation is one connection; frames belong to the one on which they were sent. */
 export interface Link {

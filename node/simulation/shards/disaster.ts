@@ -3,7 +3,7 @@ import { ALL_SLOTS, type SlotRange } from '../../lib/sharding/ownership.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import { recoveredState, restoredState } from '../../src/replication/seeds.ts';
 import type { ReplicationState } from '../../src/replication/state.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import type { AdminLink } from '../groups/admin-link.ts';
 import type { Group } from '../groups/group.ts';
 import type { Random } from '../random.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Observer } from '../../src/events/replica-events.ts';
 import type { ShardDirectory } from '../../src/sharding/shard-directory.ts';
-import { type Machine, newestLeader } from '../cluster/machine.ts';
+import { type Machine, newestLeader } from '../machine/machine.ts';
 import type { ApplicationConnection } from '../gateway/application-connection.ts';
 import { Applications } from '../gateway/applications.ts';
 import { GatewayFleet } from '../gateway/gateway-fleet.ts';

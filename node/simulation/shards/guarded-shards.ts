@@ -8,7 +8,7 @@ import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { DisplacementGuard, type LowerShard } from '../../src/sharding/displacement-guard.ts';
 import type { ShardReader, Sighting } from '../../src/sharding/owner-search.ts';
 import { shardsToPoll } from '../../src/sharding/shard-map.ts';
-import { type Machine, newestLeader } from '../cluster/machine.ts';
+import { type Machine, newestLeader } from '../machine/machine.ts';
 import type { AdminLink } from '../groups/admin-link.ts';
 import type { Group } from '../groups/group.ts';
 import type { Random } from '../random.ts';

@@ -1,7 +1,7 @@
 /** Knows which keys a listing must and must not contain. Each key is written once. */
 import { ALL_SLOTS, containsSlot, type SlotRange } from '../../lib/sharding/ownership.ts';
 import { keySlot } from '../../lib/redis/key-slot.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 
 /** The moments of a request and of its reply. The second is infinite while the outcome is unknown. */
 interface Span {

@@ -1,7 +1,7 @@
 /** Clients that write keys in all hash slots, and use `SCAN`, `KEYS` and `FLUSHDB` at single shards. */
 import { containsSlot } from '../../lib/sharding/ownership.ts';
 import { keySlot } from '../../lib/redis/key-slot.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import { call } from '../clients/collection-calls.ts';
 import type { Group } from '../groups/group.ts';
 import { WaitingConnections } from '../groups/waiting-connections.ts';

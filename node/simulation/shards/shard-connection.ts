@@ -4,7 +4,7 @@ import { AWAITS_JOIN, isRerouted } from '../../src/kv/sharding/refusals.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import type { Call } from '../clients/session-client.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import { Connection } from '../groups/connection.ts';
 import type { Group } from '../groups/group.ts';
 

@@ -2,7 +2,7 @@
 import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { ALL_SLOTS, containsSlot, slotCount, type SlotRange } from '../../lib/sharding/ownership.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import type { Group } from '../groups/group.ts';
 import { Groups } from '../groups/groups.ts';
 import { SuccessionChecker } from './succession-checker.ts';

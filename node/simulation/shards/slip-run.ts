@@ -11,7 +11,7 @@ import { ErrorReply } from '../../lib/redis/reply.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure } from '../../src/replica/replica-api.ts';
 import { recoveredState, restoredState } from '../../src/replication/seeds.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import { call } from '../clients/collection-calls.ts';
 import { AdminLink } from '../groups/admin-link.ts';
 import { Faults } from '../groups/faults.ts';

@@ -1,5 +1,5 @@
 /** Applications behind gateways that check the order of requests and the listings across shards. */
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import type { ApplicationConnection, Request, Value } from '../gateway/application-connection.ts';
 import type { Applications } from '../gateway/applications.ts';
 import { fixed } from '../gateway/program.ts';

@@ -6,7 +6,7 @@ import { containsSlot, type SlotRange } from '../../lib/sharding/ownership.ts';
 import { keySlot } from '../../lib/redis/key-slot.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { decodeReceipt } from '../../src/replication/receipt.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import type { Group } from '../groups/group.ts';
 import { stampOf } from './archive.ts';
 import { HASH_TAGS } from './hash-tags.ts';

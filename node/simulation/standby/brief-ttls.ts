@@ -1,5 +1,5 @@
 /** A client whose TTLs come and go, so that one is often set between a mover's observation and its `give`. */
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import { call } from '../clients/collection-calls.ts';
 import type { Call } from '../clients/session-client.ts';
 import { ACCIDENT_AHEAD_MS } from '../groups/clock-accident.ts';

@@ -1,10 +1,10 @@
 /** A primary and its standbys, which hold one store. */
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import { call } from '../clients/collection-calls.ts';
 import type { Call } from '../clients/session-client.ts';
-import type { Machine } from '../cluster/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import { Connection } from '../groups/connection.ts';
 import type { Group } from '../groups/group.ts';
 import { Groups } from '../groups/groups.ts';

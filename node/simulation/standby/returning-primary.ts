@@ -1,6 +1,6 @@
 /** A primary whose replicas all restart after its standby was promoted by force. */
 import { Failure } from '../../src/replica/replica-api.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import { call } from '../clients/collection-calls.ts';
 import { Connection } from '../groups/connection.ts';
 import type { Group } from '../groups/group.ts';

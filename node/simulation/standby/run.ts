@@ -3,7 +3,7 @@
  * directly follow a step of a switchover.
  */
 import { isInProgress } from '../../lib/admin-api/replication.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 import { AdminLink } from '../groups/admin-link.ts';
 import { ACCIDENT_STAGE_MS, haveClockAccident } from '../groups/clock-accident.ts';
 import { Faults } from '../groups/faults.ts';

@@ -1,6 +1,6 @@
 /** A program that runs beside a test. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import type { Environment } from '../../../scripts/check/stage.ts';
+import type { Environment } from '../../../scripts/stages/stage.ts';
 
 /** Enough for the reason of a failure. */
 const OUTPUT_CHARACTERS_MAX = 8_000;

@@ -4,7 +4,7 @@ import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { freePort } from '../../../node/lib/net/free-port.ts';
-import type { Environment } from '../../../scripts/check/stage.ts';
+import type { Environment } from '../../../scripts/stages/stage.ts';
 import { poll } from '../../testing/poll.ts';
 import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { AUDIT_POLICY } from './audit-log.ts';

@@ -4,7 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, before } from 'node:test';
 import { OPTIONAL_KINDS } from '../../../operator/src/controller/cluster-objects.ts';
-import { mustKubectl, NO_CLUSTER, untilEstablished, useTestCluster } from '../../crd/api-server.ts';
+import { mustKubectl, NO_CLUSTER, untilEstablished, useTestCluster } from '../../testing/api-server.ts';
 import { helm, type Manifest, objectsIn } from '../../testing/helm.ts';
 
 const ROOT = path.join(import.meta.dirname, '../../..');

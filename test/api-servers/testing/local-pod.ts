@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { mustKubectl } from '../../crd/api-server.ts';
+import { mustKubectl } from '../../testing/api-server.ts';
 import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { BackgroundProgram } from './background-program.ts';
 

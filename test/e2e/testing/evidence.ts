@@ -1,5 +1,5 @@
 /** Prints events, status and logs after a story has failed. */
-import { kubectl } from '../../crd/api-server.ts';
+import { kubectl } from '../../testing/api-server.ts';
 
 /** The number of lines to print for each pod. */
 const LOG_LINES = 60;

@@ -1,6 +1,6 @@
 /** Sidekiq and BullMQ in pods behind gateways, with their default timeouts. See `jobs-pod.ts`. */
 import assert from 'node:assert/strict';
-import { JOBS_IMAGE } from '../images.ts';
+import { JOBS_IMAGE } from '../../../scripts/kubernetes/images.ts';
 import { fromGatewayBinding } from './application.ts';
 import type { JobsReport } from './jobs-pod.ts';
 import type { Namespace } from './kube.ts';

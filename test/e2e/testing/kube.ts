@@ -1,5 +1,5 @@
 /** Reads and changes objects of one namespace with kubectl. */
-import { type Answer, kubectl, mustKubectl } from '../../crd/api-server.ts';
+import { type Answer, kubectl, mustKubectl } from '../../testing/api-server.ts';
 
 export interface KubeObject {
   readonly apiVersion: string;

@@ -1,5 +1,5 @@
 /** The worker nodes of the Kubernetes cluster, and the changes that a story can make to them. */
-import { mustKubectl } from '../../crd/api-server.ts';
+import { mustKubectl } from '../../testing/api-server.ts';
 import type { KubeObject } from './kube.ts';
 import { nodeFaults, type NodeVerb } from './node-faults.ts';
 import { untilTrue } from './waiting.ts';

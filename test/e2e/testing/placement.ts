@@ -1,6 +1,6 @@
 /** Where replicas run, and what happens to their volumes when they are replaced. */
 import assert from 'node:assert/strict';
-import { mustKubectl } from '../../crd/api-server.ts';
+import { mustKubectl } from '../../testing/api-server.ts';
 import type { Cluster } from './cluster.ts';
 import type { KubeObject } from './kube.ts';
 import { ON_CONTROL_PLANE } from './nodes.ts';

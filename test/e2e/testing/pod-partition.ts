@@ -3,8 +3,8 @@
  * NetworkPolicy would not do, because it may spare existing connections. Instead, an ephemeral container adds
  * blackhole routes to the pod's own network namespace.
  */
-import { mustKubectl } from '../../crd/api-server.ts';
-import { NODE_IMAGE } from '../images.ts';
+import { mustKubectl } from '../../testing/api-server.ts';
+import { NODE_IMAGE } from '../../../scripts/kubernetes/images.ts';
 import type { Namespace, Pod } from './kube.ts';
 import { untilTrue } from './waiting.ts';
 

@@ -1,7 +1,7 @@
 /** A pod that runs a test program: a ConfigMap has its files, and the replicas' image has Node.js. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { NODE_IMAGE } from '../images.ts';
+import { NODE_IMAGE } from '../../../scripts/kubernetes/images.ts';
 import { isReady, type Namespace, type Pod } from './kube.ts';
 import { until } from './waiting.ts';
 

@@ -8,7 +8,7 @@ import { pipeline } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { createServer } from 'node:tls';
 import type { Authority } from '../../../node/lib/tls/testing/certificates.ts';
-import { mustKubectl } from '../../crd/api-server.ts';
+import { mustKubectl } from '../../testing/api-server.ts';
 import { type S3Server, startS3 } from '../../testing/s3-server.ts';
 
 /** For the spec of a cluster: without keys, the AWS SDK would ask the metadata service of the node. */

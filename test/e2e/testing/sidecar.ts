@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { load } from 'js-yaml';
-import { NODE_IMAGE } from '../images.ts';
+import { NODE_IMAGE } from '../../../scripts/kubernetes/images.ts';
 
 export const SIDECAR_SAMPLE = path.join(
   import.meta.dirname,

@@ -5,11 +5,11 @@
 import { randomBytes } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
 import { THOROUGH } from '../../../node/lib/testing/thorough.ts';
-import { applyDefinition, mustKubectl, NO_CLUSTER, useTestCluster } from '../../crd/api-server.ts';
+import { applyDefinition, mustKubectl, NO_CLUSTER, useTestCluster } from '../../testing/api-server.ts';
 import { hasFailed } from '../../testing/has-failed.ts';
 import { Cluster } from './cluster.ts';
 import { printEvidence } from './evidence.ts';
-import { NODE_IMAGE } from '../images.ts';
+import { NODE_IMAGE } from '../../../scripts/kubernetes/images.ts';
 import { Namespace } from './kube.ts';
 import { Load } from './load.ts';
 import { Nodes, ON_CONTROL_PLANE } from './nodes.ts';

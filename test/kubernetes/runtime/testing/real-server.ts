@@ -5,7 +5,7 @@ import { NAMESPACE } from '../../../../operator/src/kube/builtin-kinds.ts';
 import { apiServerFromEnvironment } from '../../../../operator/src/kube/kubeconfig.ts';
 import { HttpTransport } from '../../../../operator/src/kube/http-transport.ts';
 import { KubeApi } from '../../../../operator/src/kube/kube-api.ts';
-import { useTestCluster } from '../../../crd/api-server.ts';
+import { useTestCluster } from '../../../testing/api-server.ts';
 
 export interface RealServer {
   readonly kubeconfig: string;

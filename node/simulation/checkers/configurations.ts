@@ -8,7 +8,7 @@
  */
 import { type ReplicaId, replicaText, type Slot } from '../../src/paxos/ballot.ts';
 import { type Configuration, REMOVED_MAX } from '../../src/paxos/configuration.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../violation.ts';
 
 export interface ChosenConfiguration {
   readonly slot: Slot;

@@ -3,10 +3,10 @@
  * returns whether the fault was injected.
  */
 import assert from 'node:assert/strict';
-import { drawOffset } from '../cluster/clock.ts';
-import type { Disk } from './disk.ts';
-import type { FaultKind } from '../faults/fault-options.ts';
-import type { World } from '../faults/fault-targets.ts';
+import { drawOffset } from '../runtime/clock.ts';
+import type { Disk } from '../disk/disk.ts';
+import type { FaultKind } from './fault-options.ts';
+import type { World } from './fault-targets.ts';
 import type { Random } from '../random.ts';
 
 /** The fraction of jumps that affect all clocks together, and their size. */

@@ -1,10 +1,10 @@
 /** Reads the recorded run, and writes the documents that are generated from it. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { Draft, type GeneratedFile, ROOT } from '../../scripts/generate/draft.ts';
-import { withGeneratedParts } from '../../scripts/generate/generated-parts.ts';
-import { performanceChart, performanceParts, readmeParts } from './figures.ts';
-import type { RecordedRun } from './recorded-run.ts';
+import { Draft, type GeneratedFile, ROOT } from './draft.ts';
+import { withGeneratedParts } from './generated-parts.ts';
+import { performanceChart, performanceParts, readmeParts } from '../../bench/manual/figures.ts';
+import type { RecordedRun } from '../../bench/manual/recorded-run.ts';
 
 export const RECORDED_FILE = path.join(ROOT, 'bench/results/recorded.json');
 

@@ -5,8 +5,8 @@
  */
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
-import { votersOf } from './configurations.ts';
-import { Violation } from '../checkers/violation.ts';
+import { votersOf } from '../checkers/configurations.ts';
+import { Violation } from '../violation.ts';
 
 export type RetirementKind = 'removed' | 'forgot' | 'superseded' | 'outdated';
 

@@ -26,15 +26,15 @@ import type { PermanentExit } from '../../src/replica/peers/peer-registry.ts';
 import { type Started, startReplica } from '../../src/replica/start.ts';
 import type { MemoryFigures } from '../../src/replica/members/memory-agreement.ts';
 import { WatchHub } from '../../src/watch/watch-hub.ts';
-import type { Clock } from './clock.ts';
+import type { Clock } from '../runtime/clock.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import type { CrashKind, Disk } from '../disk/disk.ts';
-import { type Moment, sentKind, Trigger } from '../faults/crash-points.ts';
+import { type Moment, sentKind, Trigger } from '../runtime/crash-points.ts';
 import { joined, type Network } from '../network/network.ts';
 import { SimulatedLivenessThread } from './liveness-thread.ts';
-import { Process } from './process.ts';
+import { Process } from '../runtime/process.ts';
 import type { Random } from '../random.ts';
-import type { Time } from './time.ts';
+import type { Time } from '../runtime/time.ts';
 
 const REPLICA_ID_MAX = 2 ** 48 - 1;
 

@@ -4,9 +4,9 @@
  */
 import { ActivityMonitor, CHECK_INTERVAL_MS } from '../../src/link/liveness/activity-monitor.ts';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
-import type { Clock } from './clock.ts';
-import type { Process } from './process.ts';
-import type { Time } from './time.ts';
+import type { Clock } from '../runtime/clock.ts';
+import type { Process } from '../runtime/process.ts';
+import type { Time } from '../runtime/time.ts';
 
 type SendPulse = (leader: ReplicaId | undefined) => void;
 

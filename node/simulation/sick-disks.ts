@@ -4,17 +4,17 @@
  * (invariant SickMinorityIsTolerated). Each run gets one case, which keeps it short.
  */
 import assert from 'node:assert/strict';
-import { commandByName } from '../../src/kv/execution/registry.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
-import type { AdminAnswer } from '../../src/replica/admin-api.ts';
-import type { AssembledReplica } from '../../src/replica/assemble.ts';
-import type { Outcome } from '../../src/replica/replica-api.ts';
-import { Violation } from '../checkers/violation.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import type { Machine } from '../cluster/machine.ts';
-import type { Time } from '../cluster/time.ts';
-import type { Network } from '../network/network.ts';
-import type { Random } from '../random.ts';
+import { commandByName } from '../src/kv/execution/registry.ts';
+import { SINCE } from '../src/paxos/cluster-version.ts';
+import type { AdminAnswer } from '../src/replica/admin-api.ts';
+import type { AssembledReplica } from '../src/replica/assemble.ts';
+import type { Outcome } from '../src/replica/replica-api.ts';
+import { Violation } from './violation.ts';
+import type { Cluster } from './cluster/cluster.ts';
+import type { Machine } from './machine/machine.ts';
+import type { Time } from './runtime/time.ts';
+import type { Network } from './network/network.ts';
+import type { Random } from './random.ts';
 
 const SICK_DISK_CASES = [
   'hungFollower',

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import { load } from 'js-yaml';
-import { poll } from '../testing/poll.ts';
+import { poll } from './poll.ts';
 
 const ROOT = path.join(import.meta.dirname, '..', '..');
 const KUBECTL_TIMEOUT_MS = 60_000;
