@@ -2,6 +2,7 @@
  * `npm run bench` compares PaxosKV with other stores or with another checkout, in one run. The figures
  * depend on the machine; the ratios depend on it much less.
  */
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { optionsOrExit } from '../node/lib/cli/command-line.ts';
@@ -11,7 +12,7 @@ import { describeGateway } from './gateway-report.ts';
 import { measureJobRates, queueLoads } from './job-rates.ts';
 import { Lineup } from './lineup.ts';
 import { LOAD_GROUPS } from './load.ts';
-import { RECORDED_FILE, regenerateDocuments } from '../scripts/generate/benchmark-pages.ts';
+import { RECORDED_FILE } from './manual/recorded-run.ts';
 import { measure, type Measurements } from './measure.ts';
 import { parseBenchOptions } from './options.ts';
 import { measureOutages, type Outage, type OutageTimes } from './outage.ts';
@@ -158,7 +159,8 @@ async function report(figures: Figures): Promise<void> {
 
 function updateManual(): void {
   try {
-    for (const file of regenerateDocuments()) console.log(`updated ${file}`);
+    const generator = path.join(import.meta.dirname, '../scripts/generate/main.ts');
+    execFileSync(process.execPath, [generator, '--without-helm'], { stdio: 'inherit' });
   } catch (error) {
     const advice = 'Fix the cause and run: npm run generate';
     throw new Error(`The results are saved, but the manual could not be updated. ${advice}`, {

@@ -1,8 +1,11 @@
 /** The run from which the manual's figures are generated. */
+import path from 'node:path';
 import type { Measurement, Measurements } from '../measure.ts';
 import type { Outage } from '../outage.ts';
 import type { Queue } from '../queues.ts';
 import type { SystemName } from '../system.ts';
+
+export const RECORDED_FILE = path.join(import.meta.dirname, '../results/recorded.json');
 
 type BySystem<T> = Readonly<Partial<Record<SystemName, readonly T[]>>>;
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
-import { isFenced } from '../../node/lib/shard-status/displacement.ts';
+import { isFenced } from '../../node/lib/admin-api/replication.ts';
 import { assertFails } from '../standby/testing/replicator-checks.ts';
 import { succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';

@@ -5,7 +5,8 @@
 import { refused } from '../../lib/cli/failure.ts';
 import { stampOf } from '../../src/codec/entry-records.ts';
 import { SLEW_RATE } from '../../src/replica/time/log-time.ts';
-import { type LogSpan, timeText } from './catalog.ts';
+import type { LogSpan } from './catalog.ts';
+import { timeText } from '../../lib/cli/output.ts';
 import type { ClusterArchive } from './cluster-archive.ts';
 
 /** A smaller difference between the clocks may be only the delay of the archiver's request. */

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ArchivedBackup } from '../../lib/admin-api/archive-status.ts';
 import * as fc from '../../lib/testing/fast-check.ts';
-import { backupsFor, type Catalog, expired, timeText, windowsOf } from './catalog.ts';
+import { backupsFor, type Catalog, expired, windowsOf } from './catalog.ts';
+import { timeText } from '../../lib/cli/output.ts';
 
 /** In these tests, slot n is chosen on day n. */
 const DAY_MS = 86_400_000;

@@ -4,6 +4,7 @@
  */
 import type { ArchivedBackup, RestorableWindow } from '../../lib/admin-api/archive-status.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
+import { timeText } from '../../lib/cli/output.ts';
 
 /** Every write that was acknowledged before `timeMs` is in a slot up to `last`. */
 export interface LogPosition {
@@ -33,10 +34,6 @@ export interface Retention {
 }
 
 const DAY_MS = 86_400_000;
-
-export function timeText(timeMs: number): string {
-  return new Date(timeMs).toISOString();
-}
 
 export function isEmpty({ first, last }: LogSpan): boolean {
   return last < first;

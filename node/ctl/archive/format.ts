@@ -8,7 +8,8 @@ import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { jsonObject } from '../client/problem.ts';
-import { type LogSpan, timeText } from './catalog.ts';
+import type { LogSpan } from './catalog.ts';
+import { timeText } from '../../lib/cli/output.ts';
 
 const FORMAT = 1;
 /** Enough digits for a 48-bit slot number. */

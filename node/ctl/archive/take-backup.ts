@@ -12,7 +12,7 @@ import { type LoadedSnapshot, TrialLoad } from '../../src/storage/snapshot/trial
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { isOutvoted } from './backup-choice.ts';
-import { timeText } from './catalog.ts';
+import { timeText } from '../../lib/cli/output.ts';
 import type { ClusterArchive, Warn } from './cluster-archive.ts';
 import { backupName } from './format.ts';
 import type { ReplicaReader } from './replica-reader.ts';

@@ -1,7 +1,8 @@
 /** Converts the time of a restore into the log time of an archive. */
 import { refused } from '../../lib/cli/failure.ts';
 import { isNotable } from './archiver-clock.ts';
-import { backupsFor, timeText } from './catalog.ts';
+import { backupsFor } from './catalog.ts';
+import { timeText } from '../../lib/cli/output.ts';
 import type { ListedArchive } from './listed-archives.ts';
 import type { RestoreTarget } from './restore-target.ts';
 

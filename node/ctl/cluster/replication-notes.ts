@@ -1,6 +1,6 @@
 /** Describes the role of a cluster in a pair of a primary and a standby. */
 import { type Handover, type ReplicationStatus, switchoverOf } from '../../lib/admin-api/replication.ts';
-import { timeText } from '../archive/catalog.ts';
+import { timeText } from '../../lib/cli/output.ts';
 import { shardNotes } from './shard-notes.ts';
 
 /** Returns nothing for a primary that has never taken part in a switchover or a promotion. */

@@ -1,8 +1,8 @@
 /** Describes the place of one shard in its cluster. */
-import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { isFenced, isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { Output } from '../../lib/cli/output.ts';
-import { FENCED_REMEDY, fencedText, isFenced } from '../../lib/shard-status/displacement.ts';
+import { FENCED_REMEDY, fencedText } from '../../lib/shard-status/displacement.ts';
 import { rangeText, type Split } from '../../lib/sharding/ownership.ts';
 import { replicationOf } from './cluster-shards.ts';
 import type { Survey } from '../client/cluster-status.ts';

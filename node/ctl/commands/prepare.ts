@@ -28,7 +28,8 @@ import { ReplicaDirectory } from '../offline/replica-directory.ts';
 import { checkVolumeClaim } from '../offline/volume-claim.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 import { syncDirectory } from '../../lib/sync-directory.ts';
-import { examine, lockOrRefuse, make } from './recover.ts';
+import { lockOrRefuse, make } from './recover.ts';
+import { examine } from '../offline/survivors.ts';
 import { ALL_ADDRESSES } from '../../lib/addresses.ts';
 
 /**

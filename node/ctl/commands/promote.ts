@@ -2,12 +2,11 @@
 import { type ReplicationStatus, termText } from '../../lib/admin-api/replication.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
-import type { Output } from '../../lib/cli/output.ts';
+import { type Output, timeText } from '../../lib/cli/output.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
 import { isNotable } from '../archive/archiver-clock.ts';
-import { timeText } from '../archive/catalog.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { isRefusal } from '../client/problem.ts';
 import { ArchivedLog } from '../replication/archived-log.ts';

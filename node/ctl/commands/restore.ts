@@ -10,7 +10,6 @@ import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts
 import { Corruption, InvalidInput } from '../../lib/errors.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
 import { DiskFiles } from '../../src/storage/files/disk-files.ts';
-import { timeText } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { type RestoreTarget, TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
 import type { Command, Invocation } from '../cli/command.ts';
@@ -48,7 +47,7 @@ import {
 } from '../offline/shard-restore.ts';
 import { SKIP_OPTIONS, skipRulesOf } from '../offline/skip-rules.ts';
 import { StreamedFile } from '../offline/streamed-file.ts';
-import { bytesText } from '../../lib/cli/output.ts';
+import { bytesText, timeText } from '../../lib/cli/output.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 
 export const RESTORE: Command = {

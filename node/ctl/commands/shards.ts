@@ -6,7 +6,7 @@ import type { ShardView } from '../../lib/admin-api/shards.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { bytesText, type Column, type Row } from '../../lib/cli/output.ts';
-import { isFenced } from '../../lib/shard-status/displacement.ts';
+import { isFenced } from '../../lib/admin-api/replication.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { replicationOf } from '../cluster/cluster-shards.ts';

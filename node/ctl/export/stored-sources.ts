@@ -8,7 +8,7 @@ import { refused } from '../../lib/cli/failure.ts';
 import { STANDARD_STREAM } from '../../lib/cli/output-file.ts';
 import type { Progress } from '../../lib/cli/progress.ts';
 import type { RdbTarget } from '../../lib/redis/rdb/versions.ts';
-import { timeText } from '../archive/catalog.ts';
+import { timeText } from '../../lib/cli/output.ts';
 import { destinationOf } from '../archive/destination-options.ts';
 import { type PastState, stateAt } from '../archive/point-in-time.ts';
 import { targetOf } from '../archive/restore-target.ts';

@@ -16,7 +16,7 @@ import {
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { identityOf, type ImportedKey, originOf } from '../records/import-lines.ts';
-import { bytesOf } from '../records/key-commands.ts';
+import { bytesOf } from '../redis/command-batch.ts';
 import type { ImportSessions } from './import-sessions.ts';
 import { hashTagFor } from './sharding/slot-tags.ts';
 

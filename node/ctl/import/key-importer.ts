@@ -9,7 +9,7 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { ClusterDatabases } from '../keys/cluster-databases.ts';
 import { commandIn } from '../redis/database-commands.ts';
-import { identityOf, type ImportedKey } from '../records/import-lines.ts';
+import { identityOf, type ImportedData, type ImportedKey } from '../records/import-lines.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import { loadCommand, setCommand } from '../records/key-commands.ts';
 import { ImportSessions } from './import-sessions.ts';
@@ -22,17 +22,6 @@ import { Progress } from '../../lib/cli/progress.ts';
 const REQUESTS_MAX = 32;
 /** The limit for the values in flight. A longer value is sent alone. */
 const REQUESTS_BYTES_MAX = 16 * 1024 * 1024;
-
-export interface ImportedData {
-  readonly format: 'json' | 'rdb';
-  readonly items: AsyncIterable<ImportedKey>;
-  /** The source code of the function libraries. The list is complete once all items have been read. */
-  readonly libraries: readonly string[];
-  /** The highest database of the cluster that will get keys, if that is known in advance. */
-  readonly highestDatabase?: number;
-  /** Reading the items may add more. */
-  readonly warnings?: readonly string[];
-}
 
 /** Sets strings over HTTP, so that those of database 0 need no Redis port. */
 class JsonImporter {

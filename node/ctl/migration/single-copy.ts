@@ -3,8 +3,7 @@
  * replicas.
  */
 import { ErrorReply } from '../../lib/redis/reply.ts';
-import type { ImportedKey } from '../records/import-lines.ts';
-import type { ImportedData } from '../import/key-importer.ts';
+import type { ImportedData, ImportedKey } from '../records/import-lines.ts';
 import { librariesIn, RdbReader } from '../rdb/rdb-reader.ts';
 import { payloadParts } from '../rdb/values.ts';
 import { ReplicationLink } from './replication-link.ts';

@@ -4,7 +4,7 @@ import { shardOf } from '../../lib/admin-api/shards.ts';
 import { completeThroughMsOf } from '../../src/replication/lag.ts';
 import { recoveredState } from '../../src/replication/seeds.ts';
 import type { ReplicationState, SavedReplication } from '../../src/replication/state.ts';
-import { timeText } from '../archive/catalog.ts';
+import { timeText } from '../../lib/cli/output.ts';
 
 const DROPPED =
   "the data differs from the primary's, because paxosctl recover dropped commands. Promote this standby, or seed a new one";

@@ -5,7 +5,7 @@
 import { writeSync } from 'node:fs';
 import { json } from 'node:stream/consumers';
 import { ApplyTrail } from '../../src/process/apply-trail.ts';
-import { examine } from '../commands/recover.ts';
+import { examine } from './survivors.ts';
 import { TRAIL_DESCRIPTOR, type Trial } from './fatal-commands.ts';
 import { PROCESS_STREAMS } from '../../lib/cli/process-output.ts';
 import { Progress } from '../../lib/cli/progress.ts';

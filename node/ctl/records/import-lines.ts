@@ -18,6 +18,17 @@ export interface ImportedKey {
   readonly expiresAtMs: number | undefined;
 }
 
+export interface ImportedData {
+  readonly format: 'json' | 'rdb';
+  readonly items: AsyncIterable<ImportedKey>;
+  /** The source code of the function libraries. The list is complete once all items have been read. */
+  readonly libraries: readonly string[];
+  /** The highest database of the cluster that will get keys, if that is known in advance. */
+  readonly highestDatabase?: number;
+  /** Reading the items may add more. */
+  readonly warnings?: readonly string[];
+}
+
 /** This fits an exported page that ends with the longest value or element as base64. */
 const LINE_BYTES_MAX = 400 * 1024 * 1024;
 

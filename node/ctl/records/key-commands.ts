@@ -1,14 +1,11 @@
 /** Turns keys into the Redis commands that create them. */
 import { CollectionSteps, digitsOf, VARIADIC } from './collection-line.ts';
 import type { ImportedKey } from './import-lines.ts';
+import { bytesOf } from '../redis/command-batch.ts';
 
 /** Elements are combined into commands of about this size. */
 const WORDS_MAX = 1_000;
 const BYTES_MAX = 1024 * 1024;
-
-export function bytesOf(words: readonly string[]): number {
-  return words.reduce((sum, word) => sum + word.length, 0);
-}
 
 export class KeyCommands {
   readonly #replaces: boolean;

@@ -2,7 +2,6 @@
  * Collects commands for one transaction. A batch consists of units that must be applied whole: single
  * commands, or the commands of a transaction or script of the source.
  */
-import { bytesOf } from '../records/key-commands.ts';
 import type { DatabaseCommand } from './database-commands.ts';
 
 /**
@@ -40,4 +39,8 @@ export class CommandBatch {
     }
     this.boundaries.add(this.commands.length);
   }
+}
+
+export function bytesOf(words: readonly string[]): number {
+  return words.reduce((sum, word) => sum + word.length, 0);
 }

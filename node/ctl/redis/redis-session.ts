@@ -9,7 +9,7 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { NO_SUCH_DATABASE } from '../../src/kv/error-replies.ts';
 import { commandIn, type DatabaseCommand, withSelects } from './database-commands.ts';
-import { bytesOf } from '../records/key-commands.ts';
+import { bytesOf } from './command-batch.ts';
 import { type RedisCommand, RedisConnection, WRONG_PASSWORD } from './redis-connection.ts';
 import type { RetryingClient } from '../client/retrying-client.ts';
 import { hostAndPort } from '../../lib/addresses.ts';

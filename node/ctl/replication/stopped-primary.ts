@@ -5,7 +5,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { refused } from '../../lib/cli/failure.ts';
-import { joined, timeText } from '../archive/catalog.ts';
+import { joined } from '../archive/catalog.ts';
+import { timeText } from '../../lib/cli/output.ts';
 import { type Endpoint, without } from '../client/endpoint.ts';
 import type { ArchivedLog } from './archived-log.ts';
 import { causeOf, failureText } from './cannot-follow.ts';

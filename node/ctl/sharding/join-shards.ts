@@ -1,10 +1,10 @@
 /** Joins restored or recovered shards, unless a shard that was left out may own some of their hash slots. */
-import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { isFenced, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { CALLERS_ROUTE, parseShardCallers } from '../../lib/admin-api/shard-callers.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import { type CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { type AbsentTarget, absentTarget } from '../../lib/shard-status/absent-target.ts';
-import { FENCED_REMEDY, isFenced } from '../../lib/shard-status/displacement.ts';
+import { FENCED_REMEDY } from '../../lib/shard-status/displacement.ts';
 import { type JoinStep, planJoin } from '../../lib/shard-status/join-plan.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
 import { jsonOf } from '../replication/cluster-link.ts';

@@ -78,6 +78,11 @@ export function isSharded({ ownership, target }: Pick<ReplicationStatus, 'owners
   return ownership !== null || target !== null;
 }
 
+/** Whether the shard has logged its fence, or the replica that reports this has stopped serving by itself. */
+export function isFenced(status: Pick<ReplicationStatus, 'ownership' | 'isSuspended'> | undefined): boolean {
+  return status?.isSuspended === true || status?.ownership?.isFenced === true;
+}
+
 /** How far a standby has followed. Slots are those of the primary's log. */
 export interface FollowingStatus {
   /** The primary's cluster ID. */

@@ -2,8 +2,7 @@
  * Shards and the targets of splits identify themselves when they poll each other. A shard that has forgotten
  * a split in a forced recovery thus still hears from its target, which `paxosctl shards join` checks.
  */
-import { isFenced } from '../shard-status/displacement.ts';
-import type { ReplicationStatus } from './replication.ts';
+import { isFenced, type ReplicationStatus } from './replication.ts';
 import { ResponseFields } from './response-fields.ts';
 import { shardOf } from './shards.ts';
 

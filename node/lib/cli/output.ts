@@ -133,3 +133,8 @@ export function bytesText(bytes: number): string {
     ? `${Math.round(value)} ${units[unit]}`
     : `${value.toFixed(1)} ${units[unit]}`;
 }
+
+/** Formats a time in UTC, as ISO 8601. */
+export function timeText(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

@@ -14,11 +14,6 @@ export function fencedText(shard: number): string {
   return `shard ${shard} is fenced, because it was left out of paxosctl shards join, and another shard now serves its hash slots`;
 }
 
-/** Whether the shard has logged its fence, or the replica that reports this has stopped serving by itself. */
-export function isFenced(status: Pick<ReplicationStatus, 'ownership' | 'isSuspended'> | undefined): boolean {
-  return status?.isSuspended === true || status?.ownership?.isFenced === true;
-}
-
 /** A cluster shares its origin with all copies that were restored from it. */
 export function originOf({ ownership, lineage }: Status): string {
   return ownership?.origin ?? lineage;

@@ -2,8 +2,13 @@
  * Decides how restored and recovered shards become one cluster again (invariant OneOwner). Such a shard may
  * have forgotten splits, so it gets only the hash slots that no other group owns or can still take.
  */
-import { isInProgress, type ReplicationStatus, type ReplicationStep } from '../admin-api/replication.ts';
-import { fencedText, isFenced, mayBeCopyOf } from './displacement.ts';
+import {
+  isFenced,
+  isInProgress,
+  type ReplicationStatus,
+  type ReplicationStep,
+} from '../admin-api/replication.ts';
+import { fencedText, mayBeCopyOf } from './displacement.ts';
 import { withRanges } from '../sharding/layout.ts';
 import {
   type KnownShard,

@@ -7,16 +7,7 @@ import { ErrorReply } from '../../lib/redis/reply.ts';
 import { clientCommand } from '../../src/kv/wrappers/wrapped-commands.ts';
 import type { Operation } from '../clients/history.ts';
 import { Violation } from '../violation.ts';
-
-/**
- * The errors of the limits that the workload reaches. They are matched by text, so that the check does not
- * rely on how the store marks them.
- */
-const LIMIT_TEXTS = /^(OOM|MISCONF|BUSY) |ran out of its budget|bit offset is not/;
-
-export function isCausedByLimit(reply: unknown): reply is ErrorReply {
-  return reply instanceof ErrorReply && LIMIT_TEXTS.test(reply.message);
-}
+import { isCausedByLimit } from '../model/limit-errors.ts';
 
 /**
  * Returns the outcome of a transaction, whether or not it was sent in a session. Returns undefined for other

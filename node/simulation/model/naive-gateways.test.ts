@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { SessionTag } from '../../src/codec/session-tag.ts';
+import type { SessionTag } from '../../src/kv/wrappers/session-tag.ts';
 import { Store } from '../../src/kv/store.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../lib/redis/reply.ts';

@@ -1,5 +1,5 @@
 /** The sessions of resumable connections, as one list that is searched and summed up for every question. */
-import type { SessionTag } from '../../src/codec/session-tag.ts';
+import type { SessionTag } from '../../src/kv/wrappers/session-tag.ts';
 import { ErrorReply, OK, type Reply } from '../../lib/redis/reply.ts';
 import { textBytes } from './naive-sessions.ts';
 

@@ -8,7 +8,7 @@
  * is an `ErrorReply` with Redis's text.
  */
 import assert from 'node:assert/strict';
-import type { SessionTag } from '../../src/codec/session-tag.ts';
+import type { SessionTag } from '../../src/kv/wrappers/session-tag.ts';
 import { DISK_FULL, OUT_OF_MEMORY, OVER_CEILING } from '../../src/kv/error-replies.ts';
 import { knownCommand } from '../../src/kv/execution/registry.ts';
 import { rulesOf } from '../../src/kv/rules/selection.ts';
@@ -24,7 +24,7 @@ import { NaiveEviction } from './naive-eviction.ts';
 import { NaiveScripts } from './naive-scripts.ts';
 import { BEGIN_UPLOAD_CODE, DROP_UPLOAD_CODE, NaiveUploads } from './naive-uploads.ts';
 import { NaiveSessions } from './naive-sessions.ts';
-import { isCausedByLimit } from '../checkers/whole-or-nothing.ts';
+import { isCausedByLimit } from './limit-errors.ts';
 import {
   COLLECTION_COMMANDS,
   executeOnCollection,

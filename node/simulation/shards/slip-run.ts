@@ -3,7 +3,7 @@
  * alone. That copy either replaces the cluster while the other shards are down and forgotten, or is a drill
  * that has been started at one address of the real shard 0.
  */
-import { isFenced } from '../../lib/shard-status/displacement.ts';
+import { isFenced } from '../../lib/admin-api/replication.ts';
 import { planJoin } from '../../lib/shard-status/join-plan.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { keySlot } from '../../lib/redis/key-slot.ts';

@@ -37,13 +37,8 @@ import {
   longArgument,
 } from './long-argument.ts';
 import { RECENT_ARGUMENT_BYTES_MAX, recentArgument } from './recent-arguments.ts';
-import {
-  readSessionTag,
-  SESSION_TAG_BYTES,
-  SESSION_TAG_MARK,
-  type SessionTag,
-  writeSessionTag,
-} from './session-tag.ts';
+import { readSessionTag, SESSION_TAG_BYTES, SESSION_TAG_MARK, writeSessionTag } from './session-tag.ts';
+import type { SessionTag } from '../kv/wrappers/session-tag.ts';
 import { allocateCommands } from './wal-record.ts';
 
 const BATCH_VERSION = 1;

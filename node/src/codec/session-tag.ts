@@ -5,17 +5,7 @@
  *     tag   255 (1) · handle 6 · position 6 · previous 6 · confirmed 6
  */
 import { readUint48, writeUint48 } from './bytes.ts';
-
-export interface SessionTag {
-  /** Identifies the current attachment of a session. */
-  readonly handle: number;
-  /** The offset of the request's end in the input of its connection. */
-  readonly position: number;
-  /** The position of the request that the session must have executed last. */
-  readonly previous: number;
-  /** The gateway has the replies up to this position. */
-  readonly confirmed: number;
-}
+import type { SessionTag } from '../kv/wrappers/session-tag.ts';
 
 /** No command begins with this byte. */
 export const SESSION_TAG_MARK = 255;

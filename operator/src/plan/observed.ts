@@ -562,3 +562,10 @@ export function ordinalOf(cluster: string, pod: string): number | undefined {
 export function podName(cluster: string, ordinal: number): string {
   return `${cluster}-${ordinal}`;
 }
+
+export function hasData({ resource, volumes }: ObservedShard): boolean {
+  return (
+    resource?.status.clusterId !== undefined ||
+    volumes.some(({ clusterId, deleting }) => clusterId !== undefined && !deleting)
+  );
+}

@@ -1,7 +1,7 @@
 /** Restores to a time at which the log time of a cluster was ahead of the wall clocks. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { timeText } from '../../../node/ctl/archive/catalog.ts';
+import { timeText } from '../../../node/lib/cli/output.ts';
 import type { RestoreTarget } from '../../../node/ctl/archive/restore-target.ts';
 import { shardSources } from '../../../node/ctl/archive/shards/archived-shards.ts';
 import { askShard } from '../../sharding/testing/rebuilt-shards.ts';

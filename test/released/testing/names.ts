@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { load } from 'js-yaml';
+import { modulePath } from '../../testing/module-path.ts';
 
 const METRICS_PAGE = 'docs/reference/metrics.md';
 const SERVERS = ['node/src/main.ts', 'node/gateway/main.ts', 'node/local/main.ts', 'operator/src/main.ts'];
@@ -54,7 +55,8 @@ function pluginOptionsOf(root: string): string[] {
 
 /** One process prints the help of all commands, because a process for each would take a minute. */
 function paxosctlOptionsOf(root: string): string[] {
-  const source = `const { PAXOSCTL } = await import('./node/ctl/paxosctl.ts');
+  const program = modulePath(path.resolve(root), 'node/ctl/paxosctl.ts', 'node/ctl/cli/paxosctl.ts');
+  const source = `const { PAXOSCTL } = await import(${JSON.stringify(program)});
     const { parseArguments } = await import('./node/lib/cli/program-arguments.ts');
     console.log(JSON.stringify(PAXOSCTL.commands.map(({ name }) =>
       [name, parseArguments(PAXOSCTL, [...name.split(' '), '--help'])])))`;

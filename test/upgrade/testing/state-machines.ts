@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type * as Batches from '../../../node/src/codec/command-batch.ts';
-import type { SessionTag } from '../../../node/src/codec/session-tag.ts';
+import type { SessionTag } from '../../../node/src/kv/wrappers/session-tag.ts';
 import type { Store } from '../../../node/src/kv/store.ts';
 import type { Configuration } from '../../../node/src/paxos/configuration.ts';
 import type { Entry } from '../../../node/src/paxos/entry.ts';

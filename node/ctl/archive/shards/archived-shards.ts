@@ -3,7 +3,7 @@ import type { RestoreClock } from '../../../lib/admin-api/archive-status.ts';
 import { refused } from '../../../lib/cli/failure.ts';
 import { rangeText } from '../../../lib/sharding/ownership.ts';
 import { givenSplit, type ShardState } from '../../cluster/cluster-shards.ts';
-import { timeText } from '../catalog.ts';
+import { timeText } from '../../../lib/cli/output.ts';
 import type { Warn } from '../cluster-archive.ts';
 import type { Destination } from '../destination.ts';
 import { listArchives, type ListedArchive } from '../listed-archives.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { timeText } from '../catalog.ts';
+import { timeText } from '../../../lib/cli/output.ts';
 import { archivesAt, currentArchives, reachMs, type ShardArchive } from './common-time.ts';
 import type { ShardRecord } from './shard-record.ts';
 

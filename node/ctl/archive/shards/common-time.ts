@@ -3,7 +3,8 @@
  * ordered in log time, so no hash slot is lost between them (invariant SplitIsOrderedInTime).
  */
 import { refused } from '../../../lib/cli/failure.ts';
-import { backupsFor, type Catalog, timeText, windowsOf } from '../catalog.ts';
+import { backupsFor, type Catalog, windowsOf } from '../catalog.ts';
+import { timeText } from '../../../lib/cli/output.ts';
 import type { ShardRecord } from './shard-record.ts';
 
 /** A shard has several archives after a failed split or a forced recovery. */

@@ -1,5 +1,5 @@
 /** What a command of the log asks for, in the terms of ACL rules. */
-import type { Command } from '../declaration/command.ts';
+import type { CommandOf } from '../declaration/command.ts';
 import type { Rules } from '../keyspace/keyspace.ts';
 import { decodeTxn } from '../wrappers/conditional-txn.ts';
 import { decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
@@ -12,8 +12,6 @@ import { clientCommandName, hasSubcommands } from './catalog.ts';
 import { denialError } from './denial.ts';
 import type { Request, Spend } from './selector.ts';
 import type { Users } from './users.ts';
-
-export type CommandOf = (code: number) => Command;
 
 const NO_LONGER_OPEN = new ErrorReply(
   'NOPERM the user default was restricted meanwhile: this request was not executed',

@@ -90,6 +90,9 @@ export interface Command extends Subcommand {
   readonly scriptOverheadBytes: number;
 }
 
+/** Looks up a command by the code under which the log stores it. */
+export type CommandOf = (code: number) => Command;
+
 export interface WatchPlan {
   /** The database of the keys, if it is not 0. The wrapper `kv.in` sets it. */
   readonly database?: number;

@@ -1,5 +1,5 @@
 /** Executes commands: it checks them, gives each the scope that it has declared, and pauses long ones. */
-import type { SessionTag } from '../../codec/session-tag.ts';
+import type { SessionTag } from '../wrappers/session-tag.ts';
 import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import { UPLOAD_LOST } from '../commands/internal/uploads.ts';
 import type { Effects } from '../database/changes/effects.ts';

@@ -2,7 +2,7 @@
  * A request of a resumable connection while it is applied. It either takes effect and has its reply kept, or
  * changes nothing (invariant RepliesAreKept).
  */
-import type { SessionTag } from '../../codec/session-tag.ts';
+import type { SessionTag } from '../wrappers/session-tag.ts';
 import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import { withoutDenials } from '../acl/script-permissions.ts';
 import type { Effects } from '../database/changes/effects.ts';

@@ -2,7 +2,7 @@
  * What scripts need to know about the process and the request in which they run. None of it is in snapshots.
  */
 import type { FootprintListener } from '../lua/budget.ts';
-import { SCRIPT_BUDGET_BYTES_MAX } from '../scripts/limits.ts';
+import { SCRIPT_BUDGET_BYTES_MAX } from '../state/script-memory.ts';
 import type { PatternReceivers } from '../state/pattern-receivers.ts';
 import type { SubscriberCounts } from '../state/subscriber-counts.ts';
 

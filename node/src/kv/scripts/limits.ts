@@ -5,18 +5,6 @@
 
 const MIB = 1024 * 1024;
 
-/** The memory budget until the log has set one. It is what a replica with 256 MiB of memory can afford. */
-export const SCRIPT_BUDGET_BYTES_DEFAULT = 32 * MIB;
-
-/**
- * The lowest budget of a cluster that is exempt from the memory budget. It is the 256 MiB that release 0.2.0
- * allowed, plus room for the records of changed keys, which are charged more than in that release.
- */
-export const SCRIPT_BUDGET_BYTES_EXEMPT = 288 * MIB;
-
-/** The highest memory budget. A script cannot reach the largest array or map of V8 within it. */
-export const SCRIPT_BUDGET_BYTES_MAX = 1024 * MIB;
-
 /** The maximum size of a script or library, which is compiled without a pause. A larger one gets `ERR`. */
 export const SCRIPT_BYTES_MAX = MIB / 4;
 

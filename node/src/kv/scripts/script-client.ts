@@ -7,7 +7,7 @@ import type { LuaValue } from '../lua/values.ts';
 import { refuseLongKey } from '../declaration/command-keys.ts';
 import { fitsArity, type Command, type Context } from '../declaration/command.ts';
 import { asKeyword } from '../declaration/keyword.ts';
-import { nextRandom } from '../commands/support/random-choice.ts';
+import { nextRandom } from '../declaration/next-random.ts';
 import { doubleText } from '../../../lib/redis/double.ts';
 import { CREATED_KEY_BYTES_MAX, STEPS_PER_WORK } from '../limits.ts';
 import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';

@@ -18,13 +18,24 @@ import {
 } from '../limits.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
 import type { Pacer } from '../../flow/pacing.ts';
-import type { TraceHook } from '../proposals/proposer.ts';
-import type { Proposer } from '../proposals/proposer.ts';
 import type { Clock } from '../clock.ts';
 import type { PendingWrites } from '../bundles/pending-writes.ts';
 import type { SnapshotKeeper } from '../../storage/snapshot/keeper.ts';
+import type { AppliedBatch } from './batch-executor.ts';
+
+/** The proposer, which measures how long its batches take until they are applied. */
+interface AppliedListener {
+  noteApplied(slot: Slot, batch: AppliedBatch, nowMs: number): void;
+}
 
 type Snapshots = Pick<SnapshotKeeper, 'noteApplied' | 'delaysApplying' | 'keptBytesMax'>;
+
+/**
+ * Samples the progress of the core at least twice in every full turn: after events are processed, and after
+ * proposing. Each position may advance by many slots between two calls. The hook must be fast, and must not
+ * change anything.
+ */
+export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen'>) => void;
 
 export interface ApplyLoopOptions {
   readonly applier: Applier;
@@ -48,7 +59,7 @@ export interface ApplyLoopOptions {
 
 export class ApplyLoop {
   readonly #core: Paxos;
-  readonly #proposer: Pick<Proposer, 'noteApplied'>;
+  readonly #proposer: AppliedListener;
   readonly #snapshots: Snapshots;
   readonly #options: ApplyLoopOptions;
   /** The current turn ends when the work counter or the clock reaches these values. */
@@ -63,12 +74,7 @@ export class ApplyLoop {
   /** The speed of the last turn. */
   #msPerByte = 0;
 
-  constructor(
-    core: Paxos,
-    proposer: Pick<Proposer, 'noteApplied'>,
-    snapshots: Snapshots,
-    options: ApplyLoopOptions,
-  ) {
+  constructor(core: Paxos, proposer: AppliedListener, snapshots: Snapshots, options: ApplyLoopOptions) {
     this.#core = core;
     this.#proposer = proposer;
     this.#snapshots = snapshots;

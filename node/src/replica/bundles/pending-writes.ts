@@ -6,7 +6,7 @@
  */
 import assert from 'node:assert/strict';
 import { BundleWriter } from '../../codec/command-batch.ts';
-import type { SessionTag } from '../../codec/session-tag.ts';
+import type { SessionTag } from '../../kv/wrappers/session-tag.ts';
 import { workExpected } from '../../kv/declaration/command.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
 import { codeInDatabase } from '../../kv/wrappers/in-database.ts';

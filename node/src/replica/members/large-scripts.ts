@@ -10,7 +10,7 @@
  * which take only a few bytes of the log.
  */
 import type { Observer } from '../../events/replica-events.ts';
-import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/scripts/limits.ts';
+import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/state/script-memory.ts';
 import type { ScriptHost } from '../../kv/scope/script-environment.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { SnapshotKeeper } from '../../storage/snapshot/keeper.ts';

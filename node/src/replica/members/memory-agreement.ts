@@ -13,15 +13,15 @@
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
-import {
-  SCRIPT_BUDGET_BYTES_DEFAULT,
-  SCRIPT_BUDGET_BYTES_EXEMPT,
-  SCRIPT_BUDGET_BYTES_MAX,
-} from '../../kv/scripts/limits.ts';
 import { evictionSettingsOf, QUOTA_SETTING } from '../../kv/state/eviction-settings.ts';
 import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
 import { encodeSafeQuota, loggedSafeQuota, type SafeQuota } from '../../kv/state/safe-quota.ts';
-import { loggedScriptMemory } from '../../kv/state/script-memory.ts';
+import {
+  loggedScriptMemory,
+  SCRIPT_BUDGET_BYTES_DEFAULT,
+  SCRIPT_BUDGET_BYTES_EXEMPT,
+  SCRIPT_BUDGET_BYTES_MAX,
+} from '../../kv/state/script-memory.ts';
 import { ENFORCE_MEMORY_SETTING, settingOf, UNSET } from '../../kv/state/settings.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';

@@ -38,13 +38,7 @@ import type { Outbox } from '../peers/outbox.ts';
 import type { Clock } from '../clock.ts';
 import type { PendingBundle, PendingWrites } from '../bundles/pending-writes.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
-
-/**
- * Samples the progress of the core at least twice in every full turn: after events are processed, and after
- * proposing. Each position may advance by many slots between two calls. The hook must be fast, and must not
- * change anything.
- */
-export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen'>) => void;
+import type { TraceHook } from '../apply/apply-loop.ts';
 
 export interface ProposerOptions extends ProposalOptions {
   readonly time: TimeKeeper;

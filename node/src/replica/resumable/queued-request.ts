@@ -1,5 +1,5 @@
 /** A request of an attached session until it is settled. It is the sink of each attempt to execute it. */
-import type { SessionTag } from '../../codec/session-tag.ts';
+import type { SessionTag } from '../../kv/wrappers/session-tag.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
 import type { Outcome, ReplySink } from '../replica-api.ts';
 import type { WriteSink } from '../bundles/pending-writes.ts';

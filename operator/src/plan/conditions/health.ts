@@ -3,10 +3,9 @@
  * understand, and as the column REASON.
  */
 import assert from 'node:assert/strict';
-import { SHARD_REASONS } from '../../resource/status/conditions.ts';
+import { SHARD_REASONS, SHARDS_BLOCKED } from '../../resource/status/conditions.ts';
 import type { Condition } from '../decision.ts';
 import type { Observed, RecordedCondition, RecordedStatus } from '../observed.ts';
-import { SHARDS_BLOCKED } from '../sharding/shard-steps.ts';
 import { dated } from '../status.ts';
 import { summaryOf } from '../summary.ts';
 

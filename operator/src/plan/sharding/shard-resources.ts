@@ -2,9 +2,9 @@
 import { planJoin } from '../../../../node/lib/shard-status/join-plan.ts';
 import type { ShardOrigin } from '../../resource/spec/shards.ts';
 import type { Action, Step } from '../decision.ts';
-import type { ObservedShard } from '../observed.ts';
+import { hasData, type ObservedShard } from '../observed.ts';
 import { blocked, splitting } from './shard-steps.ts';
-import { hasData, isResponding, type ShardSurvey, whyNotReady } from './shard-survey.ts';
+import { isResponding, type ShardSurvey, whyNotReady } from './shard-survey.ts';
 
 /** An existing shard keeps its origin only while it needs it. Without a split, its movers stop. */
 export function keptOrigins({ all, owners }: ShardSurvey): ShardOrigin[] {

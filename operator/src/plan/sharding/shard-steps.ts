@@ -2,8 +2,7 @@
 import type { ReplicationStep } from '../../../../node/lib/admin-api/replication.ts';
 import type { Action, Step } from '../decision.ts';
 import type { Responding } from './shard-survey.ts';
-
-export const SHARDS_BLOCKED = 'ShardsBlocked';
+import { SHARDS_BLOCKED } from '../../resource/status/conditions.ts';
 
 export function splitting(message: string, ...actions: Action[]): Step {
   return { reason: 'Splitting', message, actions };

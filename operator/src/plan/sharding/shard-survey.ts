@@ -88,13 +88,6 @@ export function isResponding(shard: ObservedShard | undefined): shard is Respond
   return shard?.replication !== undefined;
 }
 
-export function hasData({ resource, volumes }: ObservedShard): boolean {
-  return (
-    resource?.status.clusterId !== undefined ||
-    volumes.some(({ clusterId, deleting }) => clusterId !== undefined && !deleting)
-  );
-}
-
 export function conditionOf({ resource }: ObservedShard, type: ConditionType): RecordedCondition | undefined {
   return resource?.status.conditions.find((each) => each.type === type);
 }

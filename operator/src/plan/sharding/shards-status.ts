@@ -7,7 +7,7 @@ import type { ShardStatus, SplitStatus } from '../../resource/status/shards.ts';
 import type { Condition, PlannedEvent, Step } from '../decision.ts';
 import type { Observed, ObservedShard, RecordedShards } from '../observed.ts';
 import { countShards } from './shard-figures.ts';
-import { SHARDS_BLOCKED } from './shard-steps.ts';
+import { SHARDS_BLOCKED } from '../../resource/status/conditions.ts';
 import { conditionOf, isResponding, type ShardSurvey, whyNotReady } from './shard-survey.ts';
 import { splitStatus } from './splits.ts';
 

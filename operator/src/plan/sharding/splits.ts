@@ -3,17 +3,10 @@ import { nextSplit, reachableCounts } from '../../../../node/lib/sharding/layout
 import { rangeText } from '../../../../node/lib/sharding/ownership.ts';
 import type { SplitStatus } from '../../resource/status/shards.ts';
 import type { Action, Step } from '../decision.ts';
-import type { ObservedShard } from '../observed.ts';
+import { hasData, type ObservedShard } from '../observed.ts';
 import { whyVersionTooLow } from '../version-obstacle.ts';
 import { blocked, logAt, splitting } from './shard-steps.ts';
-import {
-  conditionOf,
-  hasData,
-  isResponding,
-  type OpenSplit,
-  type ShardSurvey,
-  whyNotReady,
-} from './shard-survey.ts';
+import { conditionOf, isResponding, type OpenSplit, type ShardSurvey, whyNotReady } from './shard-survey.ts';
 
 /** An open split retains the source's log and holds up updates, so a failing target gets only this time. */
 export const TARGET_START_MS_MAX = 900_000;

@@ -6,8 +6,7 @@
 import type { RestoreStatus } from '../../resource/status/backup.ts';
 import { MESSAGE_CHARACTERS_MAX, statusMessage } from '../../resource/status/message.ts';
 import type { PlannedEvent, Step } from '../decision.ts';
-import type { Observed, RestorePod } from '../observed.ts';
-import { hasData } from '../sharding/shard-survey.ts';
+import { hasData, type Observed, type RestorePod } from '../observed.ts';
 
 /** Each step costs a write of the status. */
 const PERCENT_STEP = 10;

@@ -75,6 +75,9 @@ export function normalStatus(type: string): 'True' | 'False' {
 /** The reason of `Writable` on a standby, where refused writes are not a fault. */
 export const NOT_PRIMARY = 'NotPrimary';
 
+/** The reason of `ShardsReady` while the shards cannot proceed without a person. */
+export const SHARDS_BLOCKED = 'ShardsBlocked';
+
 /** The reasons of conditions that are normal for the replicas of shard 0, but not for the whole cluster. */
 export const SHARD_REASONS: Readonly<Partial<Record<ConditionType, string>>> = {
   Available: 'ShardUnavailable',

@@ -3,9 +3,8 @@
  * script are checked while it runs.
  */
 import { decodeAsUser } from '../../wrappers/as-user-command.ts';
-import type { CommandOf } from '../logged-requests.ts';
 import { ScriptPermissions } from '../script-permissions.ts';
-import type { Command, Context } from '../../declaration/command.ts';
+import type { Command, CommandOf, Context } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import type { Reply } from '../../../../lib/redis/reply.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';

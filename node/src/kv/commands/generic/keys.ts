@@ -7,7 +7,7 @@ import type { Notification } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { NO_SUCH_KEY } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { nextRandom } from '../support/random-choice.ts';
+import { nextRandom } from '../../declaration/next-random.ts';
 import { COPY_COMMANDS } from './copies.ts';
 
 export const KEY_COMMANDS: readonly Command[] = [

@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
-import type { CommandOf } from '../../acl/logged-requests.ts';
-import type { Command } from '../../declaration/command.ts';
+import type { Command, CommandOf } from '../../declaration/command.ts';
 import { storeCommand } from '../../scope/store-scope.ts';
 import { decodeInDatabase, inDatabase } from '../../wrappers/in-database.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';

@@ -20,15 +20,6 @@ const OUT_OF_RANGE = new ErrorReply(
 );
 const TOO_LARGE_FOR_PAIRS = new ErrorReply('ERR value is out of range');
 
-/** The multiples of this number are spread evenly over [0, 1). */
-const GOLDEN_RATIO = 0.618_033_988_749_895;
-
-/** Derives another number in [0, 1), for a further attempt or for the next command of a script. */
-export function nextRandom(random: number): number {
-  const sum = random + GOLDEN_RATIO;
-  return sum - Math.floor(sum);
-}
-
 export interface Choice {
   /** A negative count allows an element to be chosen more than once. */
   readonly count: Integer;

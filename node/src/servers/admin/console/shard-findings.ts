@@ -1,7 +1,6 @@
 /** Findings about the other shards, about splits, and about the balance of the load. */
-import type { ReplicationStatus } from '../../../../lib/admin-api/replication.ts';
+import { isFenced, type ReplicationStatus } from '../../../../lib/admin-api/replication.ts';
 import { shardOf } from '../../../../lib/admin-api/shards.ts';
-import { isFenced } from '../../../../lib/shard-status/displacement.ts';
 import { hotShards } from '../../../../lib/shard-status/hot-shard.ts';
 import { rangeText } from '../../../../lib/sharding/ownership.ts';
 import type { ClusterView } from './cluster-view.ts';
