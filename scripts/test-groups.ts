@@ -14,6 +14,7 @@ const FOLDERS: readonly string[] = [
   'node/src/kv/collections/',
   'node/src/kv/commands/',
   'node/src/kv/database/',
+  'node/src/kv/pages/',
   'node/src/kv/work/',
   'node/src/kv/lua/',
   'node/src/kv/',

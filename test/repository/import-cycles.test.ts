@@ -1,4 +1,7 @@
-/** Files in an import cycle cannot be read in order. Types that both files need belong in a separate file. */
+/**
+ * Files or folders in an import cycle cannot be read in order. What both sides need belongs in the lower one,
+ * or in a third below both.
+ */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -15,7 +18,7 @@ function importsOf(file: string, text: string): string[] {
   );
 }
 
-/** The files of one cycle in import order, or an empty list if there is no cycle. */
+/** The members of one cycle in import order, or an empty list if there is no cycle. */
 function findCycle(imports: Imports): readonly string[] {
   const finished = new Set<string>();
   const search = (file: string, trail: readonly string[]): readonly string[] => {
@@ -33,6 +36,60 @@ function findCycle(imports: Imports): readonly string[] {
     if (cycle.length > 0) return cycle;
   }
   return [];
+}
+
+/** Tests and their support files may import from any layer. */
+function isTestCode(file: string): boolean {
+  return /\.(?:test|contract|arbitrary|fixture)\.|\/testing\//.test(file);
+}
+
+interface FolderImport {
+  readonly from: string;
+  readonly to: string;
+  readonly description: string;
+}
+
+/**
+ * Attributes an import to the two sibling folders in which the paths part. A file that stands directly in the
+ * common parent belongs to neither: it assembles the folders, or is shared by them.
+ */
+function folderImport(file: string, target: string): FolderImport[] {
+  const [own, other] = [file.split('/'), target.split('/')];
+  const depth = own.findIndex((name, index) => name !== other[index]) + 1;
+  if (depth === 0 || depth === own.length || depth === other.length) return [];
+  const [from, to] = [own.slice(0, depth).join('/'), other.slice(0, depth).join('/')];
+  return [{ from, to, description: `${file} imports ${target}` }];
+}
+
+/** Describes one cycle of sibling folders with the imports that form it, or returns undefined. */
+function describeFolderCycle(imports: Imports): string | undefined {
+  const all = Object.entries(imports)
+    .filter(([file]) => !isTestCode(file))
+    .flatMap(([file, targets]) =>
+      targets.filter((target) => !isTestCode(target)).flatMap((target) => folderImport(file, target)),
+    );
+  const folders: Record<string, string[]> = {};
+  for (const { from, to } of all) (folders[from] ??= []).push(to);
+  const cycle = findCycle(folders);
+  if (cycle.length === 0) return undefined;
+  const steps = cycle
+    .slice(1)
+    .flatMap((next, index) => [
+      `${cycle[index]} -> ${next}`,
+      ...all
+        .filter(({ from, to }) => from === cycle[index] && to === next)
+        .map(({ description }) => `  ${description}`),
+    ]);
+  return ['These folders import each other:', ...steps].join('\n');
+}
+
+function importsOfRepository(): Imports {
+  const files = globSync('**/*.{ts,js,mjs}', { cwd: root, exclude: ['**/node_modules', 'data', 'dist'] });
+  for (const file of ['node/src/main.ts', 'operator/src/main.ts', 'scripts/install.mjs'])
+    assert.ok(files.includes(file), file);
+  return Object.fromEntries(
+    files.map((file) => [file, importsOf(file, readFileSync(path.join(root, file), 'utf8'))]),
+  );
 }
 
 test('findCycle() finds a cycle, and none where two files import the same one', () => {
@@ -58,12 +115,56 @@ test('importsOf() finds every form of import, also across folders', () => {
   ]);
 });
 
-test('no source file of the repository is part of an import cycle', () => {
-  const files = globSync('**/*.{ts,js,mjs}', { cwd: root, exclude: ['**/node_modules', 'data', 'dist'] });
-  for (const file of ['node/src/main.ts', 'operator/src/main.ts', 'scripts/install.mjs'])
-    assert.ok(files.includes(file), file);
-  const imports = Object.fromEntries(
-    files.map((file) => [file, importsOf(file, readFileSync(path.join(root, file), 'utf8'))]),
-  );
+test('describeFolderCycle() shows the imports of a cycle, even if no file is part of one', () => {
+  const imports = {
+    'src/a/deep/one.ts': ['src/b/two.ts', 'src/shared.ts'],
+    'src/a/other.ts': ['src/b/two.ts'],
+    'src/b/three.ts': ['src/c/four.ts'],
+    'src/c/five.ts': ['src/a/six.ts', 'src/d/seven.ts'],
+  };
   assert.deepEqual(findCycle(imports), []);
+  assert.deepEqual(describeFolderCycle(imports)?.split('\n'), [
+    'These folders import each other:',
+    'src/a -> src/b',
+    '  src/a/deep/one.ts imports src/b/two.ts',
+    '  src/a/other.ts imports src/b/two.ts',
+    'src/b -> src/c',
+    '  src/b/three.ts imports src/c/four.ts',
+    'src/c -> src/a',
+    '  src/c/five.ts imports src/a/six.ts',
+  ]);
 });
+
+test('describeFolderCycle() finds a cycle of top-level folders', () => {
+  assert.match(describeFolderCycle({ 'a/x.ts': ['b/y.ts'], 'b/z.ts': ['a/w.ts'] }) ?? '', /^b -> a$/m);
+});
+
+test('describeFolderCycle() ignores tests and the files of the parent folder', () => {
+  const imports = {
+    'src/main.ts': ['src/high/a.ts', 'src/low/b.ts'],
+    'src/high/a.ts': ['src/low/b.ts', 'src/limits.ts'],
+    'src/low/b.ts': ['src/limits.ts', 'src/low/c.ts', 'src/high/testing/fake.ts'],
+    'src/low/b.test.ts': ['src/high/a.ts'],
+    'src/low/testing/fake.ts': ['src/high/a.ts'],
+  };
+  assert.equal(describeFolderCycle(imports), undefined);
+});
+
+test('no source file of the repository is part of an import cycle', () => {
+  assert.deepEqual(findCycle(importsOfRepository()), []);
+});
+
+test('no sibling folders of the repository form an import cycle', () => {
+  const cycle = describeFolderCycle(withoutServers(importsOfRepository()));
+  assert.ok(cycle === undefined, cycle);
+});
+
+/** Temporary exemption: the folders of the servers still form cycles. Delete it once they are layered. */
+function withoutServers(imports: Imports): Imports {
+  const servers = 'node/src/servers/';
+  return Object.fromEntries(
+    Object.entries(imports)
+      .filter(([file]) => !file.startsWith(servers))
+      .map(([file, targets]) => [file, targets.filter((target) => !target.startsWith(servers))]),
+  );
+}

@@ -1,4 +1,4 @@
-/** Slow, hung and full disks in virtual time. Simulations also end with them: see `faults/sick-disks.ts`. */
+/** Slow, hung and full disks in virtual time. Simulations also end with them: see `../sick-disks.ts`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandByName } from '../../src/kv/execution/registry.ts';

@@ -6,7 +6,7 @@ import type { StoredType, ValueType } from './value-type.ts';
 export interface RecordImage {
   readonly key: string;
   readonly type: StoredType;
-  /** For a collection or a string in pieces, see `collections/collection-value.ts`. */
+  /** For a collection or a string in pieces, see `pages/collection-value.ts`. */
   readonly value: string;
   /** The store's revision when the key was created, and when anything about it last changed. */
   readonly createRevision: number;

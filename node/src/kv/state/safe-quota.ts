@@ -1,6 +1,6 @@
 /**
  * The safe quota is the data size that the member with the least memory can hold. The leader proposes it
- * (`replica/writes/memory-agreement.ts`). It is stored as a setting, so it is part of the digest, of
+ * (`replica/members/memory-agreement.ts`). It is stored as a setting, so it is part of the digest, of
  * snapshots and of backups.
  */
 import type { ClusterState } from './cluster-state.ts';

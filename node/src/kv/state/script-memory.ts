@@ -1,6 +1,6 @@
 /**
  * The memory budget of scripts and transactions. The leader proposes what the smallest member can afford
- * (`replica/writes/memory-agreement.ts`). The budget is stored as a setting, so it is part of the digest, of
+ * (`replica/members/memory-agreement.ts`). The budget is stored as a setting, so it is part of the digest, of
  * snapshots and of backups. Its bounds affect how logged commands apply, so they may change only with the
  * cluster version.
  */

@@ -46,7 +46,7 @@ export interface Setting {
 /** An entry of the slow log or of `ACL LOG` takes up to 5 KiB. */
 const LOG_ENTRIES_MAX = 10_000;
 
-/** The leader acts on this setting: see `replica/writes/memory-agreement.ts`. */
+/** The leader acts on this setting: see `replica/members/memory-agreement.ts`. */
 export const ENFORCE_MEMORY_SETTING = 'enforce-memory-budget';
 
 /** The seconds after which idle Redis clients are closed. Older releases accept only its initial value. */

@@ -1,7 +1,7 @@
 /**
  * The numbers of pub/sub subscribers as scripts see them. A script runs on every replica, so it cannot use
  * the live counts, which each replica learns at a different time. Before it proposes a script, the leader
- * logs the counts that have changed (`replica/writes/subscriber-count-proposer.ts`). They are stored as
+ * logs the counts that have changed (`replica/proposals/subscriber-count-proposer.ts`). They are stored as
  * definitions, so they are part of the digest and of snapshots. Between scripts they may be out of date.
  */
 import type { TopicKind } from '../keyspace/channel-message.ts';

@@ -58,7 +58,7 @@ export const INTERNAL = {
   publish: 252,
   /** Publishes the messages of another shard: see `state/relay-cursors.ts`. */
   relay: 253,
-  /** Users: see `acl/logged-requests.ts` and `commands/internal/users.ts`. */
+  /** Users: see `acl/logged-requests.ts` and `acl/commands/users.ts`. */
   asUser: 640,
   readAsUser: 641,
   setUser: 642,
