@@ -3,7 +3,7 @@ import { UPLOAD_IDLE_MS_MAX } from '../src/kv/limits.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import { drawClusterWorld, form, startNemesis, startOperator } from './cluster-world.ts';
 import type { CopyCounts } from './faults/copied-directories.ts';
-import { endlessKey } from './deadlines.ts';
+import { endlessKey } from './expiries.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { FaultCounts } from './faults/fault-options.ts';
 import { checkSickDisks } from './sick-disks.ts';

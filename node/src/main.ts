@@ -42,7 +42,7 @@ import { parseOptions } from './process/options/options.ts';
 import { ballotText, type ReplicaId, replicaText } from './paxos/ballot.ts';
 import { TIMING } from './paxos/timing.ts';
 import { VERSION } from './paxos/cluster-version.ts';
-import { type StartTimer, timersOn } from '../lib/net/patient-timer.ts';
+import { type StartTimer, timersOn } from '../lib/net/pausable-timer.ts';
 import { acceptsConnections } from '../lib/net/port-trial.ts';
 import { PROCESS_DIED } from '../lib/admin-api/halt.ts';
 import type { ApplyFailure } from './replica/apply/apply-failure.ts';

@@ -516,7 +516,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/replica/request-limits.ts',
     'node/lib/release.ts',
     'node/lib/net/connection-limits.ts',
-    'node/lib/net/patient-timer.ts',
+    'node/lib/net/pausable-timer.ts',
     'node/lib/net/socket-handles.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',

@@ -21,7 +21,7 @@ import type { DatabaseChoice } from '../records/database-choice.ts';
 import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
-import { releaseDeadlines } from './held-deadlines.ts';
+import { releaseDeadlines } from './held-expiries.ts';
 import type { Position } from './replication-link.ts';
 import { START_OVER, type TranslatorState, unfollowable } from './translator.ts';
 

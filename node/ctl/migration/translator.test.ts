@@ -7,7 +7,7 @@ import { Store } from '../../src/kv/store.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import type { DatabaseChoice } from '../records/database-choice.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
-import { releaseDeadlines } from './held-deadlines.ts';
+import { releaseDeadlines } from './held-expiries.ts';
 import { Translator } from './translator.ts';
 
 const LATER_MS = Date.UTC(2100, 0, 1);

@@ -1,11 +1,11 @@
 /**
  * Translates the replication stream of a Redis server into commands for PaxosKV. It maps the chosen
- * databases, shifts expiry times (see `held-deadlines.ts`), and removes the syntax of later Redis releases.
+ * databases, shifts expiry times (see `held-expiries.ts`), and removes the syntax of later Redis releases.
  * Redis sends only writes that had an effect, so their conditions were met and can be dropped.
  */
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { isDeletionPolicy } from '../../src/kv/commands/stream/references.ts';
-import { DEADLINE_KINDS } from '../../src/kv/commands/support/deadline.ts';
+import { DEADLINE_KINDS } from '../../src/kv/commands/support/expiry-time.ts';
 import { digitsOf } from '../records/collection-line.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
@@ -16,7 +16,7 @@ import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/databa
 import { librariesIn } from '../rdb/rdb-reader.ts';
 import { payloadParts } from '../rdb/values.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
-import { type Held, heldDeadlineMs } from './held-deadlines.ts';
+import { type Held, heldDeadlineMs } from './held-expiries.ts';
 
 /** A paxosctl that fails may not know that another one has completed the switch. */
 export const START_OVER =

@@ -4,7 +4,7 @@
  * that a client could read.
  */
 import { openHash } from '../../src/kv/collections/hash.ts';
-import { hashDeadlines } from '../../src/kv/collections/named/hash-deadlines.ts';
+import { hashDeadlines } from '../../src/kv/collections/named/hash-expiries.ts';
 import { isPast } from '../../src/kv/heap/key-record.ts';
 import type { RecordSource } from '../../src/kv/database/database-view.ts';
 import type { Keyspace } from '../../src/kv/keyspace/keyspace.ts';

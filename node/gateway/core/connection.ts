@@ -9,7 +9,7 @@ import { CarriedState } from './carried-state.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import { EndedInput, type Forbidden } from './ended-input.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
-import { isCutOff, isServed, isStranded, leaveStream, type Leg, newLeg } from './leg.ts';
+import { isCutOff, isServed, isStranded, leaveStream, type Leg, newLeg } from './upstream.ts';
 import { DRAIN_QUIET_MS, ELECTION_MS_MAX, FAILED_ATTEMPTS_MAX, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
 import type { Link } from './link.ts';
 import { MovePace } from './move-pace.ts';

@@ -5,7 +5,7 @@
 import type { Mutant } from './mutant.ts';
 
 const TIMER = 'src/paxos/election-timer.ts';
-const HANDOVER = 'src/replica/members/disk-handover.ts';
+const HANDOVER = 'src/replica/members/sick-disk-transfer.ts';
 const MONITOR = 'src/replica/health/disk-monitor.ts';
 const STORIES = 'simulation/cluster/sick-disks.test.ts';
 const ELECTIONS = 'src/paxos/elections.test.ts';

@@ -23,7 +23,7 @@ import {
   type QuarantineStatus,
   ROUNDS_SKIPPED,
 } from './quarantine.ts';
-import { PatientClock } from './patient-clock.ts';
+import { PatientClock } from './pausable-clock.ts';
 import { ReadIndex } from './read-index.ts';
 import { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';

@@ -1,7 +1,7 @@
 /** The order of a replica's shutdown, with parts that complete when the test says so. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { startRealTimer, timersOn } from '../../lib/net/patient-timer.ts';
+import { startRealTimer, timersOn } from '../../lib/net/pausable-timer.ts';
 import { IN_FLIGHT_MS_MAX, Shutdown } from './shutdown.ts';
 
 interface Running {

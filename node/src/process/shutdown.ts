@@ -11,7 +11,7 @@
  * Each step has a time limit. Steps 1 and 3 wait longer while a replica is busy, but only as long as a
  * supervisor can be expected to wait. A second signal skips the waiting.
  */
-import { startRealTimer, type StartTimer } from '../../lib/net/patient-timer.ts';
+import { startRealTimer, type StartTimer } from '../../lib/net/pausable-timer.ts';
 import { TICK_MS } from '../replica/limits.ts';
 import { CLOSING_SERVICE_MS_MAX } from '../servers/resp/limits.ts';
 

@@ -25,7 +25,7 @@ import { StatusReporter } from './status/status.ts';
 import { UNWRITTEN_BYTES_MAX } from './limits.ts';
 import { ClusterAdmin } from './members/cluster-admin.ts';
 import { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
-import { DiskHandover } from './members/disk-handover.ts';
+import { DiskHandover } from './members/sick-disk-transfer.ts';
 import { MemberHealth } from './members/member-health.ts';
 import { QuarantineMonitor } from './health/quarantine-monitor.ts';
 import { CatchUpServer } from './peers/catch-up-server.ts';

@@ -21,7 +21,7 @@ import type { Addresses } from '../paxos/configuration.ts';
 import type { Broker } from '../pubsub/broker.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
 import type { SnapshotFigures } from '../storage/snapshot/keeper.ts';
-import type { Handovers } from './blocking/handovers.ts';
+import type { Handovers } from './blocking/pending-pops.ts';
 
 /**
  * `notDone` means that this request was not executed and never will be. `unknown` means that it may have been

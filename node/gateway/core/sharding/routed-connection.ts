@@ -3,7 +3,7 @@ import type { Checkpoint, Opening } from '../../../lib/gateway-protocol/frames.t
 import type { BufferBudget } from '../buffer-budget.ts';
 import type { ConnectionBuffers } from '../connection-buffers.ts';
 import type { CloseReason } from '../gateway-io.ts';
-import type { Leg } from '../leg.ts';
+import type { Leg } from '../upstream.ts';
 import type { Link } from '../link.ts';
 import type { Shards } from '../shards.ts';
 import type { Stream, StreamOwner } from '../stream.ts';

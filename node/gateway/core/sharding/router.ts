@@ -9,11 +9,11 @@ import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { CarriedState } from '../carried-state.ts';
 import { DRAIN_QUIET_MS, RESUME_BACKOFF } from '../limits.ts';
 import type { Shard } from '../shards.ts';
-import { Legs } from './legs.ts';
+import { Legs } from './upstreams.ts';
 import { describeRequest, ENDS_TRANSACTION, type NamedRequest } from './request-keys.ts';
 import { type RequestHead, RequestScanner } from './request-scanner.ts';
 import type { RoutingParts } from './routed-connection.ts';
-import { Tour } from './tour.ts';
+import { Tour } from './fan-out.ts';
 
 const USES_WATCHES: ReadonlySet<string> = new Set(['watch', 'unwatch', 'multi', ...ENDS_TRANSACTION]);
 const USES_SUBSCRIPTIONS = /^(?:[ps]?(?:un)?subscribe|reset)$/;

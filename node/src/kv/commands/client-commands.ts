@@ -12,7 +12,7 @@ import { SORT_COMMANDS } from './generic/sort.ts';
 import { GEO_SEARCH_COMMANDS } from './geo/geo-search.ts';
 import { GEO_COMMANDS } from './geo/geo.ts';
 import { COMBINED_FIELD_COMMANDS } from './hash/combined-fields.ts';
-import { FIELD_DEADLINE_COMMANDS } from './hash/field-deadlines.ts';
+import { FIELD_DEADLINE_COMMANDS } from './hash/field-expiries.ts';
 import { HASH_COMMANDS } from './hash/hashes.ts';
 import { HYPERLOGLOG_COMMANDS } from './hyperloglog/hyperloglog.ts';
 import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from './internal/exec.ts';

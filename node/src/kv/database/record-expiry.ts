@@ -1,5 +1,5 @@
 /** Decides whether a record has expired. An expired record is absent, although it is deleted only later. */
-import { hashDeadlines, VALUE_HEAD_BYTES } from '../collections/named/hash-deadlines.ts';
+import { hashDeadlines, VALUE_HEAD_BYTES } from '../collections/named/hash-expiries.ts';
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
 import type { Records } from './records.ts';
 

@@ -3,7 +3,7 @@
  * copies for open views and for a rollback, and is reported to watchers, subscribers and blocked clients.
  */
 import type { Contents } from '../pages/collection-value.ts';
-import { deadlinesIn, hashDeadlines } from '../collections/named/hash-deadlines.ts';
+import { deadlinesIn, hashDeadlines } from '../collections/named/hash-expiries.ts';
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
 import { type StoredType, type ValueType, valueTypeOf } from '../heap/value-type.ts';
 import type { StringPatch } from '../keyspace/keyspace.ts';

@@ -10,7 +10,7 @@ import {
   valueOfContents,
   writePlaces,
 } from '../pages/collection-value.ts';
-import { hashDeadlines } from '../collections/named/hash-deadlines.ts';
+import { hashDeadlines } from '../collections/named/hash-expiries.ts';
 import { PageHistory } from '../pages/page-history.ts';
 import { childPages } from '../pages/page-layout.ts';
 import { Pages } from '../pages/pages.ts';

@@ -6,7 +6,7 @@
  *     zset         member · score
  *     hash         field · value · expiry time in milliseconds, if it has one
  */
-import { FIELD_DEADLINE_MS_MAX } from '../collections/named/hash-deadlines.ts';
+import { FIELD_DEADLINE_MS_MAX } from '../collections/named/hash-expiries.ts';
 import { newHash, openHash } from '../collections/hash.ts';
 import { ListElements } from '../collections/list.ts';
 import { openSet } from '../collections/set.ts';

@@ -21,7 +21,7 @@ import type { Reply } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import { type Wait, WAITING, type WaitListener } from '../../kv/state/waits.ts';
 import type { WaitPlan } from '../../kv/keyspace/wait-plan.ts';
-import { Handovers } from './handovers.ts';
+import { Handovers } from './pending-pops.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
 import { blockingDeadlineMs, Failure, NotPrimary, type Outcome } from '../replica-api.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';

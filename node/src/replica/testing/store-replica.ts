@@ -17,7 +17,7 @@ import {
   type ReplySink,
   type Staleness,
 } from '../replica-api.ts';
-import { Handovers } from '../blocking/handovers.ts';
+import { Handovers } from '../blocking/pending-pops.ts';
 import { PausedRead, PausedWrite } from '../../kv/execution/paused-command.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import { EvictionProposer } from '../eviction/eviction-proposer.ts';

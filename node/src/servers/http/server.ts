@@ -2,7 +2,7 @@
 import type { Request } from 'express';
 import type { SecretFile } from '../../auth/secret-file.ts';
 import type { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
-import type { StartTimer } from '../../../lib/net/patient-timer.ts';
+import type { StartTimer } from '../../../lib/net/pausable-timer.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { AvailabilityApi, ReplicaApi, ReplicationApi } from '../../replica/replica-api.ts';
 import type { WatchHub } from '../../watch/watch-hub.ts';

@@ -5,7 +5,7 @@ import { hostToBind } from '../../../lib/addresses.ts';
 import { REAL_LOOP } from '../../flow/event-loop.ts';
 import { UNSENT_BYTES_MIN } from '../../flow/memory/limits.ts';
 import { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
-import { startRealTimer } from '../../../lib/net/patient-timer.ts';
+import { startRealTimer } from '../../../lib/net/pausable-timer.ts';
 import type { ReplicationApi } from '../../replica/replica-api.ts';
 import type { Tls } from '../../../lib/tls/tls.ts';
 import { ClientIds } from './client/client-ids.ts';

@@ -5,7 +5,7 @@
 import { isPast } from '../../heap/key-record.ts';
 import type { CollectionRecord } from '../collection-record.ts';
 import type { ElementPlaces } from '../../pages/collection-value.ts';
-import { deadlinesIn, deadlinesText } from './hash-deadlines.ts';
+import { deadlinesIn, deadlinesText } from './hash-expiries.ts';
 import { isScanCursor, NamedEntries, type NamedEntry } from '../../pages/named-entries.ts';
 import type { StoredEntry } from '../../pages/long-entry.ts';
 import { ManyMembers } from '../sorted/sorted-members.ts';

@@ -18,7 +18,7 @@ import {
   packedValue,
 } from '../../pages/collection-value.ts';
 import type { ElementRules } from './element-rules.ts';
-import { DEADLINES_BYTES, deadlinesText } from './hash-deadlines.ts';
+import { DEADLINES_BYTES, deadlinesText } from './hash-expiries.ts';
 import type { NamedEntry } from '../../pages/named-entries.ts';
 import { isEntryAt, spliced } from '../../pages/entry-text.ts';
 

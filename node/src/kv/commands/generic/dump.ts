@@ -22,7 +22,7 @@ import { COST, inBatches, LongWork, type Steps } from '../../work/long-work.ts';
 import { isPast } from '../../heap/key-record.ts';
 import { VALUE_TYPES, type ValueType } from '../../heap/value-type.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
+import { DEADLINE_KINDS, deadlineMs } from '../support/expiry-time.ts';
 
 export const DUMP_COMMANDS: readonly Command[] = [
   command({

@@ -14,7 +14,7 @@ import {
   type ExpireCondition,
   meetsCondition,
   ttlMs,
-} from '../support/deadline.ts';
+} from '../support/expiry-time.ts';
 
 export const EXPIRY_COMMANDS: readonly Command[] = [
   command({

@@ -1,10 +1,10 @@
 /** Reads the arguments of commands that name hash fields after `FIELDS`. The errors are those of Redis. */
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
-import { FIELD_DEADLINE_MS_MAX } from '../../collections/named/hash-deadlines.ts';
+import { FIELD_DEADLINE_MS_MAX } from '../../collections/named/hash-expiries.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
 import { invalidExpireTime, SYNTAX_ERROR } from '../../error-replies.ts';
-import { DEADLINE_KINDS, type DeadlineKind, deadlineMs } from '../support/deadline.ts';
+import { DEADLINE_KINDS, type DeadlineKind, deadlineMs } from '../support/expiry-time.ts';
 
 const NEGATIVE_TIME = new ErrorReply('ERR invalid expire time, must be >= 0');
 const TIME_MISSING = new ErrorReply('ERR missing expire time');

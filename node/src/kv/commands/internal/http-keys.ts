@@ -8,7 +8,7 @@ import { SYNTAX_ERROR } from '../../error-replies.ts';
 import { requireLength } from '../support/string-values.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Reply } from '../../../../lib/redis/reply.ts';
-import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/deadline.ts';
+import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/expiry-time.ts';
 import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
 import { command } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';

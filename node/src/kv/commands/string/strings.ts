@@ -19,7 +19,7 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { WRONG_TYPE } from '../../error-replies.ts';
 import type { SetOptions } from '../../keyspace/data-rules.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { DEADLINE_KINDS, type DeadlineKind, positiveDeadlineMs } from '../support/deadline.ts';
+import { DEADLINE_KINDS, type DeadlineKind, positiveDeadlineMs } from '../support/expiry-time.ts';
 import { answerString, answerStrings } from '../support/string-replies.ts';
 import { requireLength } from '../support/string-values.ts';
 import { asKeyword } from '../../declaration/keyword.ts';

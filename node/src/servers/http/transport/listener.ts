@@ -7,7 +7,7 @@ import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { ConnectionLimiter } from '../../../../lib/net/connection-limits.ts';
-import { startRealTimer } from '../../../../lib/net/patient-timer.ts';
+import { startRealTimer } from '../../../../lib/net/pausable-timer.ts';
 import type { Observer } from '../../../events/replica-events.ts';
 import { descriptorOf } from '../../../../lib/net/socket-handles.ts';
 import type { Tls } from '../../../../lib/tls/tls.ts';

@@ -9,7 +9,7 @@ import type {
   Staleness,
 } from '../../../replica/replica-api.ts';
 import { StoreReplica } from '../../../replica/testing/store-replica.ts';
-import { Handovers } from '../../../replica/blocking/handovers.ts';
+import { Handovers } from '../../../replica/blocking/pending-pops.ts';
 
 const DEADLINE_MS = 10_000;
 

@@ -1,7 +1,7 @@
 /** Moves a connection between the shards, and keeps its legs at those that it is not using. */
-import { leaveStream, newLeg } from '../leg.ts';
+import { leaveStream, newLeg } from '../upstream.ts';
 import type { Shard } from '../shards.ts';
-import { ParkedLeg } from './parked-leg.ts';
+import { ParkedLeg } from './parked-upstream.ts';
 import type { RoutingParts } from './routed-connection.ts';
 
 export class Legs {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Handovers } from './handovers.ts';
+import { Handovers } from './pending-pops.ts';
 
 test('a read waits for the handover of its key, and for no other', () => {
   const handovers = new Handovers();

@@ -6,7 +6,7 @@
 import { backoffMs } from '../../../lib/retry/backoff.ts';
 import type { Checkpoint } from '../../../lib/gateway-protocol/frames.ts';
 import { CarriedState } from '../carried-state.ts';
-import { isServed, isStranded, leaveStream, type Leg } from '../leg.ts';
+import { isServed, isStranded, leaveStream, type Leg } from '../upstream.ts';
 import { RESUME_BACKOFF, SETTLE_MS, STRANDED_MS_MAX, WINDOW_BYTES_MIN } from '../limits.ts';
 import type { StreamOwner } from '../stream.ts';
 import type { RoutingParts } from './routed-connection.ts';

@@ -14,7 +14,7 @@ import {
   EXPIRE_CONDITIONS,
   meetsCondition,
   ttlMs,
-} from '../support/deadline.ts';
+} from '../support/expiry-time.ts';
 import { readDeadline, readFields } from './field-arguments.ts';
 
 export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
