@@ -30,7 +30,9 @@ const STEP_MS = 50;
 const NOTICED_MS_MAX = 15_000;
 /** This allows for several attempts, and for the many syncs that the tiny segments of a simulation need. */
 const SLOW_RECOVERY_MS_MAX = 60_000;
-/** A leader that was slow earlier in the run waits for a minute or two before it hands over again. */
+/**
+ * A leader that was slow earlier in the run waits for a minute or two before it transfers leadership again.
+ */
 const REPLACED_MS_MAX = 150_000;
 
 interface World {

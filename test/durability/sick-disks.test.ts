@@ -42,7 +42,7 @@ test('a follower with a hung disk is unready and lags, and the healthy follower 
   await cluster.assertSameState();
 });
 
-test('an idle leader with a hung disk hands over', async (t) => {
+test('an idle leader with a hung disk transfers leadership', async (t) => {
   const { cluster, leader, other } = await start(t);
   await inject(cluster, leader, HUNG);
   await poll('another replica leads', async () => (await cluster.leader()) !== leader);
@@ -67,7 +67,7 @@ test('a leader is elected although every disk needs a second for a sync', async 
   await cluster.kill(...cluster.indexes);
 });
 
-test('a leader with a full disk hands over, and writes that add data continue', async (t) => {
+test('a leader with a full disk transfers leadership, and writes that add data continue', async (t) => {
   const { cluster, leader, other } = await start(t);
   await inject(cluster, leader, { noRoomForSegments: true });
   // This is more than a segment of the log holds.

@@ -30,7 +30,7 @@ function story(): RequestTrace {
     ballot: { round: 1, replica: 1 },
     slot: 7,
     arrivedMs: nowMs - 5,
-    handedOverMs: nowMs - 4,
+    submittedMs: nowMs - 4,
     acceptedMs: nowMs - 3,
     durableMs: nowMs - 2,
     chosenMs: nowMs - 1,

@@ -45,9 +45,9 @@ function assertStory(collector: Collector, root: Span, names: readonly string[])
     assert.ok(span.name === 'durable' || span.endNs <= root.endNs, span.name);
     assert.deepEqual(span.attributes, root.attributes);
   }
-  const [handedOver = '', proposed = ''] = names;
-  assert.equal(part(handedOver).startNs, root.startNs);
-  assert.equal(part(proposed).startNs, part(handedOver).endNs);
+  const [submitted = '', proposed = ''] = names;
+  assert.equal(part(submitted).startNs, root.startNs);
+  assert.equal(part(proposed).startNs, part(submitted).endNs);
   assert.equal(part('durable').startNs, part(proposed).endNs);
   assert.equal(part('chosen').startNs, part(proposed).endNs);
   assert.equal(part('applied').startNs, part('chosen').endNs);

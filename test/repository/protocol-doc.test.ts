@@ -116,7 +116,7 @@ const EXAMPLES: Readonly<Record<string, Uint8Array>> = {
 const MESSAGES: readonly PeerMessage[] = [
   { kind: 'preVote', ballot: BALLOT },
   { kind: 'preVoteReply', ballot: BALLOT, granted: true, promised: BALLOT },
-  { kind: 'prepare', ballot: BALLOT, first: 1, handedOver: BALLOT_NONE },
+  { kind: 'prepare', ballot: BALLOT, first: 1, transferredFrom: BALLOT_NONE },
   { kind: 'promise', ballot: BALLOT, chosen: 1, part: 0, parts: 1, entries: [] },
   { kind: 'refuse', refused: BALLOT, promised: BALLOT },
   { kind: 'accept', ballot: BALLOT, from: 1, chosen: 1, entries: [] },

@@ -77,7 +77,7 @@ test('ToldIsKept: a promise, a prepared ballot, or one that a vote was given in'
     clockMs: 0,
     leaseGranted: false,
   } as const;
-  const prepare = { kind: 'prepare', ballot: high, first: 1, handedOver: BALLOT_NONE } as const;
+  const prepare = { kind: 'prepare', ballot: high, first: 1, transferredFrom: BALLOT_NONE } as const;
   for (const message of [promise(high), prepare, accepted(high, 0), heartbeatReply]) {
     const voteChecker = heard([[B, message]]);
     voteChecker.checkMemory(B, remembers(high));
@@ -137,7 +137,7 @@ test('LeadsByQuorum: an outdated leader need not know a configuration of a highe
 });
 
 test('LeadsByQuorum: promises are counted by their senders, and only those of voters', () => {
-  const own: PeerMessage = { kind: 'prepare', ballot: low, first: 1, handedOver: BALLOT_NONE };
+  const own: PeerMessage = { kind: 'prepare', ballot: low, first: 1, transferredFrom: BALLOT_NONE };
   const told = [
     [A, own],
     [B, promise(low)],
@@ -156,7 +156,7 @@ test('LeadsByQuorum: of every configuration that was chosen for a slot above the
   for (const slot of [2, 3]) chosen.note(0, entry(slot, low));
   chosen.note(0, { slot: 4, ballot: low, value });
   const told = [
-    [A, { kind: 'prepare', ballot: low, first: 3, handedOver: BALLOT_NONE }],
+    [A, { kind: 'prepare', ballot: low, first: 3, transferredFrom: BALLOT_NONE }],
     [B, promise(low)],
   ] as const;
   assert.throws(() => heard(told, chosen).checkLeads(low, 3), /LeadsByQuorum/);

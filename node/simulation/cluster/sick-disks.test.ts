@@ -12,7 +12,7 @@ import type { ClusterOptions } from '../machine/cluster-options.ts';
 import type { Machine } from '../machine/machine.ts';
 
 const TOLERATED = 'SickMinorityIsTolerated';
-const STEADY = 'HandoverHelps';
+const STEADY = 'TransferHelps';
 /** The cluster version of release 0.3.0. */
 const OLD_VERSION = 4;
 
@@ -161,7 +161,7 @@ test('a leader with a hung disk holds a bounded amount of unwritten entries unti
   assert.notEqual(story.leader(), leader);
 });
 
-test('a leader whose disk fills up hands over before any write is refused', () => {
+test('a leader whose disk fills up transfers leadership before any write is refused', () => {
   const { story, leader, other } = scene();
   leader.disk.capacityBytes = 0;
   for (let count = 0; count < 80; count += 1)

@@ -47,7 +47,7 @@ export class LeaderFaults {
     for (const other of others) network.cut(old, other);
     for (const other of others) network.cut(other, old);
     const overMs = time.now + RELAY_MAX_MS;
-    const handOver = (): void => {
+    const restoreOldLeader = (): void => {
       if (this.#nemesis.isCalm()) return;
       const fresh = this.#targets.leaderPlace;
       if (fresh !== undefined && fresh !== old) this.#crash(fresh);
@@ -57,7 +57,7 @@ export class LeaderFaults {
     const watch = (): void => {
       const fresh = this.#targets.leaderPlace;
       const isOver = time.now >= overMs || this.#nemesis.isCalm() || (fresh !== undefined && fresh !== old);
-      time.schedule(isOver ? this.#random.exponential(100) : 20, isOver ? handOver : watch);
+      time.schedule(isOver ? this.#random.exponential(100) : 20, isOver ? restoreOldLeader : watch);
     };
     watch();
     return true;

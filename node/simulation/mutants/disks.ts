@@ -5,7 +5,7 @@
 import type { Mutant } from './mutant.ts';
 
 const TIMER = 'src/paxos/election-timer.ts';
-const HANDOVER = 'src/replica/members/sick-disk-transfer.ts';
+const TRANSFER = 'src/replica/members/sick-disk-transfer.ts';
 const MONITOR = 'src/replica/health/disk-monitor.ts';
 const STORIES = 'simulation/cluster/sick-disks.test.ts';
 const ELECTIONS = 'src/paxos/elections.test.ts';
@@ -70,22 +70,25 @@ export const DISK_MUTANTS: readonly Mutant[] = [
   {
     // With the tiny segments of a run, a full log often stalls, and its leader steps down for that reason.
     name: 'disks: full leader stays',
-    file: HANDOVER,
+    file: TRANSFER,
     replace: "peersMs < Infinity ? 'full' : undefined",
     by: 'undefined',
     why: 'one full disk stops all writes that add data',
-    seenBy: { file: STORIES, name: 'a leader whose disk fills up hands over before any write is refused' },
+    seenBy: {
+      file: STORIES,
+      name: 'a leader whose disk fills up transfers leadership before any write is refused',
+    },
   },
   {
     name: 'disks: slow leader stays',
-    file: HANDOVER,
+    file: TRANSFER,
     replace: 'slow: 5_000',
     by: 'slow: Infinity',
     why: 'one slow disk limits the throughput of the cluster',
   },
   {
-    name: 'disks: hung leader does not hand over',
-    file: HANDOVER,
+    name: 'disks: hung leader does not transfer leadership',
+    file: TRANSFER,
     replace: 'hung: 300',
     by: 'hung: Infinity',
     why: 'writes time out until the leader steps down',
@@ -106,8 +109,8 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     },
   },
   {
-    name: 'disks: leader hands over to equally slow peers',
-    file: HANDOVER,
+    name: 'disks: leader transfers leadership to equally slow peers',
+    file: TRANSFER,
     replace: 'if (ownMs < DISK_SLOWER_FACTOR * peersMs) return undefined;',
     by: '',
     why: 'leadership moves although no disk is better',
@@ -122,8 +125,8 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     seenBy: { file: STORIES, name: 'equally slow disks keep their leader, and all replicas stay ready' },
   },
   {
-    name: 'disks: handovers have no pause',
-    file: HANDOVER,
+    name: 'disks: transfers have no pause',
+    file: TRANSFER,
     replace: 'this.#pause(fault, patientMs);',
     by: '',
     why: 'leadership moves every few seconds',

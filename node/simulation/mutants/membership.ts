@@ -124,8 +124,8 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     // no leader. That happens in hardly one of thousands of elections.
     name: 'lease granted and not kept',
     file: LEADER_STICKINESS,
-    replace: 'return this.#lease.holds(nowMs) && !sameBallot(handedOver, promised);',
-    by: 'return this.#lease.holds(nowMs) && nowMs < 0 && !sameBallot(handedOver, promised);',
+    replace: 'return this.#lease.holds(nowMs) && !sameBallot(transferredFrom, promised);',
+    by: 'return this.#lease.holds(nowMs) && nowMs < 0 && !sameBallot(transferredFrom, promised);',
     why: 'a candidate whose preVote was granted earlier is elected while the leader holds a lease',
     seenBy: {
       file: 'src/paxos/lease.test.ts',
@@ -167,8 +167,8 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     // A delayed message of an old leader must arrive when a new leader already holds a lease.
     name: 'lease ignored for the target of any leader',
     file: LEADER_STICKINESS,
-    replace: '!sameBallot(handedOver, promised)',
-    by: '!(handedOver.round > 0 || sameBallot(handedOver, promised))',
+    replace: '!sameBallot(transferredFrom, promised)',
+    by: '!(transferredFrom.round > 0 || sameBallot(transferredFrom, promised))',
     why: 'the transfer target of an earlier leader breaks the lease of a later one',
     seenBy: {
       file: 'src/paxos/lease.test.ts',

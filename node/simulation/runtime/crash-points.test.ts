@@ -8,7 +8,7 @@ import { Random } from '../random.ts';
 test('sentKind() knows the kinds that speak for what is on disk, as the codec writes them', () => {
   const ballot = { round: 1, replica: 1 };
   const kinds = [
-    { kind: 'prepare', ballot, first: 1, handedOver: BALLOT_NONE },
+    { kind: 'prepare', ballot, first: 1, transferredFrom: BALLOT_NONE },
     { kind: 'promise', ballot, chosen: 0, part: 0, parts: 1, entries: [] },
     { kind: 'accept', ballot, from: 1, chosen: 0, entries: [] },
     { kind: 'accepted', ballot, mark: 1, gap: false, clockMs: 0 },

@@ -156,7 +156,7 @@ export const someMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
     granted: fc.boolean(),
     promised: someBallot,
   }),
-  record({ kind: kind('prepare'), ballot: someBallot, first: uint48, handedOver: someBallot }),
+  record({ kind: kind('prepare'), ballot: someBallot, first: uint48, transferredFrom: someBallot }),
   record({
     kind: kind('promise'),
     ballot: someBallot,

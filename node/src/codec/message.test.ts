@@ -148,7 +148,7 @@ function withoutLastField(message: PeerMessage): PeerMessage | undefined {
   if (message.kind === 'readIndexRequest') return { ...message, promised: BALLOT_NONE };
   switch (message.kind) {
     case 'prepare':
-      return { ...message, handedOver: BALLOT_NONE };
+      return { ...message, transferredFrom: BALLOT_NONE };
     case 'heartbeat':
       return { ...message, leaseMs: 0 };
     case 'heartbeatReply':

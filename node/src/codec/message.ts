@@ -6,7 +6,7 @@
  *     kind                fields
  *     1  preVote          ballot
  *     2  preVoteReply     ballot · granted 1 · promised ballot
- *     3  prepare          ballot · first 6 · [handed over: ballot]
+ *     3  prepare          ballot · first 6 · [transferred from: ballot]
  *     4  promise          ballot · chosen 6 · part 4 · parts 4 · entries
  *     5  refuse           refused ballot · promised ballot
  *     6  accept           ballot · from 6 · chosen 6 · entries
@@ -191,7 +191,7 @@ function writeElection(message: Election, writer: FrameWriter): void {
       return writer.ballot(message.promised);
     case 'prepare':
       writer.uint48(message.first);
-      if (compareBallots(message.handedOver, BALLOT_NONE) > 0) writer.ballot(message.handedOver);
+      if (compareBallots(message.transferredFrom, BALLOT_NONE) > 0) writer.ballot(message.transferredFrom);
       return;
     case 'promise':
       writer.uint48(message.chosen);
@@ -287,7 +287,7 @@ function readElection(kind: Election['kind'], ballot: Ballot, reader: FrameReade
         kind,
         ballot,
         first: reader.uint48(),
-        handedOver: reader.isAtEnd ? BALLOT_NONE : reader.ballot(),
+        transferredFrom: reader.isAtEnd ? BALLOT_NONE : reader.ballot(),
       };
     case 'promise':
       return {

@@ -24,8 +24,8 @@ export interface Preparing {
   readonly kind: 'preparing';
   readonly ballot: Ballot;
   readonly first: Slot;
-  /** See `Prepare.handedOver`. */
-  readonly handedOver: Ballot;
+  /** See `Prepare.transferredFrom`. */
+  readonly transferredFrom: Ballot;
   readonly promises: Map<ReplicaId, Promised>;
   readonly complete: Set<ReplicaId>;
   /** Voters that were sent a prepare. */
@@ -33,12 +33,12 @@ export interface Preparing {
   repeatAtMs: number;
 }
 
-export function beginPreparing(ballot: Ballot, first: Slot, handedOver: Ballot): Preparing {
+export function beginPreparing(ballot: Ballot, first: Slot, transferredFrom: Ballot): Preparing {
   return {
     kind: 'preparing',
     ballot,
     first,
-    handedOver,
+    transferredFrom,
     promises: new Map(),
     complete: new Set(),
     asked: new Set(),
@@ -153,8 +153,8 @@ export class Campaign {
   }
 
   /** Begins phase 1 with this replica's own promise, which the caller has already made. */
-  prepare(ballot: Ballot, handedOver: Ballot, nowMs: number, out: StepBuilder): Preparing {
-    const preparing = beginPreparing(ballot, this.#acceptor.chosen + 1, handedOver);
+  prepare(ballot: Ballot, transferredFrom: Ballot, nowMs: number, out: StepBuilder): Preparing {
+    const preparing = beginPreparing(ballot, this.#acceptor.chosen + 1, transferredFrom);
     for (const part of this.#acceptor.promiseParts(preparing.first)) out.sendAfterSync(this.#self, part);
     this.repeat(preparing, nowMs, out);
     return preparing;
@@ -196,8 +196,8 @@ export class Campaign {
 
   /** Sends a prepare to every voter that has neither replied nor been asked. */
   #sendPrepares(preparing: Preparing, configurations: ConfigurationHistory, out: StepBuilder): void {
-    const { ballot, first, handedOver, complete, asked } = preparing;
-    const message: Prepare = { kind: 'prepare', ballot, first, handedOver };
+    const { ballot, first, transferredFrom, complete, asked } = preparing;
+    const message: Prepare = { kind: 'prepare', ballot, first, transferredFrom };
     for (const id of this.#others(configurations)) {
       if (complete.has(id) || asked.has(id)) continue;
       asked.add(id);

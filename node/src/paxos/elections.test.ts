@@ -124,7 +124,8 @@ test('a learner asks for no pre-votes, and an unjoined replica promises nothing'
   const stranger = new CoreUnderTest(C, restored({ configurations: [], chosen: 0 }));
   assert.deepEqual(stranger.tick(3_000).messages, []);
   assert.deepEqual(
-    stranger.hear(A, { kind: 'prepare', ballot: ballot(2, A), first: 2, handedOver: BALLOT_NONE }).writes,
+    stranger.hear(A, { kind: 'prepare', ballot: ballot(2, A), first: 2, transferredFrom: BALLOT_NONE })
+      .writes,
     [],
   );
 });
@@ -244,7 +245,7 @@ test('each attempt that times out gives the next one more time, until a leader i
 test('an attempt does not time out while its promise waits for the disk, and then allows peers two such syncs', () => {
   const replica = new CoreUnderTest(A, restored({ promised: ballot(1, C) }));
   replica.tick(TIMING.leaseMs);
-  replica.hear(B, { kind: 'prepare', ballot: ballot(2, B), first: 2, handedOver: BALLOT_NONE });
+  replica.hear(B, { kind: 'prepare', ballot: ballot(2, B), first: 2, transferredFrom: BALLOT_NONE });
   assert.deepEqual(replica.tick(2_000).messages, []);
   replica.persist();
   assert.equal(msUntilNextAttempt(replica), 4_600);
@@ -316,7 +317,7 @@ test('a removed candidate gets no promise; an unknown one does, as it may have b
     ofKind(voter.hear(from, preVote).messages, 'preVoteReply')[0]?.message.granted;
   assert.equal(granted(C), false);
   assert.equal(granted(D), true);
-  const prepared = { kind: 'prepare', ballot: ballot(2, C), first: 2, handedOver: BALLOT_NONE } as const;
+  const prepared = { kind: 'prepare', ballot: ballot(2, C), first: 2, transferredFrom: BALLOT_NONE } as const;
   assert.deepEqual(voter.hear(C, prepared).messagesAfterSync, []);
   assert.deepEqual(toOthers(voter, voter.hear(D, prepared).messagesAfterSync).length, 1);
 });
@@ -326,7 +327,7 @@ test('a candidate gets no promise once its removal has taken effect, even before
     { from: 2, configuration: configuration([A, B, C], 4) },
     { from: 10, configuration: configuration([A, B], 4, [], [C]) },
   ];
-  const prepared = { kind: 'prepare', ballot: ballot(2, C), first: 2, handedOver: BALLOT_NONE } as const;
+  const prepared = { kind: 'prepare', ballot: ballot(2, C), first: 2, transferredFrom: BALLOT_NONE } as const;
   const promisesWith = (chosen: number): number => {
     const voter = new CoreUnderTest(A, restored({ configurations, chosen }));
     return ofKind(voter.hear(C, prepared).messagesAfterSync, 'promise').length;

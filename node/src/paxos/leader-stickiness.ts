@@ -80,7 +80,7 @@ export class LeaderStickiness {
    * promised ballot. Only the target of that leader's transfer is exempt. Refusing pre-votes is not enough,
    * because a candidate may have won its pre-vote before the lease was granted.
    */
-  forbids(nowMs: number, promised: Ballot, handedOver: Ballot): boolean {
-    return this.#lease.holds(nowMs) && !sameBallot(handedOver, promised);
+  forbids(nowMs: number, promised: Ballot, transferredFrom: Ballot): boolean {
+    return this.#lease.holds(nowMs) && !sameBallot(transferredFrom, promised);
   }
 }

@@ -18,8 +18,8 @@ function heartbeat(of: Ballot, leaseMs = TIMING.leaseMs): Heartbeat {
   return { kind: 'heartbeat', ballot: of, from: 2, chosen: 1, round: 1, leaseMs };
 }
 
-function prepareOf(of: Ballot, handedOver: Ballot = BALLOT_NONE): Prepare {
-  return { kind: 'prepare', ballot: of, first: 2, handedOver };
+function prepareOf(of: Ballot, transferredFrom: Ballot = BALLOT_NONE): Prepare {
+  return { kind: 'prepare', ballot: of, first: 2, transferredFrom };
 }
 
 /** A leads, requests a lease, and has chosen a slot. No heartbeat reply has granted the lease yet. */

@@ -205,7 +205,12 @@ test('a configuration that a higher ballot has overwritten needs no quorum', () 
 test('a learner of the configuration that it knows promises all the same: it may be a voter by now', () => {
   const learning = { from: 2, configuration: configuration([A, B, C], ALPHA, [D]) };
   const replica = new CoreUnderTest(D, restored({ configurations: [learning] }));
-  const prepareOf = { kind: 'prepare', ballot: ballot(3, B), first: 2, handedOver: ballot(0, 0) } as const;
+  const prepareOf = {
+    kind: 'prepare',
+    ballot: ballot(3, B),
+    first: 2,
+    transferredFrom: ballot(0, 0),
+  } as const;
   assert.equal(ofKind(toOthers(replica, replica.hear(B, prepareOf).messagesAfterSync), 'promise').length, 1);
 });
 

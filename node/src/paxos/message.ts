@@ -35,7 +35,7 @@ export interface Prepare {
    * If it equals `ballot`, the sender leads only with the promises of all voters, because it or a peer is
    * quarantined. Earlier releases treat this as an ordinary prepare.
    */
-  readonly handedOver: Ballot;
+  readonly transferredFrom: Ballot;
 }
 
 /**

@@ -10,7 +10,12 @@ import { TIMING } from './timing.ts';
 
 test('a promise is spoken only after it is durable', () => {
   const replica = new CoreUnderTest(B, restored());
-  const step = replica.hear(A, { kind: 'prepare', ballot: ballot(1, A), first: 2, handedOver: BALLOT_NONE });
+  const step = replica.hear(A, {
+    kind: 'prepare',
+    ballot: ballot(1, A),
+    first: 2,
+    transferredFrom: BALLOT_NONE,
+  });
   assert.deepEqual(step.messages, []);
   assert.deepEqual(step.writes, [{ kind: 'promise', ballot: ballot(1, A) }]);
   assert.deepEqual(
@@ -64,7 +69,7 @@ test('a preVote promises nothing and needs no disk', () => {
 test('a lower ballot is refused with the one that is promised, and only once that is durable', () => {
   const replica = new CoreUnderTest(B, restored({ promised: ballot(5, C) }));
   for (const message of [
-    { kind: 'prepare', ballot: ballot(4, A), first: 2, handedOver: BALLOT_NONE },
+    { kind: 'prepare', ballot: ballot(4, A), first: 2, transferredFrom: BALLOT_NONE },
     { kind: 'accept', ballot: ballot(4, A), from: 2, chosen: 1, entries: [entry(2, ballot(4, A))] },
     heartbeat(4, A),
   ] as const) {

@@ -510,14 +510,14 @@ export class Paxos {
     this.#prepare(this.#nextBallot(), ballot, out);
   }
 
-  #prepare(ballot: Ballot, handedOver: Ballot, out: StepBuilder): void {
+  #prepare(ballot: Ballot, transferredFrom: Ballot, out: StepBuilder): void {
     this.#roundSeen = ballot.round;
     // The candidate's own promise makes the ballot durable before the first prepare is sent, so that the
     // ballot is not used again after a restart.
     this.#promise(ballot, out);
     this.#delayElection();
     this.#election.beginAttempt(this.#nowMs);
-    this.#role = this.#campaign.prepare(ballot, handedOver, this.#nowMs, out);
+    this.#role = this.#campaign.prepare(ballot, transferredFrom, this.#nowMs, out);
   }
 
   #onPrepare(from: ReplicaId, message: Prepare, out: StepBuilder): void {
@@ -529,7 +529,8 @@ export class Paxos {
     const order = compareBallots(message.ballot, this.#acceptor.promised);
     if (order < 0) return this.#refuse(from, message.ballot, out);
     if (order > 0) {
-      if (this.#leaderStickiness.forbids(this.#nowMs, this.#acceptor.promised, message.handedOver)) return;
+      if (this.#leaderStickiness.forbids(this.#nowMs, this.#acceptor.promised, message.transferredFrom))
+        return;
       this.#follow(undefined, out);
       this.#promise(message.ballot, out);
       this.#delayElection();

@@ -32,8 +32,8 @@ function kindsTo(peer: ReplicaId, { messages, messagesAfterSync }: Step): string
     .map(({ message }) => message.kind);
 }
 
-function prepareOf(ballot: Ballot, handedOver = BALLOT_NONE): Message {
-  return { kind: 'prepare', ballot, first: 2, handedOver };
+function prepareOf(ballot: Ballot, transferredFrom = BALLOT_NONE): Message {
+  return { kind: 'prepare', ballot, first: 2, transferredFrom };
 }
 
 test('a copy answers no leader until every voter has reported its promise', () => {

@@ -38,9 +38,12 @@ export interface QuarantineStatus {
   readonly needsNewSlot: boolean;
 }
 
-/** True if the candidate leads only with the promises of all voters: see `Prepare.handedOver`. */
-export function isUnanimous({ ballot, handedOver }: Pick<Prepare, 'ballot' | 'handedOver'>): boolean {
-  return sameBallot(ballot, handedOver);
+/** True if the candidate leads only with the promises of all voters: see `Prepare.transferredFrom`. */
+export function isUnanimous({
+  ballot,
+  transferredFrom,
+}: Pick<Prepare, 'ballot' | 'transferredFrom'>): boolean {
+  return sameBallot(ballot, transferredFrom);
 }
 
 /**

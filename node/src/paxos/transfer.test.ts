@@ -65,7 +65,7 @@ test('the target prepares at once, without a preVote, and names the ballot of th
     ofKind(step.messagesAfterSync, 'prepare').map(({ to, message }) => [
       to,
       message.ballot,
-      message.handedOver,
+      message.transferredFrom,
     ]),
     [A, C].map((to) => [to, ballot(5, B), ballot(4, A)]),
   );

@@ -122,7 +122,7 @@ test('asked again while requests are in flight it answers them with what is know
   assert.deepEqual(events, ['leave', 'closeServers', 'stop']);
 });
 
-test('a replica that stopped by itself hands nothing over, and ends with its own code', (t) => {
+test('a replica that stopped by itself transfers no leadership, and ends with its own code', (t) => {
   const { shutdown, events, complete } = run(t, 5_000);
   shutdown.end(4);
   complete('closeServers');

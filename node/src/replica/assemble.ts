@@ -25,7 +25,7 @@ import { StatusReporter } from './status/status.ts';
 import { UNWRITTEN_BYTES_MAX } from './limits.ts';
 import { ClusterAdmin } from './members/cluster-admin.ts';
 import { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
-import { DiskHandover } from './members/sick-disk-transfer.ts';
+import { SickDiskTransfer } from './members/sick-disk-transfer.ts';
 import { MemberHealth } from './members/member-health.ts';
 import { QuarantineMonitor } from './health/quarantine-monitor.ts';
 import { CatchUpServer } from './peers/catch-up-server.ts';
@@ -100,7 +100,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   };
   applier.store.scripts.onLog = (bytes) =>
     observe({ kind: 'notice', name: 'script-log', text: Buffer.from(bytes, 'latin1').toString() });
-  const base = buildBase(options, () => membership.diskHandover.expectsSuccessor);
+  const base = buildBase(options, () => membership.sickDiskTransfer.expectsSuccessor);
   const membership: Membership = buildMembership(options, turn, base);
   const requests = buildRequestPaths(options, turn, { ...base, ...membership });
   const state = buildStateKeeping(options, turn, { ...base, ...membership, ...requests });
@@ -214,7 +214,7 @@ interface Membership {
   readonly peerRegistry: PeerRegistry;
   readonly memberHealth: MemberHealth;
   readonly admin: ClusterAdmin;
-  readonly diskHandover: DiskHandover;
+  readonly sickDiskTransfer: SickDiskTransfer;
   readonly drain: Drain;
 }
 
@@ -238,8 +238,8 @@ function buildMembership(
   const hasTransferTarget = (): boolean =>
     core.configurations.latest?.members.some(({ id, voter }) => voter && connected.has(id)) === true;
   const drain = new Drain(core, admin, { observe, hasTransferTarget });
-  const diskHandover = new DiskHandover(core, { self, disk, memberHealth, admin, observe });
-  return { peerRegistry, memberHealth, admin, diskHandover, drain };
+  const sickDiskTransfer = new SickDiskTransfer(core, { self, disk, memberHealth, admin, observe });
+  return { peerRegistry, memberHealth, admin, sickDiskTransfer, drain };
 }
 
 /** The parts that carry writes, reads and pub/sub messages. */

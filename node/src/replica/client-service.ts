@@ -54,7 +54,7 @@ export interface ClientServiceOptions {
 export class ClientService implements ReplicaApi {
   readonly broker: Broker;
   readonly availability: Availability;
-  readonly handovers: ReplicaApi['handovers'];
+  readonly pendingPops: ReplicaApi['pendingPops'];
   readonly admission: ReplicaApi['admission'];
   readonly sessions: ResumableSessions;
   readonly #options: ClientServiceOptions;
@@ -65,7 +65,7 @@ export class ClientService implements ReplicaApi {
     this.broker = options.relay.broker;
     this.availability = options.availability;
     this.admission = options.flow;
-    this.handovers = options.admission.waitingClients.handovers;
+    this.pendingPops = options.admission.waitingClients.pendingPops;
     const { applier, admission, clock, turn } = options;
     options.pendingReads.clock = clock;
     this.sessions = new ResumableSessions(applier.store, {

@@ -17,7 +17,7 @@ import type { Lifecycle } from './health/lifecycle.ts';
 import type { Readiness } from './health/readiness.ts';
 import type { ClusterAdmin } from './members/cluster-admin.ts';
 import type { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
-import type { DiskHandover } from './members/sick-disk-transfer.ts';
+import type { SickDiskTransfer } from './members/sick-disk-transfer.ts';
 import type { MemberHealth } from './members/member-health.ts';
 import type { QuarantineMonitor } from './health/quarantine-monitor.ts';
 import type { Outbox } from './peers/outbox.ts';
@@ -62,7 +62,7 @@ export interface LoopParts {
   readonly peerRegistry: PeerRegistry;
   readonly memberHealth: MemberHealth;
   readonly admin: ClusterAdmin;
-  readonly diskHandover: DiskHandover;
+  readonly sickDiskTransfer: SickDiskTransfer;
   readonly versionUpgrade: ClusterVersionUpgrade;
   readonly quarantine: QuarantineMonitor;
   // Health.

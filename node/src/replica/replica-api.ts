@@ -21,7 +21,7 @@ import type { Addresses } from '../paxos/configuration.ts';
 import type { Broker } from '../pubsub/broker.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
 import type { SnapshotFigures } from '../storage/snapshot/keeper.ts';
-import type { Handovers } from './blocking/pending-pops.ts';
+import type { PendingPops } from './blocking/pending-pops.ts';
 
 /**
  * `notDone` means that this request was not executed and never will be. `unknown` means that it may have been
@@ -119,7 +119,7 @@ export interface ReplySink {
 }
 
 /** Passes a paused read to the server (see `takeSteps`), or completes it now if the server declines. */
-export function handOver(read: PausedRead, sink: ReplySink | undefined, token: number): Reply {
+export function streamRead(read: PausedRead, sink: ReplySink | undefined, token: number): Reply {
   return sink?.takeSteps?.(token, read) === true ? [] : read.atOnce();
 }
 
@@ -156,7 +156,7 @@ export interface ReplicaApi {
   readonly staleness: Staleness;
   /** The definitions as of the last applied slot. A snapshot replaces the object, so do not keep it. */
   readonly definitions: ReadonlyDefinitions;
-  readonly handovers: Pick<Handovers, 'involves' | 'after'>;
+  readonly pendingPops: Pick<PendingPops, 'involves' | 'after'>;
   /**
    * Sends a message to the subscribers on all replicas, bypassing the log. Replies with the number of
    * subscribers once the message has been delivered here.

@@ -86,10 +86,10 @@ export class Replica implements Turn {
   }
 
   #reviewDisks(nowMs: number): void {
-    const { core, watchdog, memberHealth, diskHandover } = this.#parts;
+    const { core, watchdog, memberHealth, sickDiskTransfer } = this.#parts;
     watchdog.tick(nowMs, core.leader !== undefined);
     memberHealth.tick(nowMs);
-    diskHandover.tick();
+    sickDiskTransfer.tick();
   }
 
   /** Queues an event for the core. */

@@ -55,7 +55,7 @@ test('a flush is one event that everybody gets, in its place in a transaction', 
   assert.deepEqual(recorder.story(2), ['1001:k=1 clear k=2']);
 });
 
-test('nothing is handed over while a command runs', () => {
+test('nothing is delivered while a command runs', () => {
   const watched = new WatchedStore();
   const recorder = new Recorder();
   watched.watch(recorder);

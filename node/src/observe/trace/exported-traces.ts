@@ -80,7 +80,7 @@ export class ExportedTraces {
 
   /** Exports a span for the request, and a child span for each stage whose times are known. */
   record(request: RequestTrace): void {
-    const { kind, outcome, slot, arrivedMs, handedOverMs, acceptedMs, durableMs, chosenMs, answeredMs } =
+    const { kind, outcome, slot, arrivedMs, submittedMs, acceptedMs, durableMs, chosenMs, answeredMs } =
       request;
     const attributes: Attributes = {
       'paxoskv.command': request.command,
@@ -95,11 +95,11 @@ export class ExportedTraces {
       parentOf(request.traceparent),
     );
     const parent = trace.setSpan(ROOT_CONTEXT, span);
-    this.#childSpan(parent, 'parse', arrivedMs, handedOverMs, attributes);
-    if (kind === 'read') this.#childSpan(parent, 'read', handedOverMs, answeredMs, attributes);
+    this.#childSpan(parent, 'parse', arrivedMs, submittedMs, attributes);
+    if (kind === 'read') this.#childSpan(parent, 'read', submittedMs, answeredMs, attributes);
     if (acceptedMs !== undefined) {
       const proposed = request.role === 'leader' ? 'propose' : 'forward';
-      this.#childSpan(parent, proposed, handedOverMs, acceptedMs, attributes);
+      this.#childSpan(parent, proposed, submittedMs, acceptedMs, attributes);
       if (durableMs !== undefined) this.#childSpan(parent, 'durable', acceptedMs, durableMs, attributes);
       if (chosenMs !== undefined) {
         this.#childSpan(parent, 'chosen', acceptedMs, chosenMs, attributes);

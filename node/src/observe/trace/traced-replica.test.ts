@@ -70,7 +70,7 @@ test('a traced request is answered with its own token, and its trace ends in the
     outcome: 'ok',
     slot: 5,
     arrivedMs: 90,
-    handedOverMs: 100,
+    submittedMs: 100,
     acceptedMs: 110,
     durableMs: 120,
     chosenMs: 130,

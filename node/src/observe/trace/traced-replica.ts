@@ -41,7 +41,7 @@ export interface RequestTrace {
   /** The last applied slot at the time of the reply. */
   readonly slot: number;
   readonly arrivedMs: number;
-  readonly handedOverMs: number;
+  readonly submittedMs: number;
   readonly acceptedMs: number | undefined;
   readonly durableMs: number | undefined;
   readonly chosenMs: number | undefined;
@@ -74,7 +74,7 @@ interface Request {
   readonly token: number;
   readonly traceparent: string | undefined;
   readonly arrivedMs: number;
-  readonly handedOverMs: number;
+  readonly submittedMs: number;
 }
 
 /** Records the traces of the requests between the servers and the replica. */
@@ -119,10 +119,10 @@ export class Tracing implements WriteSink {
       this.#options.onUntraced();
       return undefined;
     }
-    const handedOverMs = this.#options.nowMs();
-    const arrivedMs = Math.min(sink.originMs?.(token) ?? handedOverMs, handedOverMs);
+    const submittedMs = this.#options.nowMs();
+    const arrivedMs = Math.min(sink.originMs?.(token) ?? submittedMs, submittedMs);
     this.#lastToken += 1;
-    this.#requests.set(this.#lastToken, { code, kind, sink, token, traceparent, arrivedMs, handedOverMs });
+    this.#requests.set(this.#lastToken, { code, kind, sink, token, traceparent, arrivedMs, submittedMs });
     return this.#lastToken;
   }
 
@@ -184,7 +184,7 @@ export class Tracing implements WriteSink {
       ballot,
       slot,
       arrivedMs: request.arrivedMs,
-      handedOverMs: request.handedOverMs,
+      submittedMs: request.submittedMs,
       answeredMs: this.#options.nowMs(),
     };
     this.#unfinished.push(this.#withTimes(trace));
@@ -197,7 +197,7 @@ export class Tracing implements WriteSink {
     const settled = trace.outcome === 'ok' || trace.outcome === 'error';
     // A write that the replica refuses locally is answered at a slot that was accepted before the write
     // arrived.
-    const hasSlot = trace.kind === 'write' && settled && acceptedMs >= trace.handedOverMs;
+    const hasSlot = trace.kind === 'write' && settled && acceptedMs >= trace.submittedMs;
     return {
       ...trace,
       acceptedMs: hasSlot ? acceptedMs : undefined,
@@ -257,8 +257,8 @@ class TracedReplica implements ReplicaApi {
     return this.#replica.staleness;
   }
 
-  get handovers(): ReplicaApi['handovers'] {
-    return this.#replica.handovers;
+  get pendingPops(): ReplicaApi['pendingPops'] {
+    return this.#replica.pendingPops;
   }
 
   get definitions(): ReadonlyDefinitions {

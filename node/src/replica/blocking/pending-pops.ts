@@ -1,17 +1,17 @@
 /**
  * Tracks the keys from which or to which an element is being moved for a blocked client of this replica.
- * Redis hands the element over at the moment of the push. Here that takes one more command in the log, so a
+ * Redis delivers the element at the moment of the push. Here that takes one more command in the log, so a
  * read of such a key waits for that command.
  */
 
 /**
- * The most handovers that one read waits for. One handover can cause the next, so a busy queue always has one
+ * The most pops that one read waits for. One pop can cause the next, so a busy queue always has one
  * in progress, and it must still be readable.
  */
 const AWAITED_MAX = 3;
 
-export class Handovers {
-  /** For each key, the callbacks that wait for its latest handover. */
+export class PendingPops {
+  /** For each key, the callbacks that wait for its latest pop. */
   readonly #latest = new Map<string, (() => void)[]>();
   readonly #ends = new Set<() => void>();
 
@@ -19,7 +19,7 @@ export class Handovers {
     return this.#latest.size > 0 && this.#latest.has(key);
   }
 
-  /** Begins a handover, and returns the function that ends it. */
+  /** Begins a pop, and returns the function that ends it. */
   begin(keys: readonly string[]): () => void {
     const waiting: (() => void)[] = [];
     for (const key of keys) this.#latest.set(key, waiting);

@@ -21,7 +21,7 @@ import type { Reply } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import { type Wait, WAITING, type WaitListener } from '../../kv/state/waits.ts';
 import type { WaitPlan } from '../../kv/keyspace/wait-plan.ts';
-import { Handovers } from './pending-pops.ts';
+import { PendingPops } from './pending-pops.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
 import { blockingDeadlineMs, Failure, NotPrimary, type Outcome } from '../replica-api.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
@@ -66,7 +66,7 @@ interface Task {
 }
 
 export class WaitingClients implements WaitListener {
-  readonly handovers = new Handovers();
+  readonly pendingPops = new PendingPops();
   readonly #options: WaitingClientsOptions;
   /** The name of this process in the replicated state. All processes of one replica share its prefix. */
   readonly #process: string;
@@ -176,7 +176,7 @@ export class WaitingClients implements WaitListener {
 
   /** Fails all blocked clients, because the replica has stopped. */
   refuseAll(reason: string): void {
-    this.handovers.endAll();
+    this.pendingPops.endAll();
     for (const client of this.#clients.values())
       this.#answer(client, new Failure(isTaking(client) ? 'unknown' : 'notDone', reason));
   }
@@ -208,7 +208,7 @@ export class WaitingClients implements WaitListener {
     if (client === undefined) return this.#end(wait.number);
     const { code, args } = clientCommand(client.code, client.args);
     const keys = keysOfCommand(knownCommand(code).name, args).map(({ key }) => key);
-    const end = this.handovers.begin(keys);
+    const end = this.pendingPops.begin(keys);
     this.#schedule(0, () => this.#take(client, end));
   }
 
@@ -253,12 +253,12 @@ export class WaitingClients implements WaitListener {
   }
 
   /** The reply arrives through `ended`, however long it takes to apply the command. */
-  #take(client: WaitingClient, endHandover?: () => void): void {
-    if (!this.#isBlocked(client)) return endHandover?.();
+  #take(client: WaitingClient, endPop?: () => void): void {
+    if (!this.#isBlocked(client)) return endPop?.();
     client.takesSent += 1;
     const take = client.takesSent;
     const sink = this.#sinkFor(client, (outcome) => {
-      endHandover?.();
+      endPop?.();
       // The commands of one process are applied in order, so this outcome settles all earlier ones too.
       const isKnown = !(outcome instanceof Failure);
       if (isKnown || (outcome.kind === 'notDone' && client.takesKnown === take - 1)) client.takesKnown = take;

@@ -18,7 +18,7 @@ import type { ReadGuard } from '../apply/read-guard.ts';
 import {
   blockingDeadlineMs,
   type Failure,
-  handOver,
+  streamRead,
   type Outcome,
   type ReplicaApi,
   type ReplySink,
@@ -152,7 +152,7 @@ export class WaitingReads {
       left -= 1;
       this.#changed.delete(read);
       const begun = this.#guard.begin(this.#store(), read.code, read.args, context);
-      const reply = begun instanceof PausedRead ? handOver(begun, read.sink, read.token) : begun;
+      const reply = begun instanceof PausedRead ? streamRead(begun, read.sink, read.token) : begun;
       // A key of another type may become a stream again.
       if (reply !== NULL_ARRAY && reply !== WRONG_TYPE) this.#answer(read, reply);
     }

@@ -11,7 +11,7 @@ import { workExpected } from '../../kv/declaration/command.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
 import { codeInDatabase } from '../../kv/wrappers/in-database.ts';
 import { type Ballot, sameBallot } from '../../paxos/ballot.ts';
-import { Failure, handOver, type Outcome, type ReplySink, waitingSinceMs } from '../replica-api.ts';
+import { Failure, streamRead, type Outcome, type ReplySink, waitingSinceMs } from '../replica-api.ts';
 import { BATCH_BYTES_MAX, BATCH_WORK_MAX } from '../limits.ts';
 import { CostModel } from '../../flow/cost-model.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
@@ -85,7 +85,7 @@ export class PendingBundle {
   settleInSteps(index: number, read: PausedRead): void {
     const sink = this.#sinks[index];
     if (sink === undefined) read.close();
-    else this.settle(index, handOver(read, sink, this.#tokens[index] ?? 0));
+    else this.settle(index, streamRead(read, sink, this.#tokens[index] ?? 0));
   }
 
   /** Fails the requests from `index` on. The earlier ones have already been answered. */

@@ -1,7 +1,7 @@
 /**
  * Transfers leadership away from a leader whose disk is full, hung or slow. It does so only if the other
- * voters include a quorum whose disks are much better, so the next leader has no reason to hand leadership
- * back.
+ * voters include a quorum whose disks are much better, so the next leader has no reason to transfer
+ * leadership back.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
@@ -41,7 +41,7 @@ interface Pause {
   readonly untilMs: number;
 }
 
-export interface DiskHandoverOptions {
+export interface SickDiskTransferOptions {
   readonly self: ReplicaId;
   readonly disk: Pick<DiskMonitor, 'isFullInMinority' | 'isBacklogged'>;
   readonly memberHealth: MemberHealth;
@@ -49,14 +49,14 @@ export interface DiskHandoverOptions {
   readonly observe: Observer;
 }
 
-export class DiskHandover {
+export class SickDiskTransfer {
   readonly #core: Paxos;
-  readonly #options: DiskHandoverOptions;
+  readonly #options: SickDiskTransferOptions;
   #faultlessAtMs = 0;
   readonly #pauses = new Map<Fault, Pause>();
   #isTransferring = false;
 
-  constructor(core: Paxos, options: DiskHandoverOptions) {
+  constructor(core: Paxos, options: SickDiskTransferOptions) {
     this.#core = core;
     this.#options = options;
   }

@@ -20,9 +20,9 @@ export function messageText(message: PeerMessage, nameOf: (id: number) => string
     case 'prepare': {
       if (isUnanimous(message))
         return `prepare ${ballot(message.ballot)} from slot ${message.first}, needs all voters`;
-      const handedOver =
-        message.handedOver.round === 0 ? '' : `, transfer from ${ballot(message.handedOver)}`;
-      return `prepare ${ballot(message.ballot)} from slot ${message.first}${handedOver}`;
+      const transfer =
+        message.transferredFrom.round === 0 ? '' : `, transfer from ${ballot(message.transferredFrom)}`;
+      return `prepare ${ballot(message.ballot)} from slot ${message.first}${transfer}`;
     }
     case 'promise': {
       const part = message.parts === 1 ? '' : ` part ${message.part + 1} of ${message.parts}`;

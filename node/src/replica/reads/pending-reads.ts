@@ -12,7 +12,7 @@ import { NO_QUORUM } from '../quorum-failures.ts';
 import type { Clock } from '../clock.ts';
 import { PREFETCHED_READS, prefetchKeys } from './prefetch-keys.ts';
 import { ReadGuard } from '../apply/read-guard.ts';
-import { Failure, handOver, type Outcome, type ReplySink } from '../replica-api.ts';
+import { Failure, streamRead, type Outcome, type ReplySink } from '../replica-api.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
 
 interface Read {
@@ -180,7 +180,7 @@ export class PendingReads {
     const reply = this.#guard.begin(store, read.code, read.args, context);
     const work = store.work.total;
     this.onExecuted?.(read.code, read.args, work - workBefore);
-    if (reply instanceof PausedRead) return this.#settle(read, handOver(reply, read.sink, read.token));
+    if (reply instanceof PausedRead) return this.#settle(read, streamRead(reply, read.sink, read.token));
     if (work >= this.#endMsUntilWork) {
       this.#endMs = this.clock?.nowMs();
       this.#endMsUntilWork = work + SHARED_TIME_WORK;

@@ -6,7 +6,7 @@ import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { lagMsOf } from '../../replication/lag.ts';
 import type { Applier } from '../apply/applier.ts';
-import { Failure, handOver, type Outcome, type ReplySink, type Staleness } from '../replica-api.ts';
+import { Failure, streamRead, type Outcome, type ReplySink, type Staleness } from '../replica-api.ts';
 import type { Clock } from '../clock.ts';
 import { type ReadFailed, ReadGuard } from '../apply/read-guard.ts';
 import type { Readiness } from '../health/readiness.ts';
@@ -115,6 +115,6 @@ export class StaleReads {
     const { store } = this.#applier;
     if (store.isReleased) return new Failure('notDone', 'this replica is loading a snapshot');
     const reply = this.#guard.begin(store, code, args, { nowMs: this.#time.nowMs, random: this.#random() });
-    return reply instanceof PausedRead ? handOver(reply, sink, token) : reply;
+    return reply instanceof PausedRead ? streamRead(reply, sink, token) : reply;
   }
 }

@@ -35,7 +35,7 @@ function openSplit(): [source: LoggedCluster, target: LoggedCluster] {
   return [source, new LoggedCluster('b', source)];
 }
 
-function handOver(source: LoggedCluster, target: LoggedCluster): void {
+function streamRead(source: LoggedCluster, target: LoggedCluster): void {
   source.accepts(GIVE);
   target.follow(source);
   target.accepts(TAKE);
@@ -62,7 +62,7 @@ test('sharding can be disabled until a split has moved hash slots', () => {
   target.follow(source);
   target.refuses(PROMOTE, /has no standby/);
   const shards = openSplit();
-  handOver(...shards);
+  streamRead(...shards);
   for (const shard of shards) shard.refuses(disable, /cannot be merged/);
 });
 
@@ -146,7 +146,7 @@ test('blocked clients, gateways and the other databases stay with the source', (
     code: INTERNAL.openConnection,
     args: ['gateway', '1', '1', 'default', '1', '1000'],
   });
-  handOver(source, target);
+  streamRead(source, target);
   for (const [shard, count] of [
     [source, 1],
     [target, 0],
@@ -162,7 +162,7 @@ test('the sweep deletes foreign keys in bounded steps, and no client sees them m
   const [source, target] = openSplit();
   const pairs = Array.from({ length: SWEEP_KEYS_MAX }, (_, index) => `{foo}${index} x`).join(' ');
   source.write(`MSET ${pairs}`, `HSET {foo}hash ${pairs}`, 'SET {foo}lock 1 PX 10');
-  handOver(source, target);
+  streamRead(source, target);
   assert.deepEqual(
     ['KEYS *', 'SCAN 0 COUNT 2000', 'RANDOMKEY'].map((line) => source.read(line)),
     [['bar'], ['0', ['bar']], 'bar'],
@@ -199,7 +199,7 @@ test('DBSIZE excludes foreign keys throughout a sweep, however far a replica has
   source.applier.store.reclaimer.reclaim();
   const rolledBack = "EVAL redis.call('DEL','bar');redis.call('SET','{bar}new',1);redis.call('GET','foo') 0";
   assert.deepEqual(source.write('DEL {bar}old', rolledBack, 'SET {bar}lock x PX 9'), [1, CROSS_SLOT, OK]);
-  handOver(source, target);
+  streamRead(source, target);
   assert.deepEqual(source.write('DBSIZE', rolledBack, SWEEP, 'DBSIZE'), [2, CROSS_SLOT, OK, 2]);
   source.nowMs += 10;
   assert.deepEqual(source.write('DBSIZE', 'FLUSHDB', 'DBSIZE', 'INCR bar', 'DBSIZE'), [1, OK, 0, 1, 1]);
@@ -209,7 +209,7 @@ test('DBSIZE excludes foreign keys throughout a sweep, however far a replica has
 test('a listing visits only one of the foreign keys that share a prefix with a hash tag', () => {
   const [source, target] = openSplit();
   source.write('MSET q{foo} x q{foo}1 x q{foo}2 x', 'MSET q{bar}1 x q{bar}2 x', 'SET q{foo~ x');
-  handOver(source, target);
+  streamRead(source, target);
   const visited = Array.from(source.applier.store.keyspace.recordsFrom('q'), ({ key }) => key);
   assert.deepEqual(visited, ['q{bar}1', 'q{bar}2', 'q{foo}', 'q{foo~']);
 });
@@ -219,7 +219,7 @@ test("a mover's late report leaves no problem on a shard that has taken its rang
   const problem = { cause: 'unreachable', detail: 'timeout' } as const;
   const report = { step: 'report', term: target.state.term, problem } as const;
   target.accepts(report);
-  handOver(source, target);
+  streamRead(source, target);
   target.refuses(report, /is primary/);
   assert.equal(target.state.problem, null);
 });
@@ -239,7 +239,7 @@ test('a standby stops just before enable, and can be promoted without shards', (
 test('a shard learns only of shards that fit into its map', () => {
   const [source, target] = openSplit();
   source.refuses({ step: 'learn', shards: [SECOND] }, /which this shard serves/);
-  handOver(source, target);
+  streamRead(source, target);
   source.refuses({ step: 'learn', shards: [{ ...SECOND, shard: 2 }] }, /shard 1 begins at 8192/);
   const shards = [
     { ...SECOND, endpoints: ['moved:1'] },

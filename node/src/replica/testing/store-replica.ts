@@ -8,7 +8,7 @@ import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';
 import {
-  handOver,
+  streamRead,
   type Outcome,
   type PeerStatus,
   type LimitInputs,
@@ -17,7 +17,7 @@ import {
   type ReplySink,
   type Staleness,
 } from '../replica-api.ts';
-import { Handovers } from '../blocking/pending-pops.ts';
+import { PendingPops } from '../blocking/pending-pops.ts';
 import { PausedRead, PausedWrite } from '../../kv/execution/paused-command.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import { EvictionProposer } from '../eviction/eviction-proposer.ts';
@@ -42,7 +42,7 @@ export function member(id: number, clusterPort: number): PeerStatus {
 
 export class StoreReplica implements ReplicaApi {
   readonly store = new Store();
-  readonly handovers = new Handovers();
+  readonly pendingPops = new PendingPops();
   readonly definitions = this.store.state.definitions;
   readonly #position = { applied: 0, historySlot: 0, epoch: BALLOT_NONE, isPrimary: true };
   readonly broker = new Broker(
@@ -198,6 +198,6 @@ export class StoreReplica implements ReplicaApi {
     }
     if (commandByCode(code)?.access !== 'read') return executor.execute(code, args, context);
     const reply = executor.beginRead(code, args, context);
-    return reply instanceof PausedRead ? handOver(reply, sink, token) : reply;
+    return reply instanceof PausedRead ? streamRead(reply, sink, token) : reply;
   }
 }

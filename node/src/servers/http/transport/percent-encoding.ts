@@ -1,6 +1,6 @@
 /**
  * Percent-encoding between URLs and keys. Keys are bytes, held one per character (latin1), and Node.js
- * hands URLs over in the same way; `decodeURIComponent` would insist on UTF-8.
+ * passes URLs on in the same way; `decodeURIComponent` would insist on UTF-8.
  */
 
 /** Decodes `text` to bytes. Returns undefined if a `%` is not followed by two hexadecimal digits. */

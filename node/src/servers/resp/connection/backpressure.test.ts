@@ -52,7 +52,7 @@ test('requests read as soon as a full replica has room count as waiting since it
   assert.equal(backpressure.waitingSinceMs, Number.POSITIVE_INFINITY, 'it has not waited for the replica');
 });
 
-test('a request that waited for a full replica is handed over with the time when its wait began', async (t) => {
+test('a request that waited for a full replica is submitted with the time when its wait began', async (t) => {
   const replica = new StoreReplica();
   const sinceMs: number[] = [];
   t.mock.method(replica, 'write', (...[, , sink, token]: Parameters<StoreReplica['write']>) => {

@@ -173,9 +173,9 @@ export class Backpressure implements MemoryHolder {
 
   /** Records the connection's current memory usage. */
   account(bytes: number): void {
-    const handedOverBytes = this.memoryBytes - this.#inFlightBytes - bytes;
-    if (handedOverBytes > LARGE_REQUEST_BYTES && this.#replies.unsettled > 0) {
-      this.#inFlightBytes += handedOverBytes;
+    const submittedBytes = this.memoryBytes - this.#inFlightBytes - bytes;
+    if (submittedBytes > LARGE_REQUEST_BYTES && this.#replies.unsettled > 0) {
+      this.#inFlightBytes += submittedBytes;
       this.#repliesUntilLarge = this.#replies.unsettled;
     } else if (this.#repliesUntilLarge <= 0 || this.#replies.unsettled === 0) this.#inFlightBytes = 0;
     const change = bytes + this.#inFlightBytes - this.memoryBytes;

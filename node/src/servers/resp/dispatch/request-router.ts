@@ -92,8 +92,8 @@ export class RequestRouter {
       this.#readStale(name, args, sent.code, sent.args);
     } else if (asRead && isRepeatable) {
       this.#sendRepeatable('read', sent.code, sent.args, this.#responder.open(name, 'read').token);
-    } else if (asRead && this.#parts.server.replica.handovers.involves(args[0] ?? '')) {
-      this.#readAfterHandover(name, args[0] ?? '', sent.code, sent.args);
+    } else if (asRead && this.#parts.server.replica.pendingPops.involves(args[0] ?? '')) {
+      this.#readAfterPop(name, args[0] ?? '', sent.code, sent.args);
     } else if (asRead) {
       this.#access.replica.read(
         sent.code,
@@ -138,11 +138,11 @@ export class RequestRouter {
     this.#responder.overtaken().sendRepeatable(token, send);
   }
 
-  #readAfterHandover(name: string, key: string, code: number, args: readonly string[]): void {
+  #readAfterPop(name: string, key: string, code: number, args: readonly string[]): void {
     const { replica } = this.#access;
     const { token } = this.#responder.open(name, 'read');
     this.#awaitOutcome();
-    this.#parts.server.replica.handovers.after(key, () => replica.read(code, args, this.#responder, token));
+    this.#parts.server.replica.pendingPops.after(key, () => replica.read(code, args, this.#responder, token));
   }
 
   #publish(name: string, { code }: Command, args: readonly string[]): void {

@@ -9,7 +9,7 @@ import type {
   Staleness,
 } from '../../../replica/replica-api.ts';
 import { StoreReplica } from '../../../replica/testing/store-replica.ts';
-import { Handovers } from '../../../replica/blocking/pending-pops.ts';
+import { PendingPops } from '../../../replica/blocking/pending-pops.ts';
 
 const DEADLINE_MS = 10_000;
 
@@ -26,7 +26,7 @@ export class ScriptedReplica implements ReplicaApi {
   readonly calls: Call[] = [];
   readonly broker = new StoreReplica().broker;
   readonly admission = new StoreReplica().admission;
-  readonly handovers = new Handovers();
+  readonly pendingPops = new PendingPops();
   readonly definitions = new StoreReplica().definitions;
   #changed: () => void = () => undefined;
 
