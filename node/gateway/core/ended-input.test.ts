@@ -15,7 +15,7 @@ function inputsOf(bench: GatewayBench): string[] {
 }
 
 test('the gateway knows every blocking pop of the command table', () => {
-  const pops = [...COMMAND_TABLE].filter(([, { data }]) => data?.waiting !== undefined);
+  const pops = [...COMMAND_TABLE].filter(([, { data }]) => data?.blockingWrite !== undefined);
   assert.deepEqual(new Set(pops.map(([name]) => name)), BLOCKING_POPS);
 });
 

@@ -81,8 +81,8 @@ export interface Command extends Subcommand {
   readonly expectedWork: number | undefined;
   readonly mayTakeLong: boolean;
   readonly walk: ((keyspace: Keyspace, args: readonly string[]) => Reply | LongWork) | undefined;
-  readonly waiting: PlanWait | undefined;
-  readonly watching: ((args: readonly string[]) => WatchPlan | undefined) | undefined;
+  readonly blockingWrite: PlanWait | undefined;
+  readonly blockingRead: ((args: readonly string[]) => WatchPlan | undefined) | undefined;
   readonly versionOfArguments: ((args: readonly string[]) => number) | undefined;
   readonly channels: ((args: readonly string[]) => readonly string[]) | undefined;
   readonly optionWithKeyPattern: ((args: readonly string[]) => string | undefined) | undefined;

@@ -97,5 +97,8 @@ test('each changed key gets the name of the command as its event, unless another
 
 test('a refusal while a wait is planned becomes its reply', () => {
   const error = new ErrorReply('ERR no');
-  assert.equal(command({ ...BASE, syntax: 'X key', waiting: () => refuse(error) }).waiting?.(['a']), error);
+  assert.equal(
+    command({ ...BASE, syntax: 'X key', blockingWrite: () => refuse(error) }).blockingWrite?.(['a']),
+    error,
+  );
 });

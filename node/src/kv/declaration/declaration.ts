@@ -104,7 +104,7 @@ export interface Declaration<
   readonly onlyMoves?: true;
   /**
    * Workers take or finish jobs with this command. A transaction or a script that calls it has a higher
-   * ceiling (`state/data-ceilings.ts`). `onlyMoves` and `waiting` imply it.
+   * ceiling (`state/data-ceilings.ts`). `onlyMoves` and `blockingWrite` imply it.
    */
   readonly takesJobs?: true;
   /** The other database into which the command writes, if its arguments name one. */
@@ -116,9 +116,9 @@ export interface Declaration<
   /** Replaces `run` outside of transactions and scripts, for a read whose size is not known in advance. */
   readonly walk?: (keyspace: Keyspace, args: Args) => Reply | LongWork;
   /** What a blocking write waits for when it finds nothing. `run` never blocks. */
-  readonly waiting?: (args: Args) => WaitPlan | ErrorReply | undefined;
+  readonly blockingWrite?: (args: Args) => WaitPlan | ErrorReply | undefined;
   /** What a blocking read waits for, or undefined if these arguments do not ask to block. */
-  readonly watching?: (args: Args) => WatchPlan | undefined;
+  readonly blockingRead?: (args: Args) => WatchPlan | undefined;
   /** The version that these arguments need, if the command has gained options since its first version. */
   readonly versionOfArguments?: (args: Args) => number;
   /** The pub/sub channels that ACL rules must allow. */
@@ -151,7 +151,7 @@ type AnyDeclaration = Declaration<string, readonly string[], never>;
 
 /** Every command gets the same fields in the same order, which keeps property accesses monomorphic. */
 function compile(declaration: AnyDeclaration, scope: Command['scope']): Command {
-  const { group, code, flags, keys: keySpecs = [], waiting } = declaration;
+  const { group, code, flags, keys: keySpecs = [], blockingWrite } = declaration;
   const { name, parameters } = splitSyntax(declaration.syntax);
   const isWrite = flags.includes('write') || declaration.isLogged === true;
   assert(
@@ -186,7 +186,8 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     growsWith: declaration.growsWith,
     targetDatabase: declaration.targetDatabase,
     onlyMoves: declaration.onlyMoves === true,
-    takesJobs: declaration.takesJobs === true || declaration.onlyMoves === true || waiting !== undefined,
+    takesJobs:
+      declaration.takesJobs === true || declaration.onlyMoves === true || blockingWrite !== undefined,
     notifications: notificationsOf(name, declaration),
     notifiesWithoutChange: declaration.notifiesWithoutChange === true,
     storesValue: declaration.storesValue === true,
@@ -194,8 +195,8 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     expectedWork: declaration.expectedWork,
     mayTakeLong: declaration.mayTakeLong === true || declaration.walk !== undefined,
     walk: declaration.walk,
-    waiting: waiting && ((args) => catchRefusal(() => waiting(args))),
-    watching: declaration.watching,
+    blockingWrite: blockingWrite && ((args) => catchRefusal(() => blockingWrite(args))),
+    blockingRead: declaration.blockingRead,
     versionOfArguments: declaration.versionOfArguments,
     channels: declaration.channels,
     optionWithKeyPattern: declaration.optionWithKeyPattern,

@@ -24,7 +24,7 @@ export class AgreedCommands implements CommandLookup {
   }
 
   planWait(code: number, args: readonly string[]): WaitPlan | ErrorReply {
-    const plan = knownCommand(code).waiting?.(args);
+    const plan = knownCommand(code).blockingWrite?.(args);
     assert(plan !== undefined, 'command-is-known: only some commands wait');
     return plan;
   }

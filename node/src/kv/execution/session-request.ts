@@ -180,14 +180,19 @@ export class SessionRequest {
   }
 }
 
-function kindOfRead({ name, arity, walk, watching }: Command, args: readonly string[]): RequestKind {
-  const blocks = watching !== undefined && fitsArity(arity, args.length) && watching(args) !== undefined;
+function kindOfRead({ name, arity, walk, blockingRead }: Command, args: readonly string[]): RequestKind {
+  const blocks =
+    blockingRead !== undefined && fitsArity(arity, args.length) && blockingRead(args) !== undefined;
   return blocks || walk !== undefined || name === 'OBJECT' ? 'localRead' : 'read';
 }
 
-function kindOfWrite({ code, name, returnsValues, waiting }: Command, args: readonly string[]): RequestKind {
+function kindOfWrite(
+  { code, name, returnsValues, blockingWrite }: Command,
+  args: readonly string[],
+): RequestKind {
   if (code === INTERNAL.exec || runsScript(code)) return 'atomic';
-  if (code === INTERNAL.beginWait || code === INTERNAL.takeForWait || waiting !== undefined) return 'taking';
+  if (code === INTERNAL.beginWait || code === INTERNAL.takeForWait || blockingWrite !== undefined)
+    return 'taking';
   if (name === 'SET') return args.length > 2 && args.some(isGetOption) ? 'taking' : 'plain';
   return returnsValues && name !== 'SORT' ? 'taking' : 'plain';
 }

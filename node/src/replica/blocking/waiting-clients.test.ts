@@ -31,7 +31,7 @@ class Waiting extends Caller {
   wait(line: string): void {
     const [name = '', ...args] = line.split(' ');
     const command = commandByName(name);
-    const plan = command?.waiting?.(args);
+    const plan = command?.blockingWrite?.(args);
     assert(command !== undefined && plan !== undefined);
     const sink: ReplySink = {
       settle: (_token, outcome) => this.answers.push(outcome),

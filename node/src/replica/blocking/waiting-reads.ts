@@ -90,7 +90,7 @@ export class WaitingReads {
    * any other command, returns `sink`.
    */
   wrapSink(code: number, args: readonly string[], sink: ReplySink): ReplySink {
-    const plan = commandByCode(code)?.watching?.(args);
+    const plan = commandByCode(code)?.blockingRead?.(args);
     return plan === undefined ? sink : this.#blockingSink(code, args, plan, sink);
   }
 

@@ -108,7 +108,7 @@ export class WriteAdmission {
   /** A blocking command, such as `BLPOP`, and a large write become several internal commands. */
   readonly #route = (code: number, args: readonly string[], sink: WriteSink, token: number): void => {
     const { waitingReads, clock } = this.#options;
-    const waiting = commandByCode(code)?.waiting?.(args);
+    const waiting = commandByCode(code)?.blockingWrite?.(args);
     if (waiting !== undefined) this.waitingClients.begin(code, args, waiting, sink, token, clock.nowMs());
     else if (this.needsUpload(code, args)) this.#upload(code, args, sink, token);
     // A session serves its blocking reads outside of the log.

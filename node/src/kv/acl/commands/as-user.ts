@@ -11,9 +11,9 @@ import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { isShardRefusal } from '../../sharding/refusals.ts';
 
 export function asUserCommands(commandOf: CommandOf): Command[] {
-  const waiting: Command['waiting'] = (args) => {
+  const blockingWrite: Command['blockingWrite'] = (args) => {
     const inner = decodeAsUser(args);
-    return commandOf(inner.code).waiting?.(inner.args);
+    return commandOf(inner.code).blockingWrite?.(inner.args);
   };
   return [
     // Whether it enlarges the data depends on the command inside: see `growsData`.
@@ -24,7 +24,7 @@ export function asUserCommands(commandOf: CommandOf): Command[] {
       code: INTERNAL.asUser,
       since: 3,
       flags: ['write'],
-      waiting,
+      blockingWrite,
       run: executeAsUser,
     }),
     storeCommand({

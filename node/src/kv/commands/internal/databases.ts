@@ -33,11 +33,11 @@ export function inDatabaseCommands(commandOf: CommandOf): Command[] {
       code: INTERNAL.inDatabase,
       since: SINCE.databases,
       flags: ['write'],
-      waiting(wrapped) {
-        const waiting = commandOf(Number(wrapped[1])).waiting;
-        if (waiting === undefined) return undefined;
+      blockingWrite(wrapped) {
+        const blockingWrite = commandOf(Number(wrapped[1])).blockingWrite;
+        if (blockingWrite === undefined) return undefined;
         const { database, args } = decodeInDatabase(wrapped);
-        const plan = waiting(args);
+        const plan = blockingWrite(args);
         return plan === undefined || plan instanceof ErrorReply ? plan : { ...plan, database };
       },
       run: isUnwrapped,
@@ -49,11 +49,11 @@ export function inDatabaseCommands(commandOf: CommandOf): Command[] {
       code: INTERNAL.readInDatabase,
       since: SINCE.databases,
       flags: ['readonly'],
-      watching(wrapped) {
-        const watching = commandOf(Number(wrapped[1])).watching;
-        if (watching === undefined) return undefined;
+      blockingRead(wrapped) {
+        const blockingRead = commandOf(Number(wrapped[1])).blockingRead;
+        if (blockingRead === undefined) return undefined;
         const { database, code, args } = decodeInDatabase(wrapped);
-        const plan = watching(args);
+        const plan = blockingRead(args);
         if (plan === undefined) return undefined;
         return {
           ...plan,

@@ -38,7 +38,7 @@ export const GROUP_READ_COMMANDS: readonly Command[] = [
     keys: [streamKeys(4, 'RO access')],
     notifications: noNotifications,
     scriptStepFactor: 2,
-    waiting: planWait,
+    blockingWrite: planWait,
     run: (keyspace, args, { nowMs }) => deliver(keyspace, parseGroupRead(args), nowMs, () => 0) ?? NULL_ARRAY,
   }),
 ];

@@ -52,7 +52,7 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly', 'blocking'],
     keys: [streamKeys(1, 'RO access')],
-    watching: planWatch,
+    blockingRead: planWatch,
     run: readStreams,
   }),
 ];

@@ -11,20 +11,20 @@ const TIMEOUT_NEGATIVE = new ErrorReply('ERR timeout is negative');
 
 /**
  * Implements a blocking pop from the function that plans it. `run` takes what is there and never blocks, as
- * in a transaction. Outside of one, the replica uses `waiting` to register the client.
+ * in a transaction. Outside of one, the replica uses `blockingWrite` to register the client.
  */
 export function blockingPop<Args extends readonly string[]>(
-  waiting: (args: Args) => PopPlan | ErrorReply,
+  blockingWrite: (args: Args) => PopPlan | ErrorReply,
 ): {
-  readonly waiting: (args: Args) => PopPlan | ErrorReply;
+  readonly blockingWrite: (args: Args) => PopPlan | ErrorReply;
   readonly run: Run<Args>;
 } {
   const run: Run<Args> = (keyspace, args) => {
-    const plan = waiting(args);
+    const plan = blockingWrite(args);
     if (plan instanceof ErrorReply) return plan;
     return popFirstAvailable(keyspace, plan, 'refuse', () => 0) ?? plan.nothing;
   };
-  return { waiting, run };
+  return { blockingWrite, run };
 }
 
 /**

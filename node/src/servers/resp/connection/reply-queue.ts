@@ -48,8 +48,8 @@ export interface EncodingListener {
 const WRITES_WITH_VALUES: ReadonlySet<string> = new Set([
   'exec',
   'pxkv.once',
-  ...COMMANDS.filter((command) => command.returnsValues || command.waiting !== undefined).map(({ name }) =>
-    name.toLowerCase(),
+  ...COMMANDS.filter((command) => command.returnsValues || command.blockingWrite !== undefined).map(
+    ({ name }) => name.toLowerCase(),
   ),
 ]);
 

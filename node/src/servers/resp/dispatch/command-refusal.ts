@@ -60,7 +60,7 @@ export function refuseLargeRequest(
   bytes: number,
 ): ErrorReply | undefined {
   if (bytes <= OLDER_BULK_BYTES_MAX || TAKES_LARGE_VALUES.has(name)) return undefined;
-  if (data !== undefined && !isPubSub && data.waiting === undefined && data.watching === undefined)
+  if (data !== undefined && !isPubSub && data.blockingWrite === undefined && data.blockingRead === undefined)
     return undefined;
   if (bytes <= OLDER_REQUEST_BYTES_MAX && args.every((arg) => arg.length <= OLDER_BULK_BYTES_MAX))
     return undefined;

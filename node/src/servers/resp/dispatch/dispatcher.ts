@@ -88,7 +88,8 @@ export class Dispatcher implements Caller {
   /** Whether the current request takes an element and may block for it, like `BRPOP`. */
   get isBlockingPop(): boolean {
     return (
-      !this.#parts.transaction.open && commandEntry(this.#parts.parser.name)?.data?.waiting !== undefined
+      !this.#parts.transaction.open &&
+      commandEntry(this.#parts.parser.name)?.data?.blockingWrite !== undefined
     );
   }
 

@@ -105,7 +105,8 @@ class CheckedStore {
   waiting(words: Words): void {
     const command = logged(words) as QueuedCommand;
     const target = knownCommand(command.code);
-    if (!fitsArity(target.arity, command.args.length) || target.waiting?.(command.args) === undefined) return;
+    if (!fitsArity(target.arity, command.args.length) || target.blockingWrite?.(command.args) === undefined)
+      return;
     this.#sequence += 1;
     const begin = ['process', String(this.#sequence), '0', String(command.code), ...command.args];
     this.#check(words, () => ({ code: INTERNAL.beginWait, args: begin }));

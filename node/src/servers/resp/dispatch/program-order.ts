@@ -28,7 +28,7 @@ export function mustWaitForEarlier(
     if (transaction.open) return false;
     if (entry.data.access === 'write') return reads > 0;
     // A session cannot keep the reply to a read that blocks outside the log.
-    if (isResumable && writes > 0 && entry.data.watching?.(parser.args) !== undefined) return true;
+    if (isResumable && writes > 0 && entry.data.blockingRead?.(parser.args) !== undefined) return true;
     // A long read would block the log. One at a time for each client, so that other clients are served in
     // between.
     return entry.data.mayTakeLong && writes + reads > 0;

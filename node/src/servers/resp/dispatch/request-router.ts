@@ -80,12 +80,12 @@ export class RequestRouter {
     database: number,
     isRepeatable = false,
   ): void {
-    const { access, waiting, watching } = command;
-    const plan = watching?.(args);
+    const { access, blockingWrite, blockingRead } = command;
+    const plan = blockingRead?.(args);
     const resolved = plan && this.#resumable?.withResolvedIds(args, plan.keys.length);
     const sent = inDatabase(database, access, command.code, resolved ?? args);
     // As in Redis, no further request is executed while the client is blocked.
-    const mayBlock = waiting !== undefined || plan !== undefined;
+    const mayBlock = blockingWrite !== undefined || plan !== undefined;
     if (mayBlock) this.#awaitOutcome();
     const asRead = access === 'read' && !this.#readsInLog();
     if (asRead && this.#caller.client.readOnly && !mayBlock && this.#mayBeStale(command)) {
