@@ -9,7 +9,7 @@ import { CarriedState } from './carried-state.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import { EndedInput, type Forbidden } from './ended-input.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
-import { isCutOff, isServed, isStranded, leaveStream, type Leg, newLeg } from './upstream.ts';
+import { isCutOff, isServed, isStranded, leaveStream, type Upstream, newUpstream } from './upstream.ts';
 import { DRAIN_QUIET_MS, ELECTION_MS_MAX, FAILED_ATTEMPTS_MAX, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
 import type { Link } from './link.ts';
 import { MovePace } from './move-pace.ts';
@@ -46,7 +46,7 @@ const START: Checkpoint = {
 
 export class Connection implements RoutedConnection, BufferUser {
   readonly number: number;
-  leg: Leg;
+  upstream: Upstream;
   readonly #socket: ApplicationSocket;
   readonly #context: ConnectionContext;
   readonly #buffers: ConnectionBuffers;
@@ -69,12 +69,12 @@ export class Connection implements RoutedConnection, BufferUser {
     this.number = number;
     this.#socket = socket;
     this.#context = context;
-    this.leg = newLeg(context.shards.first);
+    this.upstream = newUpstream(context.shards.first);
     this.#buffers = new ConnectionBuffers(this, socket, context.budget);
   }
 
   get stream(): Stream | undefined {
-    return this.leg.stream;
+    return this.upstream.stream;
   }
 
   get isOpen(): boolean {
@@ -113,20 +113,20 @@ export class Connection implements RoutedConnection, BufferUser {
   get isWaiting(): boolean {
     const { isPinned, isResumable } = this.#checkpoint;
     if (this.#router?.isWaiting === true) return true;
-    return this.isOpen && (this.hasUnanswered || isPinned || !isResumable) && !isServed(this.leg);
+    return this.isOpen && (this.hasUnanswered || isPinned || !isResumable) && !isServed(this.upstream);
   }
 
   get isHeld(): boolean {
-    return isCutOff(this.leg) || this.#router?.holdsNextRequest === true;
+    return isCutOff(this.upstream) || this.#router?.holdsNextRequest === true;
   }
 
   /** Whether a session may keep replies that no stream has confirmed. */
   get hasLostStream(): boolean {
-    return this.#attempt > 1 || this.leg.stream === undefined;
+    return this.#attempt > 1 || this.upstream.stream === undefined;
   }
 
   get stateBytes(): number {
-    return this.leg.state.text.length + (this.#router?.heldBytes ?? 0);
+    return this.upstream.state.text.length + (this.#router?.heldBytes ?? 0);
   }
 
   get heldBytes(): number {
@@ -147,7 +147,7 @@ export class Connection implements RoutedConnection, BufferUser {
     if (!this.isOpen) return;
     this.#ended ??= new EndedInput();
     if (!this.hasUnanswered) return this.end('application', CLOSED_BY_APPLICATION);
-    if (this.leg.stream === undefined) this.#dropInput('pops');
+    if (this.upstream.stream === undefined) this.#dropInput('pops');
     this.place();
   }
 
@@ -170,7 +170,7 @@ export class Connection implements RoutedConnection, BufferUser {
   // --- Events of the stream ---------------------------------------------------------------------
 
   sendInput(): void {
-    if (this.#router !== undefined || this.leg.stream === undefined) return this.place();
+    if (this.#router !== undefined || this.upstream.stream === undefined) return this.place();
     this.#send();
     this.#buffers.regulate();
   }
@@ -181,7 +181,7 @@ export class Connection implements RoutedConnection, BufferUser {
     const router = this.#router;
     if (output.unreadBytes > 0 && budget.isOverdrawn)
       return this.destroy('memory', 'the buffers are full, and the application reads too slowly');
-    if (router?.tour !== undefined && !budget.mayKeep(router.tour.heldBytes + output.incompleteBytes))
+    if (router?.fanOut !== undefined && !budget.mayKeep(router.fanOut.heldBytes + output.incompleteBytes))
       return this.end(
         'memory',
         'the replies of all shards do not fit in the buffers. Use SCAN instead of KEYS',
@@ -202,7 +202,7 @@ export class Connection implements RoutedConnection, BufferUser {
     if (this.#hasGivenUp()) return this.end('application', CLOSED_BY_APPLICATION);
     const obstacle = this.obstacleToMoving();
     if (obstacle !== undefined) return this.end('not_resumable', `${detail}, but ${obstacle}`);
-    leaveStream(this.leg, 'abandon');
+    leaveStream(this.upstream, 'abandon');
     this.#context.options.observe({
       kind: 'moved',
       client: this.#socket.remoteAddress,
@@ -228,7 +228,7 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   forwardInvalidation(keys: readonly string[] | null): void {
-    this.#router?.legs.forwardInvalidation(keys);
+    this.#router?.upstreams.forwardInvalidation(keys);
   }
 
   endedByReplica(detail: string): void {
@@ -246,9 +246,13 @@ export class Connection implements RoutedConnection, BufferUser {
     router?.advance();
     if (this.hasInputEnded) this.#reviewEndedInput();
     if (!this.isOpen) return;
-    const needsStream = this.leg.stream === undefined && (this.#wantsStream || this.hasUnanswered);
-    if (needsStream && this.#pace.mayResume && (router === undefined || router.legs.current !== undefined)) {
-      const link = this.leg.shard.replicas.choose(this.leg.link);
+    const needsStream = this.upstream.stream === undefined && (this.#wantsStream || this.hasUnanswered);
+    if (
+      needsStream &&
+      this.#pace.mayResume &&
+      (router === undefined || router.upstreams.current !== undefined)
+    ) {
+      const link = this.upstream.shard.replicas.choose(this.upstream.link);
       if (link !== undefined) this.#resumeAt(link);
     }
     this.#send();
@@ -258,14 +262,14 @@ export class Connection implements RoutedConnection, BufferUser {
   /** Makes a move that no request waits for, if one is due. Returns whether it has. */
   relocate(): boolean {
     if (!this.isOpen || !this.#pace.isSettled) return false;
-    return this.leg.stream === undefined ? this.#resumeInBackground() : this.#followLeader();
+    return this.upstream.stream === undefined ? this.#resumeInBackground() : this.#followLeader();
   }
 
   #resumeInBackground(): boolean {
-    const { shard, state } = this.leg;
+    const { shard, state } = this.upstream;
     if (this.#wantsStream || this.hasUnanswered || !shard.isAvailable) return false;
     // By the time that the connection is used, its last replica may be the best one again.
-    this.leg.link = undefined;
+    this.upstream.link = undefined;
     if (shard.replicas.preferred?.allowsDormancy === true && !state.isNamed) return false;
     this.#wantsStream = true;
     this.place();
@@ -275,12 +279,12 @@ export class Connection implements RoutedConnection, BufferUser {
   /** Moves a connection that is in use to a better replica, if the application cannot notice it. */
   #followLeader(): boolean {
     if (this.hasInputEnded || (!this.hasUnanswered && this.#waits.quietMs >= SETTLE_MS)) return false;
-    if (!this.leg.shard.replicas.hasBetterThan(this.leg.link as Link)) {
+    if (!this.upstream.shard.replicas.hasBetterThan(this.upstream.link as Link)) {
       this.#pace.leaderReached();
       return false;
     }
     if (!this.#pace.mayFollowLeader || this.obstacleToMoving() !== undefined) return false;
-    if (this.leg.stream?.isAttached === true && (this.#checkpoint.isPinned || this.#isDraining()))
+    if (this.upstream.stream?.isAttached === true && (this.#checkpoint.isPinned || this.#isDraining()))
       return false;
     this.#pace.leaderFollowed();
     this.#wantsStream = true;
@@ -296,27 +300,27 @@ export class Connection implements RoutedConnection, BufferUser {
     if (!this.isOpen) return this.#buffers.regulate();
 
     const waits = this.#waits;
-    this.#pace.tick(elapsedMs, isStranded(this.leg));
+    this.#pace.tick(elapsedMs, isStranded(this.upstream));
     waits.tick(elapsedMs, nowMs, this.#checkpoint.isBlocked);
     if (this.#drainMs !== undefined) this.#drainMs += elapsedMs;
     if (this.isWaiting) waits.unservedMs += elapsedMs;
     else if (this.#pace.isSettled) waits.unservedMs = 0;
     // Replies from one shard must not hide that the pushes of another are missing.
     const { quorumTimeoutMs } = this.#context.options;
-    if (Math.max(waits.unservedMs, this.#router?.legs.waitedMs ?? 0) >= quorumTimeoutMs)
+    if (Math.max(waits.unservedMs, this.#router?.upstreams.waitedMs ?? 0) >= quorumTimeoutMs)
       return this.end('quorum_timeout', `no replica with a quorum served it for ${quorumTimeoutMs} ms`);
 
     // A worker that is between two requests of a job is resumed, so that a replica can drain it.
     const isUnused =
-      this.leg.stream?.isAttached !== true && !this.hasUnanswered && waits.quietMs >= DRAIN_QUIET_MS;
+      this.upstream.stream?.isAttached !== true && !this.hasUnanswered && waits.quietMs >= DRAIN_QUIET_MS;
     if (this.#isDraining() && isUnused) return this.end('shutdown', 'the gateway is stopping');
 
-    this.leg.stream?.confirm();
+    this.upstream.stream?.confirm();
     this.#router?.tick(elapsedMs);
     if (this.#pace.mustLeave) this.move('failure', 'it has no quorum or is not serving');
     // A client that expects pushes or is in a transaction is resumed now, after the waiting requests.
     const { isPinned, replayFrom, answered } = this.#checkpoint;
-    this.#wantsStream ||= this.leg.stream === undefined && (isPinned || replayFrom < answered);
+    this.#wantsStream ||= this.upstream.stream === undefined && (isPinned || replayFrom < answered);
     this.place();
   }
 
@@ -331,7 +335,7 @@ export class Connection implements RoutedConnection, BufferUser {
     if (!this.isOpen) return;
     const refusals = this.hasUnanswered ? '' : (this.#ended?.refusals ?? '');
     this.#stopServing(reason, detail);
-    if (refusals !== '' && (this.leg.state.fields.replyMode ?? 'on') === 'on')
+    if (refusals !== '' && (this.upstream.state.fields.replyMode ?? 'on') === 'on')
       this.#buffers.output.insert(refusals);
     this.#settle();
   }
@@ -350,21 +354,24 @@ export class Connection implements RoutedConnection, BufferUser {
     return output.isAheadOfCheckpoint ? 'a reply did not fit in the buffers' : undefined;
   }
 
-  openStream(leg: Leg, link: Link, owner: StreamOwner, start: StreamStart): Stream {
-    assert(leg.stream === undefined, 'OneStream: a connection leaves its stream before it opens another');
+  openStream(upstream: Upstream, link: Link, owner: StreamOwner, start: StreamStart): Stream {
+    assert(
+      upstream.stream === undefined,
+      'OneStream: a connection leaves its stream before it opens another',
+    );
     this.#attempt += 1;
-    this.#reachedShards |= 1 << leg.shard.number;
-    leg.shard.hasSessions = true;
-    leg.link = link;
-    leg.stream = link.open(owner, {
+    this.#reachedShards |= 1 << upstream.shard.number;
+    upstream.shard.hasSessions = true;
+    upstream.link = link;
+    upstream.stream = link.open(owner, {
       connection: this.number,
       attempt: this.#attempt,
       remoteAddress: this.#socket.remoteAddress,
       localAddress: this.#socket.localAddress,
-      state: leg.state.text,
+      state: upstream.state.text,
       ...start,
     });
-    return leg.stream;
+    return upstream.stream;
   }
 
   /** A client that closes a blocked connection has given up, and an element taken for it would be lost. */
@@ -378,12 +385,12 @@ export class Connection implements RoutedConnection, BufferUser {
     if (this.isHeld) {
       const { shards } = this.#context;
       const outageMs =
-        router?.holdsNextRequest === true ? shards.outageMs : this.leg.shard.identity.unavailableMs;
+        router?.holdsNextRequest === true ? shards.outageMs : this.upstream.shard.identity.unavailableMs;
       this.#dropInput(Math.max(this.#waits.unservedMs, outageMs) >= ELECTION_MS_MAX ? 'unsent' : 'pops');
     }
     // A replica cannot see the end of the input behind a request that is held back.
     const isStuck = router?.holdsRequest === true && this.#hasGivenUp();
-    if (isStuck || (!this.hasUnanswered && this.leg.stream === undefined))
+    if (isStuck || (!this.hasUnanswered && this.upstream.stream === undefined))
       this.end('application', CLOSED_BY_APPLICATION);
   }
 
@@ -399,7 +406,7 @@ export class Connection implements RoutedConnection, BufferUser {
     const end = this.#ended.cut(input, this.#checkpoint, forbidden);
     if (
       end === undefined ||
-      (this.leg.stream !== undefined && !this.#abandonStream('failure', 'it has no quorum'))
+      (this.upstream.stream !== undefined && !this.#abandonStream('failure', 'it has no quorum'))
     )
       return;
     input.truncate(end);
@@ -413,7 +420,7 @@ export class Connection implements RoutedConnection, BufferUser {
       this.end('not_resumable', `it lost its replica (${detail}) while ${obstacle}`);
       return false;
     }
-    leaveStream(this.leg, 'abandon');
+    leaveStream(this.upstream, 'abandon');
     this.#buffers.input.rewind(this.#checkpoint.replayFrom);
     this.#buffers.output.rewind();
     this.#context.options.observe({ kind: 'moved', client: this.#socket.remoteAddress, reason, detail });
@@ -448,11 +455,11 @@ export class Connection implements RoutedConnection, BufferUser {
     if (checkpoint.replayFrom === checkpoint.answered) this.#context.budget.endTurn(this.#buffers);
     this.#checkpoint = checkpoint;
     if (checkpoint.state !== undefined) {
-      this.leg.state = new CarriedState(checkpoint.state);
-      if (this.#router?.tour === undefined) this.#router?.legs.spreadState();
+      this.upstream.state = new CarriedState(checkpoint.state);
+      if (this.#router?.fanOut === undefined) this.#router?.upstreams.spreadState();
     }
     this.#buffers.input.forget(checkpoint.replayFrom);
-    if (checkpoint.wantsConfirmation || this.hasUnanswered) this.leg.stream?.confirm();
+    if (checkpoint.wantsConfirmation || this.hasUnanswered) this.upstream.stream?.confirm();
   }
 
   #resumeAt(link: Link): void {
@@ -461,20 +468,21 @@ export class Connection implements RoutedConnection, BufferUser {
     this.#wantsStream = false;
     const isSettled = this.#attempt > 0 && this.#buffers.input.sentEnd <= answered && link.allowsDormancy;
     const start = { replayFrom, answered, blockedMs: this.blockedMs };
-    this.openStream(this.leg, link, this, isSettled ? { ...start, isSettled } : start);
+    this.openStream(this.upstream, link, this, isSettled ? { ...start, isSettled } : start);
   }
 
-  /** A replica must not close the connection before a tour has reached the other shards. */
+  /** A replica must not close the connection before a fan-out has reached the other shards. */
   #send(): void {
-    const { stream } = this.leg;
+    const { stream } = this.upstream;
     if (stream === undefined) return;
     const { input } = this.#buffers;
-    const tour = this.#router?.tour;
-    if (tour !== undefined) stream.visit(tour.after);
+    const fanOut = this.#router?.fanOut;
+    if (fanOut !== undefined) stream.visit(fanOut.after);
     // What is never sent can be withdrawn if the client gives up. Stale reads need no quorum.
-    const isWithheld = input.unsentBytes > 0 && isCutOff(this.leg) && this.leg.state.fields.readOnly !== true;
-    if (!isWithheld) stream.send(input, this.hasInputEnded && tour === undefined);
-    if (this.#isDraining() && tour === undefined) stream.drain();
+    const isWithheld =
+      input.unsentBytes > 0 && isCutOff(this.upstream) && this.upstream.state.fields.readOnly !== true;
+    if (!isWithheld) stream.send(input, this.hasInputEnded && fanOut === undefined);
+    if (this.#isDraining() && fanOut === undefined) stream.drain();
   }
 
   /** It has no effect while the beginning of an unanswered request is no longer kept. */
@@ -488,8 +496,8 @@ export class Connection implements RoutedConnection, BufferUser {
 
   #stopServing(reason: CloseReason, detail: string): void {
     this.#phase = 'ending';
-    leaveStream(this.leg, 'close');
-    this.#router?.legs.close();
+    leaveStream(this.upstream, 'close');
+    this.#router?.upstreams.close();
     this.#router = undefined;
     this.#buffers.input.clear();
     this.#buffers.output.discardIncomplete();

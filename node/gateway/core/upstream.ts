@@ -1,10 +1,10 @@
-/** What a connection has at one shard. In a cluster without shards, it has a single leg. */
+/** What a connection has at one shard. In a cluster without shards, it has a single upstream. */
 import { CarriedState } from './carried-state.ts';
 import type { Link } from './link.ts';
 import type { Shard } from './shards.ts';
 import type { Stream } from './stream.ts';
 
-export interface Leg {
+export interface Upstream {
   readonly shard: Shard;
   state: CarriedState;
   stream: Stream | undefined;
@@ -12,26 +12,26 @@ export interface Leg {
   link: Link | undefined;
 }
 
-export function newLeg(shard: Shard): Leg {
+export function newUpstream(shard: Shard): Upstream {
   return { shard, state: CarriedState.NONE, stream: undefined, link: undefined };
 }
 
-export function leaveStream(leg: Leg, frame: 'abandon' | 'close'): void {
-  if (leg.stream !== undefined) leg.link?.leave(leg.stream, frame);
-  leg.stream = undefined;
+export function leaveStream(upstream: Upstream, frame: 'abandon' | 'close'): void {
+  if (upstream.stream !== undefined) upstream.link?.leave(upstream.stream, frame);
+  upstream.stream = undefined;
 }
 
-export function isServed({ shard, stream, link }: Leg): boolean {
+export function isServed({ shard, stream, link }: Upstream): boolean {
   return stream?.isAttached === true && shard.replicas.usable.includes(link as Link);
 }
 
 /** Whether the stream is at an unusable replica, although another one is usable. */
-export function isStranded({ shard, stream, link }: Leg): boolean {
+export function isStranded({ shard, stream, link }: Upstream): boolean {
   const { usable } = shard.replicas;
   return stream !== undefined && usable.length > 0 && !usable.includes(link as Link);
 }
 
-/** Whether no usable replica can take input, either on the leg's stream or on a new one. */
-export function isCutOff({ shard, stream, link }: Leg): boolean {
+/** Whether no usable replica can take input, either on the upstream's stream or on a new one. */
+export function isCutOff({ shard, stream, link }: Upstream): boolean {
   return stream === undefined ? !shard.isAvailable : !shard.replicas.usable.includes(link as Link);
 }

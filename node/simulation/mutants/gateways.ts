@@ -19,7 +19,7 @@ const CORE: readonly Mutant[] = [
   {
     name: 'resumption without the state',
     file: 'gateway/core/connection.ts',
-    replace: 'state: leg.state.text,',
+    replace: 'state: upstream.state.text,',
     by: "state: '',",
     why: 'the connection gets a new session, in which its unanswered writes run again',
   },

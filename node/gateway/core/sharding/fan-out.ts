@@ -2,10 +2,10 @@
 import { ALL_SLOTS } from '../../../lib/sharding/ownership.ts';
 import type { Merge } from '../../../lib/gateway-protocol/shard-rules.ts';
 
-export class Tour {
+export class FanOut {
   /** The position before the request. */
   readonly after: number;
-  /** The first hash slot that no reply covers yet, or undefined when the tour is over. */
+  /** The first hash slot that no reply covers yet, or undefined when the fan-out is over. */
   nextSlot: number | undefined = 0;
   heldBytes = 0;
   readonly #merge: Merge;
@@ -21,7 +21,7 @@ export class Tour {
 
   /**
    * Takes the output of one shard, which may have pushes around its reply, and returns what the application
-   * gets now. An error ends the tour. A cluster that is no longer sharded names no `lastSlot`.
+   * gets now. An error ends the fan-out. A cluster that is no longer sharded names no `lastSlot`.
    */
   add(output: string, lastSlot = ALL_SLOTS.last): string {
     let start = 0;
@@ -61,7 +61,7 @@ export class Tour {
   }
 }
 
-/** Knows the types that pushes and the replies of tours have. */
+/** Knows the types that pushes and the replies of fan-outs have. */
 function endOfValue(text: string, start: number): number {
   let at = start;
   for (let missing = 1; missing > 0 && at < text.length; missing -= 1) {

@@ -6,13 +6,13 @@
 import { backoffMs } from '../../../lib/retry/backoff.ts';
 import type { Checkpoint } from '../../../lib/gateway-protocol/frames.ts';
 import { CarriedState } from '../carried-state.ts';
-import { isServed, isStranded, leaveStream, type Leg } from '../upstream.ts';
+import { isServed, isStranded, leaveStream, type Upstream } from '../upstream.ts';
 import { RESUME_BACKOFF, SETTLE_MS, STRANDED_MS_MAX, WINDOW_BYTES_MIN } from '../limits.ts';
 import type { StreamOwner } from '../stream.ts';
 import type { RoutingParts } from './routed-connection.ts';
 
-export class ParkedLeg implements StreamOwner {
-  readonly leg: Leg;
+export class ParkedUpstream implements StreamOwner {
+  readonly upstream: Upstream;
   /** How long the client has been without the pushes that it expects from the shard. */
   waitedMs = 0;
   readonly #parts: RoutingParts;
@@ -20,49 +20,49 @@ export class ParkedLeg implements StreamOwner {
   /** The beginning of a push. */
   #incomplete = '';
   #shortStreams = 0;
-  /** The time since the leg was parked, or since its stream was opened. */
+  /** The time since the upstream was parked, or since its stream was opened. */
   #ageMs = 0;
   #strandedMs = 0;
 
-  constructor(leg: Leg, answered: number, parts: RoutingParts) {
-    this.leg = leg;
+  constructor(upstream: Upstream, answered: number, parts: RoutingParts) {
+    this.upstream = upstream;
     this.#answered = answered;
     this.#parts = parts;
-    leg.stream?.park(this);
+    upstream.stream?.park(this);
   }
 
   get heldBytes(): number {
-    return this.leg.state.text.length + this.#incomplete.length;
+    return this.upstream.state.text.length + this.#incomplete.length;
   }
 
   get isWaiting(): boolean {
-    return this.leg.state.expectsPushes && !isServed(this.leg);
+    return this.upstream.state.expectsPushes && !isServed(this.upstream);
   }
 
   /** Gives up the stream if the login, the protocol or the tracking has changed at another shard. */
   follow(latest: CarriedState): void {
-    if (this.leg.state.canBecome(latest)) return;
+    if (this.upstream.state.canBecome(latest)) return;
     this.move();
-    this.leg.link = undefined;
-    this.leg.state = this.leg.state.updatedFrom(latest, this.#answered);
+    this.upstream.link = undefined;
+    this.upstream.state = this.upstream.state.updatedFrom(latest, this.#answered);
   }
 
-  /** Makes this the connection's current leg. Without a stream, the connection opens one. */
+  /** Makes this the connection's current upstream. Without a stream, the connection opens one. */
   enter(keepsWatches: boolean): void {
-    const { leg } = this;
+    const { upstream } = this;
     const { connection, buffers } = this.#parts;
     const { replayFrom, answered } = connection.checkpoint;
-    const before = leg.state;
-    if (!isServed(leg) || !before.canBecome(connection.leg.state)) this.move();
-    leg.state = before.updatedFrom(connection.leg.state, answered);
-    connection.leg = leg;
-    if (leg.stream === undefined) {
-      leg.state = leg.state.withoutSession();
+    const before = upstream.state;
+    if (!isServed(upstream) || !before.canBecome(connection.upstream.state)) this.move();
+    upstream.state = before.updatedFrom(connection.upstream.state, answered);
+    connection.upstream = upstream;
+    if (upstream.stream === undefined) {
+      upstream.state = upstream.state.withoutSession();
       // The last replica need not have failed, so the new stream does not avoid it.
-      leg.link = undefined;
+      upstream.link = undefined;
     }
-    const state = leg.state === before ? '' : leg.state.text;
-    leg.stream?.enter(connection, {
+    const state = upstream.state === before ? '' : upstream.state.text;
+    upstream.stream?.enter(connection, {
       replayFrom,
       answered,
       blockedMs: connection.blockedMs,
@@ -73,16 +73,16 @@ export class ParkedLeg implements StreamOwner {
   }
 
   tick(elapsedMs: number): void {
-    const { leg } = this;
+    const { upstream } = this;
     this.#ageMs += elapsedMs;
     this.waitedMs = this.isWaiting ? this.waitedMs + elapsedMs : 0;
-    if (leg.stream === undefined) return this.#reopen();
+    if (upstream.stream === undefined) return this.#reopen();
     if (this.#ageMs >= SETTLE_MS) {
       this.#shortStreams = 0;
-      if (leg.stream.windowBytes > WINDOW_BYTES_MIN) leg.stream.reclaimOutputCredit();
+      if (upstream.stream.windowBytes > WINDOW_BYTES_MIN) upstream.stream.reclaimOutputCredit();
     }
     this.#grant();
-    this.#strandedMs = isStranded(leg) ? this.#strandedMs + elapsedMs : 0;
+    this.#strandedMs = isStranded(upstream) ? this.#strandedMs + elapsedMs : 0;
     if (this.#strandedMs >= STRANDED_MS_MAX) this.move();
   }
 
@@ -92,14 +92,14 @@ export class ParkedLeg implements StreamOwner {
     if (!budget.mayKeep(this.#incomplete.length))
       return connection.end(
         'memory',
-        `a push from shard ${this.leg.shard.number} does not fit in the buffers`,
+        `a push from shard ${this.upstream.shard.number} does not fit in the buffers`,
       );
     if (checkpoint !== undefined) {
       buffers.output.insert(this.#incomplete);
       this.#incomplete = '';
       if (!checkpoint.isResumable) return this.endedByReplica('its stream can no longer be resumed');
-      if (checkpoint.state !== undefined) this.leg.state = new CarriedState(checkpoint.state);
-      this.leg.stream?.confirm();
+      if (checkpoint.state !== undefined) this.upstream.state = new CarriedState(checkpoint.state);
+      this.upstream.stream?.confirm();
     }
     this.#grant();
     buffers.regulate();
@@ -110,7 +110,7 @@ export class ParkedLeg implements StreamOwner {
   }
 
   move(): void {
-    leaveStream(this.leg, 'abandon');
+    leaveStream(this.upstream, 'abandon');
     this.#incomplete = '';
     this.#strandedMs = 0;
   }
@@ -124,26 +124,28 @@ export class ParkedLeg implements StreamOwner {
   }
 
   endedByReplica(detail: string): void {
-    this.#parts.connection.end('replica', `${detail} (shard ${this.leg.shard.number})`);
+    this.#parts.connection.end('replica', `${detail} (shard ${this.upstream.shard.number})`);
   }
 
   #grant(): void {
-    if (!this.#parts.buffers.output.isBacklogged && this.leg.stream?.needsCredit === true)
-      this.leg.stream.grant(WINDOW_BYTES_MIN);
+    if (!this.#parts.buffers.output.isBacklogged && this.upstream.stream?.needsCredit === true)
+      this.upstream.stream.grant(WINDOW_BYTES_MIN);
   }
 
   #reopen(): void {
-    const { leg } = this;
-    const mayBeDormant = !leg.state.isNamed && leg.shard.replicas.preferred?.allowsDormancy === true;
+    const { upstream } = this;
+    const mayBeDormant =
+      !upstream.state.isNamed && upstream.shard.replicas.preferred?.allowsDormancy === true;
     const isNeeded =
-      leg.state.expectsPushes || (leg.shard.number === 0 && leg.state.isAuthenticated && !mayBeDormant);
+      upstream.state.expectsPushes ||
+      (upstream.shard.number === 0 && upstream.state.isAuthenticated && !mayBeDormant);
     if (!isNeeded || this.#ageMs < backoffMs(this.#shortStreams, RESUME_BACKOFF)) return;
-    const link = leg.shard.replicas.choose(leg.link);
+    const link = upstream.shard.replicas.choose(upstream.link);
     if (link === undefined) return;
     this.#shortStreams += 1;
     this.#ageMs = 0;
-    leg.state = leg.state.withoutSession();
+    upstream.state = upstream.state.withoutSession();
     const start = { replayFrom: this.#answered, answered: this.#answered, blockedMs: 0 };
-    this.#parts.connection.openStream(leg, link, this, start).park(this);
+    this.#parts.connection.openStream(upstream, link, this, start).park(this);
   }
 }

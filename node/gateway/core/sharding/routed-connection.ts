@@ -3,23 +3,23 @@ import type { Checkpoint, Opening } from '../../../lib/gateway-protocol/frames.t
 import type { BufferBudget } from '../buffer-budget.ts';
 import type { ConnectionBuffers } from '../connection-buffers.ts';
 import type { CloseReason } from '../gateway-io.ts';
-import type { Leg } from '../upstream.ts';
+import type { Upstream } from '../upstream.ts';
 import type { Link } from '../link.ts';
 import type { Shards } from '../shards.ts';
 import type { Stream, StreamOwner } from '../stream.ts';
 
 export interface RoutedConnection extends StreamOwner {
   readonly checkpoint: Checkpoint;
-  /** The leg at which the unanswered requests that have been sent are resolved. */
-  leg: Leg;
+  /** The upstream at which the unanswered requests that have been sent are resolved. */
+  upstream: Upstream;
   readonly blockedMs: number;
   readonly hasInputEnded: boolean;
   /** How long the gateway has been stopping, or undefined if it is not. */
   readonly drainMs: number | undefined;
   /** Why the unanswered input cannot be sent again. */
   obstacleToMoving(): string | undefined;
-  /** Gives `leg` a new stream on `link`. */
-  openStream(leg: Leg, link: Link, owner: StreamOwner, start: StreamStart): Stream;
+  /** Gives `upstream` a new stream on `link`. */
+  openStream(upstream: Upstream, link: Link, owner: StreamOwner, start: StreamStart): Stream;
   end(reason: CloseReason, detail: string): void;
 }
 

@@ -72,7 +72,7 @@ test('a request for a hash slot without an owner waits until the quorum timeout'
   assert.deepEqual([bench.closings, bench.gateway.budget.usedBytes], [['quorum_timeout'], 0]);
 });
 
-test('a tour waits for a shard that the gateway does not know yet, and passes pushes on', () => {
+test('a fan-out waits for a shard that the gateway does not know yet, and passes pushes on', () => {
   const { bench, lower, upper } = twoShards(WHOLE, { role: 'standby' });
   const application = bench.connect('DBSIZE\nPING\n');
   lower.link.covered(1, 8191);
@@ -108,7 +108,7 @@ test('a half-closed connection gives up its blocked request, although a later on
   assert.deepEqual(lower.stream(1).signals, ['close']);
 });
 
-test('a stopping gateway completes a tour before it lets a replica close the connection', () => {
+test('a stopping gateway completes a fan-out before it lets a replica close the connection', () => {
   const { bench, lower, upper } = twoShards();
   bench.connect('FLUSHDB\n');
   bench.gateway.drain();

@@ -9,11 +9,11 @@ import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { CarriedState } from '../carried-state.ts';
 import { DRAIN_QUIET_MS, RESUME_BACKOFF } from '../limits.ts';
 import type { Shard } from '../shards.ts';
-import { Legs } from './upstreams.ts';
+import { Upstreams } from './upstreams.ts';
 import { describeRequest, ENDS_TRANSACTION, type NamedRequest } from './request-keys.ts';
 import { type RequestHead, RequestScanner } from './request-scanner.ts';
 import type { RoutingParts } from './routed-connection.ts';
-import { Tour } from './fan-out.ts';
+import { FanOut } from './fan-out.ts';
 
 const USES_WATCHES: ReadonlySet<string> = new Set(['watch', 'unwatch', 'multi', ...ENDS_TRANSACTION]);
 const USES_SUBSCRIPTIONS = /^(?:[ps]?(?:un)?subscribe|reset)$/;
@@ -30,8 +30,8 @@ interface Redirection {
 }
 
 export class Router {
-  readonly legs: Legs;
-  tour: Tour | undefined;
+  readonly upstreams: Upstreams;
+  fanOut: FanOut | undefined;
   readonly #parts: RoutingParts;
   #scanner: RequestScanner;
   /** The first request that is held back, and the one after it if the first is `MULTI`. */
@@ -45,13 +45,13 @@ export class Router {
   /** The input before `sentEnd` may have reached the current shard, and so it stays there. */
   constructor(parts: RoutingParts, sentEnd: number) {
     this.#parts = parts;
-    this.legs = new Legs(parts);
+    this.upstreams = new Upstreams(parts);
     this.#scanner = this.#scanUnanswered();
     parts.buffers.input.released = sentEnd;
   }
 
   get heldBytes(): number {
-    return this.#scanner.memoryBytes + this.legs.heldBytes + (this.tour?.heldBytes ?? 0);
+    return this.#scanner.memoryBytes + this.upstreams.heldBytes + (this.fanOut?.heldBytes ?? 0);
   }
 
   get holdsRequest(): boolean {
@@ -65,7 +65,7 @@ export class Router {
 
   /** Whether the next request, or a push, needs a shard that is unavailable. */
   get isWaiting(): boolean {
-    return this.holdsNextRequest || this.legs.isWaiting;
+    return this.holdsNextRequest || this.upstreams.isWaiting;
   }
 
   add(bytes: string): void {
@@ -79,31 +79,31 @@ export class Router {
     for (;;) {
       const head = this.#peek(0);
       // The replica gets an incomplete last request too, so that it sees the end of the input.
-      const isOver = connection.hasInputEnded && this.tour === undefined;
+      const isOver = connection.hasInputEnded && this.fanOut === undefined;
       input.released = Math.max(input.released, head?.start ?? (isOver ? input.end : this.#scanner.passed));
       input.isIncomplete = head === undefined;
-      if (head === undefined || this.tour !== undefined) break;
+      if (head === undefined || this.fanOut !== undefined) break;
       if (head.start === input.released && !this.#route(head)) break;
       this.#held.shift();
     }
-    const slot = this.tour?.nextSlot;
-    if (slot === undefined || this.legs.current !== undefined) return;
+    const slot = this.fanOut?.nextSlot;
+    if (slot === undefined || this.upstreams.current !== undefined) return;
     const next = shards.ownerOf(slot);
-    if (next?.status?.slots.first === slot) this.legs.enter(next);
+    if (next?.status?.slots.first === slot) this.upstreams.enter(next);
   }
 
   /** The current shard has ended its stream, and has disowned all unanswered requests. */
   redirected(slot: number): void {
     const { connection, buffers } = this.#parts;
     const after = connection.checkpoint.answered;
-    if (this.tour !== undefined)
+    if (this.fanOut !== undefined)
       return connection.end('replica', 'a shard has redirected a command for all shards');
     const repetitions = this.#redirection?.after === after ? this.#redirection.repetitions + 1 : 0;
     const delayMs = repetitions === 0 ? 0 : backoffMs(repetitions - 1, RESUME_BACKOFF);
     this.#redirection = { after, slot, repetitions, delayMs };
     // Like any other move, this ends all watches.
-    this.legs.watching = connection.leg.shard;
-    this.legs.leave(after);
+    this.upstreams.watching = connection.upstream.shard;
+    this.upstreams.leave(after);
     buffers.input.released = buffers.input.sentEnd = after;
     this.rescan();
   }
@@ -114,8 +114,8 @@ export class Router {
     this.#held.length = 0;
     this.#scanner = this.#scanUnanswered();
     input.released = Math.min(input.released, input.end);
-    // In a tour, `advance` would not pass the request that has been released.
-    if (this.tour !== undefined) this.#scanner.next();
+    // In a fan-out, `advance` would not pass the request that has been released.
+    if (this.fanOut !== undefined) this.#scanner.next();
   }
 
   /**
@@ -124,35 +124,36 @@ export class Router {
    */
   review(bytes: string, checkpoint: Checkpoint): string | undefined {
     const { connection, buffers } = this.#parts;
-    const { leg } = connection;
+    const { upstream } = connection;
     const { answered } = connection.checkpoint;
-    const { tour } = this;
-    if (checkpoint.answered >= answered && (tour === undefined || checkpoint.answered === answered))
+    const { fanOut } = this;
+    if (checkpoint.answered >= answered && (fanOut === undefined || checkpoint.answered === answered))
       return bytes;
-    const state = checkpoint.state === undefined ? leg.state : new CarriedState(checkpoint.state);
-    if (tour !== undefined && checkpoint.answered > answered) {
-      const output = tour.add(buffers.output.takeIncomplete() + bytes, leg.stream?.coveredSlot);
-      if (tour.nextSlot === undefined) {
-        this.#setTour(undefined);
+    const state = checkpoint.state === undefined ? upstream.state : new CarriedState(checkpoint.state);
+    if (fanOut !== undefined && checkpoint.answered > answered) {
+      const output = fanOut.add(buffers.output.takeIncomplete() + bytes, upstream.stream?.coveredSlot);
+      if (fanOut.nextSlot === undefined) {
+        this.#setFanOut(undefined);
         return output;
       }
       buffers.output.complete(output);
       const obstacle = connection.obstacleToMoving();
-      if (obstacle === undefined) this.legs.leave(checkpoint.answered, state);
+      if (obstacle === undefined) this.upstreams.leave(checkpoint.answered, state);
       else connection.end('not_resumable', `it had to visit another shard while ${obstacle}`);
     } else {
       // The replica sent this while its stream was parked.
       buffers.output.complete(bytes);
-      leg.state = state.updatedFrom(leg.state, answered);
-      leg.stream?.confirm();
+      upstream.state = state.updatedFrom(upstream.state, answered);
+      upstream.stream?.confirm();
     }
-    if (!checkpoint.isResumable) connection.end('replica', `shard ${leg.shard.number} cannot continue it`);
+    if (!checkpoint.isResumable)
+      connection.end('replica', `shard ${upstream.shard.number} cannot continue it`);
     return undefined;
   }
 
   tick(elapsedMs: number): void {
     if (this.#redirection !== undefined) this.#redirection.delayMs -= elapsedMs;
-    this.legs.tick(elapsedMs);
+    this.upstreams.tick(elapsedMs);
   }
 
   #scanUnanswered(): RequestScanner {
@@ -177,14 +178,17 @@ export class Router {
     if (isNext && replayFrom === answered) this.#transaction = 'none';
     else if (isNext && this.#transaction === 'none') this.#transaction = 'keyless';
     const request = describeRequest(head.words);
-    const confinement = isNext && this.#isConfined() ? this.legs.current : undefined;
-    const mayTour = this.#transaction === 'none' && confinement === undefined;
-    const merge = mayTour ? mergeOf(request.name, connection.leg.state.fields.database ?? 0) : undefined;
+    const confinement = isNext && this.#isConfined() ? this.upstreams.current : undefined;
+    const mayFanOut = this.#transaction === 'none' && confinement === undefined;
+    const merge = mayFanOut
+      ? mergeOf(request.name, connection.upstream.state.fields.database ?? 0)
+      : undefined;
     const shard = confinement ?? (merge === undefined ? this.#shardOf(request, head) : shards.ownerOf(0));
     if (shard === undefined) return false;
-    if (shard !== this.legs.current || merge !== undefined) {
+    if (shard !== this.upstreams.current || merge !== undefined) {
       if (!isNext || !this.#changeShard(shard, merge !== undefined)) return false;
-      if (merge !== undefined) this.#setTour(new Tour(answered, merge, merge === 'any' ? shards.draw() : 0));
+      if (merge !== undefined)
+        this.#setFanOut(new FanOut(answered, merge, merge === 'any' ? shards.draw() : 0));
     }
     this.#noteSent(request, shard);
     return true;
@@ -192,16 +196,16 @@ export class Router {
 
   /** Whether the connection cannot leave its shard, like a monitor or a RESP2 subscriber. */
   #isConfined(): boolean {
-    const { checkpoint, leg } = this.#parts.connection;
+    const { checkpoint, upstream } = this.#parts.connection;
     if (!checkpoint.isResumable || this.#parts.buffers.input.start > checkpoint.replayFrom) return true;
-    return leg.state.fields.protocol === 2 && leg.state.isSubscribed;
+    return upstream.state.fields.protocol === 2 && upstream.state.isSubscribed;
   }
 
   /** Returns undefined if the request has to wait. */
   #shardOf({ name, key, isAboutServer }: NamedRequest, { start, words }: RequestHead): Shard | undefined {
     const { connection, shards } = this.#parts;
-    const { legs } = this;
-    const { database = 0, isWatching = false } = connection.leg.state.fields;
+    const { upstreams } = this;
+    const { database = 0, isWatching = false } = connection.upstream.state.fields;
     const redirection = this.#redirection;
     if (redirection?.after === start)
       return redirection.delayMs > 0 ? undefined : shards.ownerOf(redirection.slot);
@@ -209,50 +213,50 @@ export class Router {
       this.#transaction === 'bound' ||
       (this.#transaction === 'keyless' && (isWatching || key === undefined))
     )
-      return legs.current;
-    if (USES_SUBSCRIPTIONS.test(name) && legs.subscribed !== undefined) return legs.subscribed;
-    if (isWatching && USES_WATCHES.has(name) && legs.watching.isAvailable) return legs.watching;
+      return upstreams.current;
+    if (USES_SUBSCRIPTIONS.test(name) && upstreams.subscribed !== undefined) return upstreams.subscribed;
+    if (isWatching && USES_WATCHES.has(name) && upstreams.watching.isAvailable) return upstreams.watching;
     if (NEEDS_FIRST_SHARD.has(name)) return this.#ownerOf(0);
     const first = name === 'multi' ? describeRequest(this.#peek(1)?.words ?? []).key : key;
     if (first !== undefined)
       return this.#ownerOf(database === 0 || USES_SHARD_CHANNEL.has(name) ? keySlot(first) : 0);
     const scanned = name === 'scan' && database === 0 ? shards.needed[shardOfCursor(words[1])] : undefined;
     if (scanned !== undefined) return scanned.isAvailable ? scanned : undefined;
-    return shards.available(isAboutServer || database !== 0 ? shards.first : legs.current);
+    return shards.available(isAboutServer || database !== 0 ? shards.first : upstreams.current);
   }
 
   /** The other shards may stay unknown until a client has authenticated, but any shard can say `NOAUTH`. */
   #ownerOf(slot: number): Shard | undefined {
     const { connection, shards } = this.#parts;
-    const { isAuthenticated } = connection.leg.state;
-    return shards.ownerOf(slot) ?? (isAuthenticated ? undefined : shards.available(this.legs.current));
+    const { isAuthenticated } = connection.upstream.state;
+    return shards.ownerOf(slot) ?? (isAuthenticated ? undefined : shards.available(this.upstreams.current));
   }
 
-  #changeShard(shard: Shard, isTour: boolean): boolean {
+  #changeShard(shard: Shard, isFanOut: boolean): boolean {
     const { connection, buffers } = this.#parts;
     const { drainMs } = connection;
     // No replica would see a pause in the requests of a connection that keeps changing shards.
-    if (drainMs !== undefined && (isTour || drainMs >= DRAIN_QUIET_MS)) {
+    if (drainMs !== undefined && (isFanOut || drainMs >= DRAIN_QUIET_MS)) {
       connection.end('shutdown', 'the gateway is stopping');
       return false;
     }
     if (buffers.output.incompleteBytes > 0 || buffers.output.isAheadOfCheckpoint) return false;
-    if (shard === this.legs.current) return true;
-    if (this.legs.current !== undefined) this.legs.leave(connection.checkpoint.answered);
-    this.legs.enter(shard);
+    if (shard === this.upstreams.current) return true;
+    if (this.upstreams.current !== undefined) this.upstreams.leave(connection.checkpoint.answered);
+    this.upstreams.enter(shard);
     return true;
   }
 
   #noteSent({ name, key }: NamedRequest, shard: Shard): void {
-    if (USES_WATCHES.has(name)) this.legs.watching = shard;
+    if (USES_WATCHES.has(name)) this.upstreams.watching = shard;
     if (ENDS_TRANSACTION.has(name)) this.#transaction = 'none';
     else if (this.#transaction === 'none' && name === 'multi') this.#transaction = 'keyless';
     else if (this.#transaction === 'keyless' && key !== undefined) this.#transaction = 'bound';
     this.#awaitsState = name === 'select' || name === 'reset';
   }
 
-  #setTour(tour: Tour | undefined): void {
-    this.tour = tour;
-    this.#parts.buffers.output.isWithheld = tour !== undefined;
+  #setFanOut(fanOut: FanOut | undefined): void {
+    this.fanOut = fanOut;
+    this.#parts.buffers.output.isWithheld = fanOut !== undefined;
   }
 }
