@@ -351,7 +351,7 @@ function start(): void {
       random: Math.random,
       defer: setImmediate,
       after: (delayMs, callback) => REAL_LOOP.after(delayMs, callback),
-      rest: new BackgroundThrottle().take,
+      throttle: new BackgroundThrottle().take,
       observe,
       timing: TIMING,
       storeListener: hub,
@@ -581,7 +581,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   });
 
   let isStopped = false;
-  const startTimer = timersOn(() => (isStopped ? undefined : running.core.patientMs));
+  const startTimer = timersOn(() => (isStopped ? undefined : running.core.pausableMs));
   const stop = (): void => {
     isStopped = true;
     clearInterval(heart);

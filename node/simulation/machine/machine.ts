@@ -196,7 +196,7 @@ export class Machine {
         random: () => coreRandom.next(),
         defer: deferOnce(process),
         after: process.startTimer,
-        rest: (resume) => resume(),
+        throttle: (resume) => resume(),
         observe: this.#owner.observe(this),
         noteLeader: this.#liveness.noteLeader,
         timing: this.#owner.options.timing,

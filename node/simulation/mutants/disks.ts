@@ -127,7 +127,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
   {
     name: 'disks: transfers have no pause',
     file: TRANSFER,
-    replace: 'this.#pause(fault, patientMs);',
+    replace: 'this.#pause(fault, pausableMs);',
     by: '',
     why: 'leadership moves every few seconds',
     seenBy: { file: STORIES, name: 'leadership does not keep moving if leading is what makes a disk slow' },

@@ -128,12 +128,12 @@ test('a leader does not wait for a busy follower while the others form a quorum'
   assert.equal(replica.core.waitsForBusyPeer, false);
 });
 
-test('the patient clock stops during a pause, and while any peer is busy', () => {
+test('the pausable clock stops during a pause, and while any peer is busy', () => {
   const replica = follower();
   const passing = (pass: () => void): number => {
-    const sinceMs = replica.core.patientMs;
+    const sinceMs = replica.core.pausableMs;
     pass();
-    return replica.core.patientMs - sinceMs;
+    return replica.core.pausableMs - sinceMs;
   };
   assert.equal(
     passing(() => replica.tick(400)),

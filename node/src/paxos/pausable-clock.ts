@@ -4,7 +4,7 @@ import type { ReplicaId } from './ballot.ts';
  * A clock for timeouts that wait for another replica. It stops while this replica is busy or paused, and
  * while a peer reports that it is busy, because no answer can be expected then. Leases must never use it.
  */
-export class PatientClock {
+export class PausableClock {
   readonly #gapMsMax: number;
   readonly #pulsesAtMs = new Map<ReplicaId, number>();
   #nowMs = 0;

@@ -23,7 +23,7 @@ import {
   type QuarantineStatus,
   ROUNDS_SKIPPED,
 } from './quarantine.ts';
-import { PatientClock } from './pausable-clock.ts';
+import { PausableClock } from './pausable-clock.ts';
 import { ReadIndex } from './read-index.ts';
 import { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
@@ -61,7 +61,7 @@ export class Paxos {
   readonly #campaign: Campaign;
   readonly #remoteReads = new ReadIndex();
   readonly #leaderStickiness: LeaderStickiness;
-  readonly #patientClock: PatientClock;
+  readonly #pausableClock: PausableClock;
   readonly #excusedPauses = new ExcusedPauses();
   #role: Role = { kind: 'following', leader: undefined };
   /**
@@ -89,7 +89,7 @@ export class Paxos {
     this.#timing = options.timing;
     this.#options = options;
     this.#leaderStickiness = new LeaderStickiness(options.timing);
-    this.#patientClock = new PatientClock(options.timing.heartbeatMs);
+    this.#pausableClock = new PausableClock(options.timing.heartbeatMs);
     this.#election = new ElectionTimer(options.timing, options.random);
     this.#acceptor = new Acceptor(restored, options.windowBytes);
     this.#catchUp = new CatchUp(options.timing);
@@ -190,17 +190,17 @@ export class Paxos {
 
   /** True while any peer has recently reported being busy. */
   get hasBusyPeer(): boolean {
-    return this.#patientClock.sincePulseMs < this.#timing.electionMinMs;
+    return this.#pausableClock.sincePulseMs < this.#timing.electionMinMs;
   }
 
   /** The peers that have recently reported being busy. */
   get busyPeers(): ReplicaId[] {
-    return this.#patientClock.pulsedWithin(this.#timing.electionMinMs);
+    return this.#pausableClock.pulsedWithin(this.#timing.electionMinMs);
   }
 
-  /** The time of the `PatientClock` at the last event. */
-  get patientMs(): number {
-    return this.#patientClock.nowMs;
+  /** The time of the `PausableClock` at the last event. */
+  get pausableMs(): number {
+    return this.#pausableClock.nowMs;
   }
 
   /** This replica's leadership, if it currently leads. */
@@ -286,7 +286,7 @@ export class Paxos {
   #passTime(nowMs: number, out: StepBuilder): void {
     const pausedMs = nowMs - this.#nowMs - this.#timing.heartbeatMs;
     this.#nowMs = Math.max(nowMs, this.#nowMs);
-    this.#patientClock.advanceTo(this.#nowMs);
+    this.#pausableClock.advanceTo(this.#nowMs);
     if (!this.#started) return this.#start(out);
     if (pausedMs <= 0) return;
     this.#excusedPauses.notePause(pausedMs);
@@ -316,7 +316,7 @@ export class Paxos {
   /** For elections, a pulse counts only between a leader and a replica that has promised its ballot. */
   #onPulse(from: ReplicaId, leader: ReplicaId | undefined, out: StepBuilder): void {
     if (!this.#linked.has(from)) return;
-    this.#patientClock.notePulse(from);
+    this.#pausableClock.notePulse(from);
     if (leader === this.#self && this.#role.kind === 'leading') return this.#role.onPulse(from, this.#nowMs);
     // A new ballot would outdate the promise that a busy voter is about to make.
     if (this.#role.kind === 'preparing' && this.#acceptor.configurations.isVoterFrom(this.chosen + 1, from))
@@ -334,7 +334,7 @@ export class Paxos {
     if (this.#role.kind !== 'leading') this.#tickWithoutLead(out);
     else if (this.#role.isHealthy(this.#nowMs)) this.#role.onTick(this.#nowMs, out);
     else this.#follow(undefined, out);
-    this.#remoteReads.expire(this.patientMs - 2 * this.#timing.repeatMs, out);
+    this.#remoteReads.expire(this.pausableMs - 2 * this.#timing.repeatMs, out);
   }
 
   #tickWithoutLead(out: StepBuilder): void {
@@ -689,7 +689,7 @@ export class Paxos {
     // The leader counts the ballot as this replica's answer to a heartbeat.
     const namesBallot = this.configurations.version >= SINCE.ballotsInReads && this.#mayAnswerLeader();
     const promised = namesBallot ? this.promised : BALLOT_NONE;
-    this.#remoteReads.ask(id, this.leader, promised, this.patientMs, out);
+    this.#remoteReads.ask(id, this.leader, promised, this.pausableMs, out);
   }
 
   #delayElection(): void {

@@ -6,7 +6,7 @@ import type { Ballot, ReplicaId, Slot } from './ballot.ts';
 import type { StepBuilder } from './step.ts';
 
 export class ReadIndex {
-  /** When each request was sent, on the `PatientClock`. Ids are not reused, so a late reply matches none. */
+  /** When each request was sent, on the `PausableClock`. Ids are not reused, so a late reply matches none. */
   readonly #askedAtMs = new Map<number, number>();
 
   /** Sends a request to the leader. Without a leader, the driver is told at once to ask again. */

@@ -131,19 +131,19 @@ test('a replica that stopped by itself transfers no leadership, and ends with it
 });
 
 test('requests in flight do not time out while a replica is busy, unless this one has halted', (t) => {
-  let patientMs: number | undefined = 0;
+  let pausableMs: number | undefined = 0;
   const { shutdown, events, complete } = run(
     t,
     0,
-    timersOn(() => patientMs),
+    timersOn(() => pausableMs),
   );
   shutdown.request();
   complete('leave');
   pass(t, 3_000);
-  patientMs = IN_FLIGHT_MS_MAX - 1;
+  pausableMs = IN_FLIGHT_MS_MAX - 1;
   pass(t, 2_000);
   assert.equal(events.includes('stop'), false);
-  patientMs = undefined;
+  pausableMs = undefined;
   pass(t, 100);
   assert.equal(events.at(-1), 'stop');
 });

@@ -88,7 +88,7 @@ export interface AssembledReplica {
 }
 
 export function assembleReplica(options: ReplicaOptions): AssembledReplica {
-  const { self, clock, observe, defer, rest, halted, noteLeader, storeListener, traceHook } = options;
+  const { self, clock, observe, defer, throttle, halted, noteLeader, storeListener, traceHook } = options;
   const { log, links, applier, pendingWrites, largeScripts } = options;
   const turn: Turn = {
     step: (event) => loop.step(event),
@@ -130,7 +130,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     pendingWrites,
     largeScripts,
   };
-  const loopOptions = { self, clock, observe, defer, rest, halted, noteLeader, storeListener, traceHook };
+  const loopOptions = { self, clock, observe, defer, throttle, halted, noteLeader, storeListener, traceHook };
   const loop: Replica = new Replica(parts, loopOptions, options.restored.chosen);
   const router = new PeerRouter(loop, { ...parts, observe });
   const { admin, core, peerRegistry, versionUpgrade, drain, snapshots, backups, contentChecks } = parts;
@@ -368,13 +368,13 @@ function buildStateKeeping(
   turn: Turn,
   parts: Base & Membership & RequestPaths,
 ): StateKeeping {
-  const { clock, observe, defer, rest, log, applier, pendingWrites, verifyIntervalMs, copied } = options;
+  const { clock, observe, defer, throttle, log, applier, pendingWrites, verifyIntervalMs, copied } = options;
   const { core, outbox, peerRegistry, admission, proposer, relay } = parts;
   const snapshots = buildSnapshotKeeper(options, turn, parts);
   const backups = new Backups(applier, core, () => peerRegistry.cluster, options);
   const contentChecks = new ContentChecks(
     { core, backups, write: (code, args, sink, token) => admission.write(code, args, sink, token) },
-    { applier, clock, observe, defer, rest, verifyIntervalMs },
+    { applier, clock, observe, defer, throttle, verifyIntervalMs },
   );
   applier.onReplayedCheck = (primary, { slot }) =>
     contentChecks.beginReplayed(primary, (onAbort) => backups.openReplayed(primary, slot, onAbort));
@@ -423,14 +423,14 @@ function buildStateKeeping(
 }
 
 function buildSnapshotKeeper(options: ReplicaOptions, turn: Turn, base: Base): SnapshotKeeper {
-  const { self, clock, observe, defer, rest, fatal, log, snapshots, applier } = options;
+  const { self, clock, observe, defer, throttle, fatal, log, snapshots, applier } = options;
   const { core, outbox, identity } = base;
   return new SnapshotKeeper({
     self,
     clock,
     observe,
     defer,
-    rest,
+    throttle,
     fatal,
     log,
     snapshots,

@@ -35,7 +35,7 @@ export interface ClientServiceOptions {
   readonly random: () => number;
   readonly observe: Observer;
   readonly turn: Pick<Turn, 'step' | 'wake' | 'wakeForReads'>;
-  readonly core: Pick<Paxos, 'role' | 'leader' | 'patientMs' | 'configurations'>;
+  readonly core: Pick<Paxos, 'role' | 'leader' | 'pausableMs' | 'configurations'>;
   readonly applier: Pick<Applier, 'store' | 'applied' | 'isPrimary' | 'notPrimary'>;
   readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
   readonly lifecycle: ReadonlyLifecycle;
@@ -171,7 +171,7 @@ export class ClientService implements ReplicaApi {
     this.sessions.work();
     if (waitingReads.work({ nowMs: timeKeeper.nowMs, random: 0 })) turn.wake();
     const endsWaits = core.role === 'leader' && this.#options.applier.isPrimary;
-    admission.waitingClients.work(clock.nowMs(), endsWaits, core.patientMs);
+    admission.waitingClients.work(clock.nowMs(), endsWaits, core.pausableMs);
     admission.uploader.work(clock.nowMs());
   }
 

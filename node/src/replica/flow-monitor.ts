@@ -17,7 +17,7 @@ export interface FlowMonitorOptions {
     | 'leadership'
     | 'chosen'
     | 'acceptedThrough'
-    | 'patientMs'
+    | 'pausableMs'
     | 'lastHeard'
     | 'configurations'
     | 'waitsForBusyPeer'
@@ -76,7 +76,7 @@ export class FlowMonitor {
     flow.fitWindow(Array.from(connected, (peer) => [peer, links.roundTripMs(peer)]));
     const { leader } = core;
     this.#slowRounds.tick(
-      core.patientMs,
+      core.pausableMs,
       core.chosen,
       leader !== undefined && core.acceptedThrough > core.chosen,
     );

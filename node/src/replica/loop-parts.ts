@@ -75,5 +75,13 @@ export interface LoopParts {
 
 export type LoopOptions = Pick<
   ReplicaOptions,
-  'self' | 'clock' | 'observe' | 'defer' | 'rest' | 'halted' | 'noteLeader' | 'storeListener' | 'traceHook'
+  | 'self'
+  | 'clock'
+  | 'observe'
+  | 'defer'
+  | 'throttle'
+  | 'halted'
+  | 'noteLeader'
+  | 'storeListener'
+  | 'traceHook'
 >;

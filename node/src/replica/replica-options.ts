@@ -60,7 +60,7 @@ export interface ReplicaOptions extends ProposalOptions {
    * Throttles background work: calls `resume` immediately, or after other work has had its share of the
    * processor.
    */
-  readonly rest: (resume: () => void) => void;
+  readonly throttle: (resume: () => void) => void;
   /** Is notified of every change to the store, and when a snapshot replaces the store. */
   readonly storeListener?: StoreListener | undefined;
   /** The shares change in place when the container is resized. */

@@ -290,7 +290,7 @@ export class Replica implements Turn {
         this.#chosenDurable = Math.max(this.#chosenDurable, chosen);
         for (const { to, message } of withoutSuperseded(envelopes)) {
           if (to === this.#options.self) this.receive({ kind: 'message', from: to, message });
-          else if (message.kind === 'fetch') this.#options.rest(() => this.#send(to, message));
+          else if (message.kind === 'fetch') this.#options.throttle(() => this.#send(to, message));
           else outbox.send(to, message);
         }
       });

@@ -41,7 +41,7 @@ function setUp(role: string, version: number, verifyIntervalMs: number) {
     clock: { nowMs: () => world.nowMs, clockMs: () => 0 },
     observe: () => undefined,
     defer: (step) => world.steps.push(step),
-    rest: (resume) => resume(),
+    throttle: (resume) => resume(),
     verifyIntervalMs,
   });
   const applyCheck = (): void => {

@@ -46,7 +46,7 @@ export interface ContentCheckOptions {
   readonly clock: Clock;
   readonly observe: Observer;
   readonly defer: (run: () => void) => void;
-  readonly rest: (resume: () => void) => void;
+  readonly throttle: (resume: () => void) => void;
   /** How often this replica requests a check while it leads. 0 or undefined: never. */
   readonly verifyIntervalMs?: number | undefined;
 }
@@ -184,8 +184,8 @@ export class ContentChecks {
   #queueStep(): void {
     if (this.#isStepQueued || this.#open.length === 0) return;
     this.#isStepQueued = true;
-    const { defer, rest } = this.#options;
-    rest(() => defer(this.#step));
+    const { defer, throttle } = this.#options;
+    throttle(() => defer(this.#step));
   }
 
   readonly #step = (): void => {

@@ -80,8 +80,8 @@ export class WaitingClients implements WaitListener {
   #lastNumber = 0;
   #firstDeadlineMs = Number.POSITIVE_INFINITY;
   #nowMs = 0;
-  /** Offers expire by this time, so that a busy replica is not taken for a dead one: see `PatientClock`. */
-  #patientMs = 0;
+  /** Offers expire by this time, so that a busy replica is not taken for a dead one: see `PausableClock`. */
+  #pausableMs = 0;
 
   constructor(options: WaitingClientsOptions) {
     this.#options = options;
@@ -160,9 +160,9 @@ export class WaitingClients implements WaitListener {
   /**
    * Handles offers, timeouts and deferred work. Called in every turn, after applying. It is cheap when idle.
    */
-  work(nowMs: number, isLeader: boolean, patientMs = nowMs): void {
+  work(nowMs: number, isLeader: boolean, pausableMs = nowMs): void {
     this.#nowMs = nowMs;
-    this.#patientMs = patientMs;
+    this.#pausableMs = pausableMs;
     if (this.#offers.size > 0) this.#reviewOffers(isLeader);
     if (nowMs >= this.#firstDeadlineMs) this.#expire();
     if (this.#tasks.length === 0) return;
@@ -202,7 +202,7 @@ export class WaitingClients implements WaitListener {
   }
 
   offered(wait: Wait): void {
-    this.#offers.set(wait, this.#patientMs);
+    this.#offers.set(wait, this.#pausableMs);
     if (wait.process !== this.#process) return;
     const client = this.#clientOf(wait);
     if (client === undefined) return this.#end(wait.number);
@@ -352,9 +352,9 @@ export class WaitingClients implements WaitListener {
     const unresponsive = new Set<string>();
     for (const [wait, sinceMs] of this.#offers) {
       if (wait.offeredAt === undefined) this.#offers.delete(wait);
-      else if (isLeader && this.#patientMs - sinceMs > OFFER_MS_MAX) {
+      else if (isLeader && this.#pausableMs - sinceMs > OFFER_MS_MAX) {
         unresponsive.add(wait.process);
-        this.#offers.set(wait, this.#patientMs);
+        this.#offers.set(wait, this.#pausableMs);
       }
     }
     for (const process of unresponsive) this.#endAllOf(process);

@@ -9,7 +9,7 @@ const SELF = 1;
 const OTHER = 2;
 
 class Scene {
-  readonly core: { role: 'leader' | 'follower'; leader: number | undefined; patientMs: number };
+  readonly core: { role: 'leader' | 'follower'; leader: number | undefined; pausableMs: number };
   hasTransferTarget = true;
   isDone = false;
   readonly notices: string[] = [];
@@ -18,7 +18,7 @@ class Scene {
   readonly drain: Drain;
 
   constructor(leader: number | undefined) {
-    this.core = { role: leader === SELF ? 'leader' : 'follower', leader, patientMs: 0 };
+    this.core = { role: leader === SELF ? 'leader' : 'follower', leader, pausableMs: 0 };
     this.drain = new Drain(
       this.core,
       { transfer: (_to, done) => this.transfers.push(done) },
@@ -100,7 +100,7 @@ test('while no voter has caught up, a leader tries again until its time is over'
   for (let asked = 0; asked < 10; asked += 1) scene.answer(refused('not-caught-up'));
   assert.equal(scene.transfers.length, 11);
   assert.equal(scene.isDone, false);
-  scene.core.patientMs += DRAIN_TRANSFER_MS_MAX;
+  scene.core.pausableMs += DRAIN_TRANSFER_MS_MAX;
   scene.drain.review();
   assert.ok(scene.isDone);
   assert.deepEqual(scene.notices, ['shutting down: leadership was not transferred: it is not-caught-up']);

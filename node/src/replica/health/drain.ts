@@ -12,7 +12,7 @@ import { DRAIN_TRANSFER_MS_MAX, DRAIN_TRANSFERS_MAX } from '../limits.ts';
 /** The reason reported to clients, probes and operators. */
 export const SHUTTING_DOWN = 'this replica is shutting down';
 
-type Core = Pick<Paxos, 'role' | 'leader' | 'patientMs'>;
+type Core = Pick<Paxos, 'role' | 'leader' | 'pausableMs'>;
 type Admin = Pick<ReplicaAdmin, 'transfer'>;
 
 export interface DrainOptions {
@@ -51,7 +51,7 @@ export class Drain {
    */
   begin(done: () => void): void {
     this.#done = done;
-    this.#deadlineMs = this.#core.patientMs + DRAIN_TRANSFER_MS_MAX;
+    this.#deadlineMs = this.#core.pausableMs + DRAIN_TRANSFER_MS_MAX;
     this.review();
   }
 
@@ -67,11 +67,11 @@ export class Drain {
       if (!this.#options.hasTransferTarget())
         return this.#finish('leadership was not transferred: no other voter is connected');
       if (!this.#isTransferInFlight && this.#transfers < DRAIN_TRANSFERS_MAX) this.#transferLeadership();
-      if (this.#core.patientMs >= this.#deadlineMs)
+      if (this.#core.pausableMs >= this.#deadlineMs)
         this.#finish(`leadership was not transferred: ${this.#lastRefusal}`);
     } else if (leader !== undefined) this.#finish(`${replicaText(leader)} leads`);
     else if (!this.#wasLeader) this.#finish('no leader is known');
-    else if (this.#core.patientMs >= this.#deadlineMs) this.#finish('no new leader yet');
+    else if (this.#core.pausableMs >= this.#deadlineMs) this.#finish('no new leader yet');
   }
 
   #transferLeadership(): void {

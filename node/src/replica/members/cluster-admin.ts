@@ -34,7 +34,7 @@ type Done = (answer: AdminAnswer) => void;
 
 /** A request in progress. `review` returns its answer, or undefined while it must keep waiting. */
 interface PendingRequest {
-  /** On the `PatientClock`, so that a request does not time out because a replica is busy. */
+  /** On the `PausableClock`, so that a request does not time out because a replica is busy. */
   readonly deadlineMs: number;
   readonly done: Done;
   review(): AdminAnswer | undefined;
@@ -152,7 +152,7 @@ export class ClusterAdmin implements ReplicaAdmin {
   /** Answers the requests that have completed or timed out. Called in every turn. */
   review(): void {
     if (this.#pending.length === 0) return;
-    const nowMs = this.#core.patientMs;
+    const nowMs = this.#core.pausableMs;
     const waiting = this.#pending;
     this.#pending = [];
     for (const each of waiting) {
@@ -178,7 +178,7 @@ export class ClusterAdmin implements ReplicaAdmin {
         ),
       );
     }
-    this.#pending.push({ deadlineMs: this.#core.patientMs + timeoutMs, done, review });
+    this.#pending.push({ deadlineMs: this.#core.pausableMs + timeoutMs, done, review });
     this.#options.turn.wake();
   }
 
@@ -189,7 +189,7 @@ export class ClusterAdmin implements ReplicaAdmin {
     let settledBy: Slot = 0;
     let text = '';
     const test: DiskTest = {
-      deadlineMs: this.#core.patientMs + ADMIN_DEADLINE_MS,
+      deadlineMs: this.#core.pausableMs + ADMIN_DEADLINE_MS,
       leadership: undefined,
       slot: 0,
     };
@@ -229,7 +229,7 @@ export class ClusterAdmin implements ReplicaAdmin {
     if (change.kind === 'promote' || change.kind === 'remove') {
       const tested = decide(change, { ...view, caughtUp: this.#testDisks(test, leadership, view.caughtUp) });
       if (tested.kind === 'refuse')
-        return this.#core.patientMs < test.deadlineMs ? undefined : refusal(tested.code, tested.reason);
+        return this.#core.pausableMs < test.deadlineMs ? undefined : refusal(tested.code, tested.reason);
       // The no-op may have taken the last slot of the window.
       if (!leadership.roomToPropose) return undefined;
     }

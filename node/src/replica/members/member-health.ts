@@ -3,7 +3,7 @@
  * operator all use this view.
  *
  * A member with a hung disk still answers heartbeats and applies the log, so only its confirmations show the
- * state of its disk. The leader times its own disk in the same way and on the same `PatientClock`. A busy
+ * state of its disk. The leader times its own disk in the same way and on the same `PausableClock`. A busy
  * machine therefore makes no disk look slower than the others.
  */
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
@@ -39,7 +39,7 @@ export class MemberHealth {
   #leadership: Leader | undefined;
   #last: Slot = 0;
   #nowMs = 0;
-  #patientMs = 0;
+  #pausableMs = 0;
   #idleMs = 0;
 
   constructor(core: Paxos, options: MemberHealthOptions) {
@@ -79,9 +79,9 @@ export class MemberHealth {
 
   /** Called after the turn of each tick, when the core has seen all replies. */
   tick(nowMs: number): void {
-    const { leadership, patientMs } = this.#core;
-    const passedMs = patientMs - this.#patientMs;
-    this.#patientMs = patientMs;
+    const { leadership, pausableMs } = this.#core;
+    const passedMs = pausableMs - this.#pausableMs;
+    this.#pausableMs = pausableMs;
     this.#nowMs = nowMs;
     if (leadership !== this.#leadership) this.#timers.clear();
     this.#leadership = leadership;

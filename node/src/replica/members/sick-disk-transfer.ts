@@ -67,12 +67,12 @@ export class SickDiskTransfer {
   }
 
   tick(): void {
-    const { patientMs, leadership } = this.#core;
+    const { pausableMs, leadership } = this.#core;
     const fault = this.#fault();
-    if (fault === undefined) this.#faultlessAtMs = patientMs;
-    if (fault === undefined || patientMs - this.#faultlessAtMs < LASTING_MS[fault]) return;
+    if (fault === undefined) this.#faultlessAtMs = pausableMs;
+    if (fault === undefined || pausableMs - this.#faultlessAtMs < LASTING_MS[fault]) return;
     if (this.#isTransferring || this.#isPaused(fault) || leadership?.mayTransfer !== true) return;
-    this.#pause(fault, patientMs);
+    this.#pause(fault, pausableMs);
     this.#isTransferring = true;
     this.#report(`transferring leadership, because the disk of this replica is ${fault}`);
     this.#options.admin.transfer(undefined, (answer) => {
@@ -90,7 +90,7 @@ export class SickDiskTransfer {
   }
 
   #isPaused(fault: Fault): boolean {
-    return this.#core.patientMs < (this.#pauses.get(fault)?.untilMs ?? 0);
+    return this.#core.pausableMs < (this.#pauses.get(fault)?.untilMs ?? 0);
   }
 
   /** Returns undefined unless a transfer would help. */

@@ -5,7 +5,7 @@ import { PeerQueries } from './peer-queries.ts';
 
 /** Replica 2 is connected, and the link to replica 3 takes no frames. */
 function setUp(version = 4) {
-  const core = { patientMs: 0, configurations: { version } };
+  const core = { pausableMs: 0, configurations: { version } };
   const sent: PeerMessage[] = [];
   const send = (peer: number, message: PeerMessage): boolean => peer === 2 && sent.push(message) > 0;
   const queries = new PeerQueries(core, { send }, new Set([2, 3]));
@@ -27,10 +27,10 @@ test('a query ends once, with the answer of the peer that was asked', () => {
 test('a query ends without an answer after a second, and a late answer is ignored', () => {
   const { core, queries, answers, ask } = setUp();
   ask(2);
-  core.patientMs = 999;
+  core.pausableMs = 999;
   queries.tick();
   assert.equal(answers.length, 0);
-  core.patientMs = 1000;
+  core.pausableMs = 1000;
   queries.tick();
   queries.receive(2, { kind: 'answer', id: 1, words: ['late'] });
   assert.deepEqual(answers, [undefined]);

@@ -11,7 +11,7 @@ import { QUERY_MS_MAX } from '../limits.ts';
 import type { PeerQueryApi, QueryHandler } from '../replica-api.ts';
 import type { Outbox } from './outbox.ts';
 
-type Core = Pick<Paxos, 'patientMs'> & { readonly configurations: { readonly version: number } };
+type Core = Pick<Paxos, 'pausableMs'> & { readonly configurations: { readonly version: number } };
 
 interface OpenQuery {
   readonly peer: ReplicaId;
@@ -46,7 +46,7 @@ export class PeerQueries implements PeerQueryApi {
     this.#lastId += 1;
     const id = this.#lastId;
     if (this.#mayAsk() && this.#outbox.send(peer, { kind: 'query', id, words }))
-      this.#open.set(id, { peer, sentMs: this.#core.patientMs, done });
+      this.#open.set(id, { peer, sentMs: this.#core.pausableMs, done });
     else done(undefined);
   }
 
@@ -66,9 +66,9 @@ export class PeerQueries implements PeerQueryApi {
     else if (this.#open.get(id)?.peer === peer) this.#end(id, words);
   }
 
-  /** Uses the core's `PatientClock`, so that a pause of this process does not count against a peer. */
+  /** Uses the core's `PausableClock`, so that a pause of this process does not count against a peer. */
   tick(): void {
-    this.#abandon(({ sentMs }) => this.#core.patientMs - sentMs >= QUERY_MS_MAX);
+    this.#abandon(({ sentMs }) => this.#core.pausableMs - sentMs >= QUERY_MS_MAX);
   }
 
   linkDown(peer: ReplicaId): void {

@@ -151,7 +151,7 @@ export class MessageRelay {
     if (leadership === undefined) this.#sequencer?.decline();
     else if (this.#sequencer?.ballot !== leadership.ballot) {
       this.#sequencer?.decline();
-      const peers = { send: this.#peers.send.bind(this.#peers), nowMs: () => this.#core.patientMs };
+      const peers = { send: this.#peers.send.bind(this.#peers), nowMs: () => this.#core.pausableMs };
       this.#sequencer = new Sequencer(leadership.ballot, [...connected, self], peers);
     }
     const isOpen = leader !== undefined && sameBallot(applier.epoch, promised);
@@ -167,11 +167,11 @@ export class MessageRelay {
   /** The leader turns message logging off when it is unused. After a failure, it waits and tries again. */
   #reviewLogging(): void {
     const { clock, write } = this.#options;
-    const { role, patientMs } = this.#core;
+    const { role, pausableMs } = this.#core;
     this.broker.logged.work(clock.nowMs());
     const isUnused = role === 'leader' && this.broker.subscriptions.count('gateway', '') === 0;
-    this.#loggingUnusedSinceMs = isUnused ? (this.#loggingUnusedSinceMs ?? patientMs) : undefined;
-    if (patientMs - (this.#loggingUnusedSinceMs ?? patientMs) < LOGGING_UNUSED_MS) return;
+    this.#loggingUnusedSinceMs = isUnused ? (this.#loggingUnusedSinceMs ?? pausableMs) : undefined;
+    if (pausableMs - (this.#loggingUnusedSinceMs ?? pausableMs) < LOGGING_UNUSED_MS) return;
     this.#loggingUnusedSinceMs = undefined;
     write(INTERNAL.logMessages, ['0'], { settle: () => undefined }, 0);
   }

@@ -230,7 +230,7 @@ test("a standby runs the primary's content check at the primary's slot, in the m
     clock: { nowMs: () => 0, clockMs: () => 0 },
     observe: () => undefined,
     defer: (step) => steps.push(step),
-    rest: (resume) => resume(),
+    throttle: (resume) => resume(),
   });
   applier.onReplayedCheck = (id, { slot }) =>
     checks.beginReplayed(id, (onAbort) => backups.openReplayed(id, slot, onAbort));

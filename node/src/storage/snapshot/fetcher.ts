@@ -106,7 +106,7 @@ export class SnapshotFetcher {
       readBuffer: undefined,
       next: 0,
       pieces: new Map(),
-      progressAtMs: this.#parts.core.patientMs,
+      progressAtMs: this.#parts.core.pausableMs,
       isFinished: false,
     };
     this.#transfer = transfer;
@@ -127,7 +127,7 @@ export class SnapshotFetcher {
     const piece = transfer.pieces.get(offset);
     if (piece === undefined || piece.bytes !== undefined || piece.length !== bytes.length) return;
     piece.bytes = bytes;
-    transfer.progressAtMs = this.#parts.core.patientMs;
+    transfer.progressAtMs = this.#parts.core.pausableMs;
     transfer.part.write(offset, bytes, (error) => {
       if (error !== undefined) return this.#failed(transfer, error);
       piece.isWritten = true;
@@ -138,7 +138,7 @@ export class SnapshotFetcher {
 
   /** Requests overdue pieces again, and abandons a silent sender. Called in every turn. */
   retryStalled(): void {
-    const nowMs = this.#parts.core.patientMs;
+    const nowMs = this.#parts.core.pausableMs;
     const transfer = this.#transfer;
     if (transfer?.part === undefined || transfer.isFinished) return;
     for (const [offset, piece] of transfer.pieces) {
@@ -194,7 +194,7 @@ export class SnapshotFetcher {
     // Limit the window, so that only the last few pieces of the file can be missing: see `#resumeAt`.
     const bound = (oldest ?? transfer.next) + SNAPSHOT_PIECES_IN_FLIGHT_MAX * this.#pieceBytes;
     const end = Math.min(transfer.bytes, bound);
-    const nowMs = this.#parts.core.patientMs;
+    const nowMs = this.#parts.core.pausableMs;
     while (transfer.next < end) {
       const length = Math.min(this.#pieceBytes, transfer.bytes - transfer.next);
       const piece = { length, requestedAtMs: nowMs, bytes: undefined, isWritten: false, isRestored: false };
@@ -258,8 +258,8 @@ export class SnapshotFetcher {
     if (restore.store !== undefined) this.#parts.onLoading?.(restore.store);
     if (bytes.length > RESTORE_STEP_BYTES)
       return this.#parts.defer(() => this.#restore(transfer, part, bytes.subarray(RESTORE_STEP_BYTES)));
-    this.#parts.rest(() => {
-      // Yield to other work, even if `rest` resumes immediately.
+    this.#parts.throttle(() => {
+      // Yield to other work, even if `throttle` resumes immediately.
       this.#parts.defer(() => {
         transfer.isRestoring = false;
         this.#advance(transfer);

@@ -71,7 +71,7 @@ export const SNAPSHOT_FRAMES_PER_READER = 2;
 export const SNAPSHOT_REPEAT_MS = 1_000;
 /**
  * A sender that is silent for this long is abandoned. Any other member may have the same snapshot. Like the
- * times around it, it is measured by the `PatientClock`.
+ * times around it, it is measured by the `PausableClock`.
  */
 export const SNAPSHOT_GIVE_UP_MS = 5_000;
 /** A snapshot and the log after it are retained for this long after a peer has requested a piece of it. */

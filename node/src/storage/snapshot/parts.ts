@@ -34,12 +34,12 @@ export interface SnapshotParts extends CopyLimits {
   readonly log: Pick<WriteAheadLog, 'full' | 'holdBack' | 'spareBytes'>;
   readonly snapshots: Snapshots;
   readonly applier: AppliedState;
-  readonly core: Pick<Paxos, 'role' | 'chosen' | 'configurations' | 'patientMs'>;
+  readonly core: Pick<Paxos, 'role' | 'chosen' | 'configurations' | 'pausableMs'>;
   readonly outbox: SnapshotOutbox;
   readonly clock: { nowMs(): number };
   readonly observe: Observer;
   /** Throttles background work: calls `resume` when it may continue. */
-  readonly rest: (resume: () => void) => void;
+  readonly throttle: (resume: () => void) => void;
   readonly defer: (run: () => void) => void;
   /** Gets the new store between two pieces of a snapshot that is being loaded. It may end the process. */
   readonly onLoading?: ((store: Store) => void) | undefined;

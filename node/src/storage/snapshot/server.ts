@@ -44,7 +44,7 @@ export class SnapshotServer {
     if (this.#parts.snapshots.at(fetch.slot) === undefined) return this.#deny(peer, fetch);
     const reader = this.#readerOf(peer, fetch.slot);
     reader.slot = fetch.slot;
-    reader.requestedAtMs = this.#parts.core.patientMs;
+    reader.requestedAtMs = this.#parts.core.pausableMs;
     // The peer retries a request that is dropped here.
     if (reader.requests.length >= SNAPSHOT_PIECES_IN_FLIGHT_MAX) return;
     reader.requests.push(fetch);
@@ -57,7 +57,7 @@ export class SnapshotServer {
    */
   heldSlot(): Slot | undefined {
     const { core, snapshots } = this.#parts;
-    const nowMs = core.patientMs;
+    const nowMs = core.pausableMs;
     let held: Slot | undefined;
     for (const [peer, { slot, requestedAtMs }] of this.#readers) {
       if (nowMs - requestedAtMs > SNAPSHOT_HOLD_MS) this.#readers.delete(peer);
@@ -79,7 +79,7 @@ export class SnapshotServer {
   }
 
   #serveNext(reader: Reader): void {
-    const { outbox, rest, snapshots } = this.#parts;
+    const { outbox, throttle, snapshots } = this.#parts;
     if (reader.freeFrames.length === 0) return;
     const fetch = reader.requests.shift();
     if (fetch === undefined) return;
@@ -95,7 +95,7 @@ export class SnapshotServer {
     snapshots.readInto(slot, offset, target, (error, bytes) => {
       if (error !== undefined) return this.#parts.failed('reading a snapshot', error);
       if (bytes === 0) return free();
-      rest(() => {
+      throttle(() => {
         const whole = frame.subarray(0, PIECE_HEAD_BYTES + bytes);
         if (!outbox.sendPiece(reader.peer, whole, slot, offset, free)) free();
         else if (offset + bytes === snapshots.at(slot)?.bytes) this.served += 1;

@@ -41,7 +41,7 @@ class Cluster {
   };
   readonly memory = { dataBytes: 2 ** 30, copiesBytes: 2 ** 27 };
   readonly memoryPressure = { isHigh: false };
-  rest = (resume: () => void): void => resume();
+  throttle = (resume: () => void): void => resume();
   #grownBytes = 0;
 
   static async start(replayed = { bytes: 0, work: 0 }): Promise<Cluster> {
@@ -69,7 +69,7 @@ class Cluster {
       outbox: new Outbox({ send: lost, sendBulk: lost }, observe),
       clock: { nowMs: () => 0 },
       observe,
-      rest: (resume: () => void) => this.rest(resume),
+      throttle: (resume: () => void) => this.throttle(resume),
       defer: setImmediate,
       memory: this.memory,
       memoryPressure: this.memoryPressure,
@@ -214,7 +214,7 @@ test('no replica lets the log grow by more than is due before a snapshot', async
   }
 });
 
-test('a snapshot rests while the log grows little, and no longer when the log outruns it', async () => {
+test('a snapshot is throttled while the log grows little, and no longer when the log outruns it', async () => {
   const cluster = await Cluster.start();
   const [{ self, applier, taker }] = cluster.members as [Member];
   const store = new Store();
@@ -225,18 +225,18 @@ test('a snapshot rests while the log grows little, and no longer when the log ou
     store.executor.execute(code, args, { nowMs: 1, random: 0.5 });
   }
   applier.takeOver({ applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 }, store);
-  const resting: (() => void)[] = [];
-  cluster.rest = (resume) => void resting.push(resume);
+  const throttled: (() => void)[] = [];
+  cluster.throttle = (resume) => void throttled.push(resume);
   taker.noteApplied(EVERY_BYTES + 1);
   taker.takeIfDue(0);
   await settle();
-  resting.pop()?.();
+  throttled.pop()?.();
   await settle();
-  assert.deepEqual([resting.length, cluster.taken.get(self)], [1, []]);
+  assert.deepEqual([throttled.length, cluster.taken.get(self)], [1, []]);
   taker.noteApplied((values * valueBytes) / 2 + 3 * EVERY_BYTES);
-  resting.pop()?.();
+  throttled.pop()?.();
   await settle();
-  assert.deepEqual([resting.length, cluster.taken.get(self)?.length], [0, 1]);
+  assert.deepEqual([throttled.length, cluster.taken.get(self)?.length], [0, 1]);
 });
 
 test('without space for the log a snapshot is taken at once, and room for the next one is held back', async () => {
@@ -279,7 +279,7 @@ for (const [when, tighten] of [
     assert.ok(taker.isOutrun);
     assert.ok(store.reclaimer.takenBytes < 1.1 * bytesBefore + 1_000_000);
 
-    cluster.rest = () => assert.fail('the snapshot is throttled');
+    cluster.throttle = () => assert.fail('the snapshot is throttled');
     await settle();
     taker.takeIfDue(0);
     assert.equal(await taken, 1);

@@ -352,7 +352,7 @@ export class SnapshotTaker {
     part.write(part.bytes, piece, (error) => {
       if (error !== undefined) return this.#failed(current, part, error);
       if (this.#lateBytes(current) > 0) this.#writeNext(current, part);
-      else this.#parts.rest(() => this.#writeNext(current, part));
+      else this.#parts.throttle(() => this.#writeNext(current, part));
     });
   }
 

@@ -90,7 +90,7 @@ class World {
       outbox: new Outbox({ send, sendBulk }, observe),
       clock: { nowMs: () => this.nowMs },
       observe,
-      rest: (resume) => resume(),
+      throttle: (resume) => resume(),
       defer: setImmediate,
       memory: this.memory,
       memoryPressure: { isHigh: false },
