@@ -86,9 +86,9 @@ export class ConnectionLimiter {
         else socket.end(text);
       });
     }
-    const cut = setTimeout(() => socket.destroy(), REFUSAL_MS);
+    const disconnectTimer = setTimeout(() => socket.destroy(), REFUSAL_MS);
     socket.once('close', () => {
-      clearTimeout(cut);
+      clearTimeout(disconnectTimer);
       this.#refusals -= 1;
     });
   }

@@ -104,8 +104,8 @@ function answerPlainly(socket: Socket, answer: string): void {
   // reads the error.
   socket.on('data', ignore);
   socket.end(answer);
-  const cut = setTimeout(() => socket.destroy(), ANSWER_MS);
-  socket.once('close', () => clearTimeout(cut));
+  const disconnectTimer = setTimeout(() => socket.destroy(), ANSWER_MS);
+  socket.once('close', () => clearTimeout(disconnectTimer));
 }
 
 /** The name is the same for a TLS socket and its underlying TCP socket. */

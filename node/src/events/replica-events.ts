@@ -9,7 +9,7 @@ export type ClientPort = 'redis' | 'cluster' | 'http' | 'admin';
 /**
  * The reason why the server refused or closed a connection. Invalid requests and shutdown are not included.
  */
-export type CutReason =
+export type DisconnectReason =
   | 'too-many'
   | 'memory'
   | 'large-request'
@@ -30,7 +30,7 @@ export type ShardingRefusal = 'redis-port' | 'cross-slot' | 'cross-database';
 export type ClientEvent =
   | { readonly kind: 'clientOpened'; readonly door: ClientPort }
   | { readonly kind: 'clientClosed'; readonly door: ClientPort }
-  | { readonly kind: 'clientCut'; readonly reason: CutReason }
+  | { readonly kind: 'clientCut'; readonly reason: DisconnectReason }
   | { readonly kind: 'shardingRefusals'; readonly reason: ShardingRefusal; readonly requests: number }
   | { readonly kind: 'refusedForLimit'; readonly limit: ServerLimit };
 

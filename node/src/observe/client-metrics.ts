@@ -5,14 +5,14 @@ import { Counter, Gauge, type Registry } from 'prom-client';
 import type {
   ClientPort,
   ClientEvent,
-  CutReason,
+  DisconnectReason,
   ServerLimit,
   ShardingRefusal,
 } from '../events/replica-events.ts';
 
 /** Every series starts at 0, because an alert on an increase needs an initial sample. */
 const CLIENT_PORTS: readonly ClientPort[] = ['redis', 'cluster', 'http', 'admin'];
-const REASONS: readonly CutReason[] = [
+const REASONS: readonly DisconnectReason[] = [
   'too-many',
   'memory',
   'large-request',

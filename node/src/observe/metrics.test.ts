@@ -179,7 +179,7 @@ test('without TLS there is no metric for the certificate, and none for a disk th
   assert.equal(samples.get('paxoskv_has_leader'), 1);
 });
 
-test('clients, those that were cut, refused requests and sessions are counted, and there from the start', async () => {
+test('clients, those that were disconnected, refused requests and sessions are counted, and there from the start', async () => {
   const metrics = newMetrics();
   const { observe } = metrics;
   const before = await scrape(metrics);

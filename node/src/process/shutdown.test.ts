@@ -160,7 +160,7 @@ for (const drainMs of [0, 5_000]) {
       if (transfers) running.complete('leave');
       let elapsedMs = 0;
       for (; !events.includes('closeServers') && elapsedMs < 60_000; elapsedMs += 100) pass(t, 100);
-      // A client does not read its replies, so the server has to cut the connection.
+      // A client does not read its replies, so the server has to disconnect it.
       startTimer(() => running.complete('closeServers'), 5_000);
       pass(t, drainMs + 9_000 - elapsedMs);
       assert.deepEqual(events, ['leave', ...CLOSED.slice(0, 3)]);

@@ -133,7 +133,7 @@ test('a watch that falls behind the history while it catches up ends as compacte
   );
 });
 
-test('a slow watcher is cut with the revision to resume from, and misses nothing by it', () => {
+test('a slow watcher is disconnected with the revision to resume from, and misses nothing by it', () => {
   const watched = new WatchedStore({ queueEventsMax: 3 });
   const recorder = new Recorder();
   watched.watch(recorder);

@@ -21,7 +21,7 @@ class Sender implements MemoryHolder {
   receivedBytes = 0;
   memoryBytes = 0;
   waitsForServer = false;
-  state: 'sending' | 'waiting' | 'done' | 'cut' = 'sending';
+  state: 'sending' | 'waiting' | 'done' | 'disconnected' = 'sending';
   readonly #memory: ClientMemory;
 
   constructor(memory: ClientMemory, bytes: number) {
@@ -53,10 +53,10 @@ class Sender implements MemoryHolder {
 
   readonly resume = (): void => void (this.state = 'sending');
   readonly admitted = this.resume;
-  readonly cut = (): void => this.#end('cut');
-  readonly timeOut = this.cut;
+  readonly disconnect = (): void => this.#end('disconnected');
+  readonly timeOut = this.disconnect;
 
-  #end(state: 'done' | 'cut'): void {
+  #end(state: 'done' | 'disconnected'): void {
     this.state = state;
     this.#memory.remove(this);
     this.#memory.largeBodies.release(this);
@@ -66,15 +66,15 @@ class Sender implements MemoryHolder {
 class Reader implements ReplyHolder {
   readonly memoryBytes: number;
   readonly transport = { receivedBytes: 0, unsentBytes: 1, deliveryMark: (): number => this.readBytes };
-  readonly cut: () => void;
+  readonly disconnect: () => void;
   readBytes = 0;
-  isCut = false;
+  isDisconnected = false;
   isResumed = false;
 
   constructor({ replies }: ClientMemory, bytes: number) {
     this.memoryBytes = bytes;
-    this.cut = () => {
-      this.isCut = true;
+    this.disconnect = () => {
+      this.isDisconnected = true;
       replies.remove(this);
     };
     replies.add(this);
@@ -103,16 +103,16 @@ for (const part of ['largeRequests', 'largeBodies', 'growing'] as const) {
         const clients = plans.map((plan) => ({ plan, sender: new Sender(memory, plan.bytes) }));
         const steady = clients.filter(({ plan }) => plan.stopsAtBytes === Infinity);
         while (steady.some(({ sender }) => sender.state !== 'done')) {
-          assert.ok(loop.nowMs() < 400_000, 'a steady sender is cut or waits forever');
+          assert.ok(loop.nowMs() < 400_000, 'a steady sender is disconnected or waits forever');
           for (const { plan, sender } of clients)
             if (sender.receivedBytes < plan.stopsAtBytes) sender.send(part, plan.stepBytes);
           const held = clients.map(({ sender }) =>
-            sender.state === 'done' || sender.state === 'cut' ? 0 : sender.receivedBytes,
+            sender.state === 'done' || sender.state === 'disconnected' ? 0 : sender.receivedBytes,
           );
           assert.ok(held.reduce((sum, bytes) => sum + bytes) - Math.max(...held) <= LIMIT_BYTES);
           loop.advance(200);
         }
-        for (const { sender } of clients) sender.cut();
+        for (const { sender } of clients) sender.disconnect();
         loop.advance(1_000);
         assert.deepEqual([memory.bytes, loop.timerCount], [0, 0]);
       }),
@@ -120,7 +120,7 @@ for (const part of ['largeRequests', 'largeBodies', 'growing'] as const) {
   });
 }
 
-test('four large Redis requests arrive at a time, and a late one is cut only for one that waits', () => {
+test('four large Redis requests arrive at a time, and a late one is disconnected only for one that waits', () => {
   const { loop, memory } = setUp();
   const begin = (): Sender => new Sender(memory, 2 * MIB).send('largeRequests', 1);
   const senders = Array.from({ length: 4 }, begin);
@@ -129,7 +129,7 @@ test('four large Redis requests arrive at a time, and a late one is cut only for
   senders.push(begin());
   assert.equal(states(), 'sending sending sending sending waiting');
   loop.advance(50);
-  assert.equal(states(), 'cut sending sending sending sending');
+  assert.equal(states(), 'disconnected sending sending sending sending');
 });
 
 test('a large Redis request has 30 s, not counting stalls of the process and waits for the server', () => {
@@ -143,16 +143,16 @@ test('a large Redis request has 30 s, not counting stalls of the process and wai
   loop.advance(29_800);
   assert.deepEqual([slow.state, next.state], ['sending', 'waiting']);
   loop.advance(200);
-  assert.deepEqual([slow.state, next.state], ['cut', 'sending']);
+  assert.deepEqual([slow.state, next.state], ['disconnected', 'sending']);
 });
 
-test('if memory exceeds the limit without the largest client, that client is cut', () => {
+test('if memory exceeds the limit without the largest client, that client is disconnected', () => {
   const { memory } = setUp();
   const senders = [8, 40, 8, 1].map((count) => new Sender(memory, count * MIB));
   for (const sender of senders) sender.hold(sender.bytesMax);
   assert.deepEqual(
     senders.map(({ state }) => state),
-    ['sending', 'cut', 'sending', 'sending'],
+    ['sending', 'disconnected', 'sending', 'sending'],
   );
 });
 
@@ -170,8 +170,8 @@ for (const [readingMs, limitMs] of [
     assert.ok(memory.replies.admits(reader, { bytes: 0, isInLog: false }), 'a short reply passes');
     for (; reader.readBytes < readingMs; reader.readBytes += 100) loop.advance(100);
     loop.advance(limitMs);
-    assert.deepEqual([reader.isCut, waiting.isResumed], [false, false]);
+    assert.deepEqual([reader.isDisconnected, waiting.isResumed], [false, false]);
     loop.advance(250);
-    assert.deepEqual([reader.isCut, waiting.isResumed], [true, true]);
+    assert.deepEqual([reader.isDisconnected, waiting.isResumed], [true, true]);
   });
 }

@@ -121,12 +121,12 @@ export class ClientMemory {
     while (
       this.bytes > this.limitBytes &&
       this.#requests.bytesBesideLargest + replies.bytesBesideLargest > this.limitBytes &&
-      this.#cutLargest()
+      this.#disconnectLargest()
     );
   }
 
   /** A second large reply may be made while the first is being sent, so the limit leaves room for both. */
-  #cutLargest(): boolean {
+  #disconnectLargest(): boolean {
     const [request] = this.#requests.twoLargest();
     const [reply, second] = this.replies.pool.twoLargest();
     const [requestBytes, replyBytes] = [request?.memoryBytes ?? 0, reply?.memoryBytes ?? 0];
@@ -136,7 +136,7 @@ export class ClientMemory {
     // Disconnecting a client does not free a request that the replica holds.
     const [freeable] = this.#requests.twoLargest(({ isInFlight }) => !isInFlight);
     const largest = othersRequestBytes > othersReplyBytes ? freeable : reply;
-    largest?.cut(
+    largest?.disconnect(
       'memory',
       `all clients together use more than ${this.limitBytes} bytes of memory, and this client uses the most, ` +
         `${largest.memoryBytes} bytes: send fewer requests at a time, and read the replies`,

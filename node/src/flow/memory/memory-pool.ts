@@ -1,11 +1,11 @@
 /** Adds up the memory that connections use for one purpose, and knows which of them uses the most. */
-import type { CutReason } from '../../events/replica-events.ts';
+import type { DisconnectReason } from '../../events/replica-events.ts';
 import type { EventLoop } from '../event-loop.ts';
 
 export interface PoolMember {
   /** The memory usage that the member last reported. */
   readonly memoryBytes: number;
-  cut(reason: CutReason, why: string): void;
+  disconnect(reason: DisconnectReason, why: string): void;
 }
 
 /** The search for the largest members is not repeated sooner, because there may be ten thousand. */

@@ -8,14 +8,14 @@ for (const isInLog of [true, false]) {
   test(`a slow reader that holds up ${outcome}`, () => {
     const loop = new VirtualLoop();
     const memory = new ClientMemory(1_000, loop).replies;
-    let [nowMs, cutAtMs] = [0, 0];
+    let [nowMs, disconnectedAtMs] = [0, 0];
     const reader = {
       memoryBytes: 900,
       // Without a blocked socket, it never counts as stopped.
       transport: undefined,
       resume: () => undefined,
-      cut() {
-        cutAtMs = nowMs;
+      disconnect() {
+        disconnectedAtMs = nowMs;
         memory.remove(reader);
       },
     };
@@ -25,15 +25,15 @@ for (const isInLog of [true, false]) {
       nowMs += 10;
       loop.advance(10);
     }
-    assert.equal(cutAtMs, isInLog ? 10_000 : 0);
+    assert.equal(disconnectedAtMs, isInLog ? 10_000 : 0);
   });
 }
 
 test('a fast reader that often holds up the log for a moment is not disconnected', (t) => {
   const loop = new VirtualLoop();
   const memory = new ClientMemory(1_000, loop).replies;
-  const cut = t.mock.fn();
-  const reader = { memoryBytes: 0, transport: undefined, resume: () => undefined, cut };
+  const disconnect = t.mock.fn();
+  const reader = { memoryBytes: 0, transport: undefined, resume: () => undefined, disconnect };
   memory.add(reader);
   for (let nowMs = 0; nowMs < 60_000; nowMs += 10) {
     const change = (nowMs % 100 === 0 ? 900 : 100) - reader.memoryBytes;
@@ -42,5 +42,5 @@ test('a fast reader that often holds up the log for a moment is not disconnected
     memory.mustWait(reader, true);
     loop.advance(10);
   }
-  assert.equal(cut.mock.callCount(), 0);
+  assert.equal(disconnect.mock.callCount(), 0);
 });

@@ -267,7 +267,7 @@ export class ReplyMemory {
       this.#heldLogMs = 0;
       return this.#readers.clear();
     }
-    this.#cutStoppedReaders(sampledMs);
+    this.#disconnectStoppedReaders(sampledMs);
     this.#limitHeldLog(sampledMs);
     this.#delayed.clear();
     this.review();
@@ -275,11 +275,11 @@ export class ReplyMemory {
   }
 
   /** Disconnects clients that have stopped reading, the largest first, while others need their memory. */
-  #cutStoppedReaders(elapsedMs: number): void {
+  #disconnectStoppedReaders(elapsedMs: number): void {
     const stopped = this.#readers.sample(this.pool.members, elapsedMs);
     for (const holder of stopped.toSorted((a, b) => b.memoryBytes - a.memoryBytes)) {
       if (!this.#delaysOthers(holder)) continue;
-      holder.cut(
+      holder.disconnect(
         'memory',
         `the ${this.#limitBytes} bytes of client memory are exhausted, and this client has not read ` +
           `${holder.memoryBytes} bytes of replies: send fewer requests at a time, and read the replies`,
@@ -294,7 +294,7 @@ export class ReplyMemory {
     const { largest } = this.pool;
     if (this.#heldLogMs < TIMEOUTS.heldLog.limitMs || largest === undefined) return;
     this.#heldLogMs = 0;
-    largest.cut(
+    largest.disconnect(
       'memory',
       `its ${largest.memoryBytes} bytes of unread replies have blocked all writes for ${TIMEOUTS.heldLog.limitMs} ms: ` +
         'read the replies faster, or give the replicas more memory',

@@ -45,7 +45,7 @@ test('a backup that waits while the replica halts gets status 503', async (t) =>
   assert.match(await response.text(), /halted because applying slot 4, command 1/);
 });
 
-test('a client that takes a backup too slowly is cut, and the backup is closed', async (t) => {
+test('a client that takes a backup too slowly is disconnected, and the backup is closed', async (t) => {
   let closed = 0;
   const endless = {
     slot: 5,

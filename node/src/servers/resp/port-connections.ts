@@ -1,5 +1,5 @@
 /** The two kinds of connections of a port: those of direct clients, and those that gateways carry. */
-import type { CutReason } from '../../events/replica-events.ts';
+import type { DisconnectReason } from '../../events/replica-events.ts';
 import { NO_BYTES } from '../../../lib/gateway-protocol/frame-body.ts';
 import type { Client } from './client/client.ts';
 import type { ClientTransport, TransportListener } from './connection/client-transport.ts';
@@ -97,7 +97,7 @@ export class GatewayConnection extends Connection {
     return this.#stream.isParked || this.#stream.listensElsewhere || super.expectsOutput;
   }
 
-  override cut(reason: CutReason, why?: string): void {
+  override disconnect(reason: DisconnectReason, why?: string): void {
     if (reason === 'no-quorum') this.interrupt('this replica has no quorum');
     // The credentials of a resumed connection may only be waiting to be checked.
     else if (reason === 'unauthenticated' && !this.#stream.isAttached)
@@ -105,8 +105,8 @@ export class GatewayConnection extends Connection {
     else if (reason === 'memory' || reason === 'unread-answers') {
       // A move frees the memory too. Only the gateway knows whether its application has stopped reading.
       this.#stream.detach('this replica needs the memory of the connection');
-      super.cut(reason, why && `${why}. Its gateway may resume it`);
-    } else super.cut(reason, why);
+      super.disconnect(reason, why && `${why}. Its gateway may resume it`);
+    } else super.disconnect(reason, why);
   }
 
   override closed(): void {

@@ -231,7 +231,7 @@ export class RespPort implements ConnectionOwner, LinkHost {
       ({ openedMs, client }) => openedMs <= beforeMs && !client.readOnly,
     );
     if (connections.length === 0) return;
-    for (const connection of connections) connection.cut('no-quorum');
+    for (const connection of connections) connection.disconnect('no-quorum');
     const text = `closed connections of Redis clients, because this replica has no quorum: ${connections.length}`;
     this.observer?.({ kind: 'notice', name: 'clients-closed', text });
   }

@@ -27,7 +27,7 @@ export interface TransferRequest {
   readonly target: RdbTarget;
   /** If it is set, the file has no keys. */
   readonly filter: '' | 'functions' | undefined;
-  readonly connection: Pick<ClientHandle, 'cut' | 'kill'>;
+  readonly connection: Pick<ClientHandle, 'disconnect' | 'kill'>;
   /** Whether the client is still connected, and may still read everything. */
   readonly isWanted: () => boolean;
 }
@@ -118,7 +118,7 @@ class Transfer {
     this.#idleTicks += 1;
     if (!this.review() || this.#idleTicks < IDLE_TICKS_MAX) return;
     this.#end();
-    this.#request.connection.cut(
+    this.#request.connection.disconnect(
       'unread-answers',
       `it has read nothing of its RDB file for ${IDLE_TICKS_MAX * tickMs} ms: write the file to a local disk first`,
     );

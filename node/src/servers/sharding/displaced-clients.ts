@@ -22,7 +22,7 @@ function leaveRange(connection: ClientHandle, kept: SlotRange): void {
   const { tracking, subscriber } = connection.client;
   tracking?.invalidate(null);
   if ([...(subscriber?.names('shard') ?? [])].some((name) => !containsSlot(kept, keySlot(name))))
-    connection.cut('missed-messages', 'one of its shard channels has moved to another shard');
+    connection.disconnect('missed-messages', 'one of its shard channels has moved to another shard');
 }
 
 /** Applications that are not ready must fail when sharding is enabled, which can still be undone. */
@@ -32,5 +32,8 @@ function leaveRedisPort(connection: ClientHandle, { sharding }: ServerContext): 
   if (subscriber === undefined) return;
   const hasEvents = [...subscriber.names('channel'), ...subscriber.names('pattern')].some(namesShardedEvents);
   if (hasEvents || subscriber.count('shard') > 0)
-    connection.cut('missed-messages', 'the cluster is now sharded, so it must subscribe on the cluster port');
+    connection.disconnect(
+      'missed-messages',
+      'the cluster is now sharded, so it must subscribe on the cluster port',
+    );
 }

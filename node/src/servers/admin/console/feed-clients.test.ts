@@ -44,7 +44,7 @@ function setUp() {
   return { world, streams, come };
 }
 
-test('who is ended gets no frame behind the end, and is cut when it does not go', (t) => {
+test('who is ended gets no frame behind the end, and is disconnected when it does not go', (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const { world, streams, come } = setUp();
   const [kept, gone] = [new Secret('kept'), new Secret('gone')];

@@ -117,8 +117,8 @@ export class FeedClients {
   #end(stream: Stream): void {
     const { response } = stream;
     this.#remove(stream);
-    const cut = setTimeout(() => response.destroy(), END_MS_MAX);
-    response.once('close', () => clearTimeout(cut));
+    const disconnectTimer = setTimeout(() => response.destroy(), END_MS_MAX);
+    response.once('close', () => clearTimeout(disconnectTimer));
     response.end();
   }
 

@@ -121,13 +121,13 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     this.#renewal = this.#answers = undefined;
     this.#ageMs += STATUS_INTERVAL_MS;
     if (this.#ageMs - this.#heardAtMs > GATEWAY_SILENCE_MS_MAX)
-      this.cut(`it has sent nothing for ${GATEWAY_SILENCE_MS_MAX} ms`);
+      this.disconnect(`it has sent nothing for ${GATEWAY_SILENCE_MS_MAX} ms`);
     else if (this.#ageMs % RECLAIM_INTERVAL_MS === 0)
       for (const stream of this.#streams.values()) stream.reviewInputCredit();
   }
 
   /** Closes the link at once, and logs why. Its connections can resume. */
-  cut(why: string): void {
+  disconnect(why: string): void {
     const text = `closed the link of gateway ${this.#description}: ${why}`;
     this.#owner.host.observer?.({ kind: 'notice', name: 'closing-client', text });
     this.inputEnded();
@@ -152,7 +152,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     this.#heardAtMs = this.#ageMs;
     const problem = this.#reader.feed(chunk);
     if (problem === undefined) this.#account();
-    else this.cut(problem);
+    else this.disconnect(problem);
   }
 
   inputEnded(): void {

@@ -80,7 +80,7 @@ export class GatewayLinks implements LinkOwner {
     const largest = (unauthenticated.length > 0 ? unauthenticated : buffering).reduce((most, each) =>
       each.bufferedBytes > most.bufferedBytes ? each : most,
     );
-    largest.cut(
+    largest.disconnect(
       `all links together buffer more than ${this.memory.limitBytes} bytes, and this one buffers ${largest.bufferedBytes} bytes`,
     );
   }
@@ -108,7 +108,7 @@ export class GatewayLinks implements LinkOwner {
     const [oldest] = Map.groupBy(links, ({ remoteHost }) => remoteHost)
       .values()
       .reduce((most, each) => (each.length > most.length ? each : most));
-    oldest?.cut(`no client has authenticated on ${max} links, and its host has the most of them`);
+    oldest?.disconnect(`no client has authenticated on ${max} links, and its host has the most of them`);
   }
 
   #tickLater(): void {

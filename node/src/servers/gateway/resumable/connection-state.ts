@@ -67,7 +67,7 @@ export function captureState(client: Client, transaction: Transaction): Connecti
     tracking: tracking === undefined ? null : trackingWords(tracking),
     isCachingException: tracking?.isException === true,
     isWatching: transaction.isWatching,
-    isTransactionFailed: transaction.isSpoiled,
+    isTransactionFailed: transaction.isFailed,
     isResumable: client.endMonitor === undefined,
   };
 }

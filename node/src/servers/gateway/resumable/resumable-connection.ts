@@ -409,7 +409,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     const { transaction } = this.#parts;
     reply.silent = true;
     if (!transaction.open) this.holder.end(MISMATCH);
-    else if (this.#latest.state.isTransactionFailed) transaction.spoil();
+    else if (this.#latest.state.isTransactionFailed) transaction.markFailed();
   }
 
   /** Announces what the gateway must know before this command runs. Returns false if there is nothing. */

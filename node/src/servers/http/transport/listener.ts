@@ -171,8 +171,8 @@ export class HttpListener {
     }
     socket.end(clientErrorAnswer(error));
     // Closing at once, with input unread, would reset the connection before the client sees the answer.
-    const cut = setTimeout(() => socket.destroy(), REFUSED_GRACE_MS);
-    socket.once('close', () => clearTimeout(cut));
+    const disconnectTimer = setTimeout(() => socket.destroy(), REFUSED_GRACE_MS);
+    socket.once('close', () => clearTimeout(disconnectTimer));
   }
 
   /** Calls `done` with the bound port, which the system picks if `port` is 0, or with the error. */
@@ -208,11 +208,11 @@ export class HttpListener {
    */
   close(done: () => void, startTimer = startRealTimer): void {
     this.#closing = true;
-    const cancelCut = startTimer(() => this.#server.closeAllConnections(), CLOSE_GRACE_MS);
+    const cancelDisconnect = startTimer(() => this.#server.closeAllConnections(), CLOSE_GRACE_MS);
     this.#linger(performance.now() - this.#requestAtMs < ACTIVE_MS ? ACTIVE_MS : LINGER_MS, () => {
       this.#isPortClosed = true;
       this.#server.close(() => {
-        cancelCut();
+        cancelDisconnect();
         done();
       });
     });
@@ -249,8 +249,8 @@ function answerUpgrade(handle: RequestHandler, request: IncomingMessage, socket:
   response.assignSocket(socket);
   response.once('finish', () => {
     socket.end();
-    const cut = setTimeout(() => socket.destroy(), REFUSED_GRACE_MS);
-    socket.once('close', () => clearTimeout(cut));
+    const disconnectTimer = setTimeout(() => socket.destroy(), REFUSED_GRACE_MS);
+    socket.once('close', () => clearTimeout(disconnectTimer));
   });
   handle(request, response);
 }

@@ -126,7 +126,7 @@ test('requests of a connection that has gone are forgotten', async (t) => {
   assert.ok(open.length <= UNANSWERED_MAX, `${open.length}`);
 });
 
-test('a client that does not finish its headers is cut soon after the time for them', async (t) => {
+test('a client that does not finish its headers is disconnected soon after the time for them', async (t) => {
   const connection = await run(t, (_request, response) => response.end('x'), { headersTimeoutMs: 50 });
   const socket = await connection();
   socket.write('GET / HTTP/1.1\r\nHost: ');
@@ -137,7 +137,7 @@ test('a client that does not finish its headers is cut soon after the time for t
   assert.match(text, /^HTTP\/1.1 408 /);
 });
 
-test('a client that stops sending its body is cut, but not while the server lets the body wait', async (t) => {
+test('a client that stops sending its body is disconnected, but not while the server lets the body wait', async (t) => {
   const waiting: ServerResponse[] = [];
   const handle: Handle = (request, response) => {
     waiting.push(response);

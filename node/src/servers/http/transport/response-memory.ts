@@ -5,7 +5,7 @@
  */
 import type { ServerResponse } from 'node:http';
 import { SocketProgress } from '../../../../lib/net/transfer-progress.ts';
-import type { CutReason, Observer } from '../../../events/replica-events.ts';
+import type { DisconnectReason, Observer } from '../../../events/replica-events.ts';
 import { ClientMemory } from '../../../flow/memory/client-memory.ts';
 import { TIMEOUTS } from '../../../flow/memory/limits.ts';
 import type { Timeout, Timeouts } from '../../../flow/memory/timeouts.ts';
@@ -35,7 +35,7 @@ export class ResponseMemory {
     memoryBytes: 0,
     transport: undefined,
     resume: () => this.#resumeWaiting(),
-    cut: () => undefined,
+    disconnect: () => undefined,
   };
   /** The writes that wait until there is memory for their responses, in order. */
   readonly #waiting: (() => void)[] = [];
@@ -95,7 +95,7 @@ export class ResponseMemory {
       if (response.destroyed) return;
       for (let bytes = 0; bytes < TURN_BYTES_MAX;) {
         const piece = next();
-        if (typeof piece === 'object') return unread.cut('unread-answers', piece.message);
+        if (typeof piece === 'object') return unread.disconnect('unread-answers', piece.message);
         if (piece === undefined) {
           unread.release();
           return void response.end();
@@ -151,14 +151,14 @@ class UnreadResponse implements ReplyHolder {
     this.#timeout?.stop();
     this.#timeout = this.#timeouts.start(TIMEOUTS.unreadResponse, {
       overdue: ({ rule }) =>
-        this.cut('unread-answers', `it has not read its response within ${rule.limitMs} ms`),
+        this.disconnect('unread-answers', `it has not read its response within ${rule.limitMs} ms`),
     });
     const change = this.#response.writableLength - this.memoryBytes;
     this.memoryBytes += change;
     this.#memory.changed(change);
   }
 
-  cut(reason: CutReason, why: string): void {
+  disconnect(reason: DisconnectReason, why: string): void {
     const text = `closed the connection of HTTP client ${remoteHostOf(this.#response.socket ?? {})}: ${why}`;
     this.#observer?.({ kind: 'notice', name: 'closing-client', text });
     this.#observer?.({ kind: 'clientCut', reason });

@@ -266,7 +266,7 @@ async function silentClient(server: RunningHttpServer): Promise<Socket> {
   return socket;
 }
 
-test('a client that does not read is cut with the revision to resume from, and gets all up to it', async (t) => {
+test('a client that does not read is disconnected with the revision to resume from, and gets all up to it', async (t) => {
   const server = await runHttpServer(t, undefined, { queueEventsMax: 20 });
   const socket = await silentClient(server);
   socket.pause();

@@ -144,8 +144,8 @@ export class WatchSocket implements Subscriber, WatchConnection, BatchedWriter {
 
   #close(code: number, reason: string): void {
     this.#webSocket.close(code, reason);
-    const cut = setTimeout(() => this.#webSocket.terminate(), CLOSE_TIMEOUT_MS);
-    this.#webSocket.once('close', () => clearTimeout(cut));
+    const disconnectTimer = setTimeout(() => this.#webSocket.terminate(), CLOSE_TIMEOUT_MS);
+    this.#webSocket.once('close', () => clearTimeout(disconnectTimer));
   }
 
   // --- Messages from the client -----------------------------------------------------------------

@@ -157,8 +157,8 @@ export class WatchStream implements Subscriber, WatchConnection, BatchedWriter {
     if (this.#response.writableEnded) return;
     this.#cancel();
     this.#response.end();
-    const cut = setTimeout(() => this.#response.destroy(), CLOSE_TIMEOUT_MS);
-    this.#response.once('close', () => clearTimeout(cut));
+    const disconnectTimer = setTimeout(() => this.#response.destroy(), CLOSE_TIMEOUT_MS);
+    this.#response.once('close', () => clearTimeout(disconnectTimer));
   }
 
   get watches(): Watch[] {

@@ -65,7 +65,7 @@ function closeAfterGap(connection: ClientHandle): void {
   subscriber.end();
   // Another replica may have the messages. If it does not, it closes the connection.
   if (isResumable) connection.interrupt(MISSED_MESSAGES);
-  else connection.cut('missed-messages', MISSED_MESSAGES);
+  else connection.disconnect('missed-messages', MISSED_MESSAGES);
 }
 
 function bookmarkedOutput(connection: ClientHandle): BookmarkedOutput {

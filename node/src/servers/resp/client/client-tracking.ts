@@ -96,7 +96,7 @@ export class ClientTracking implements Cache, TrackingMode {
       if (this.isRedirectBroken || this.#broker.redirects.send(redirect, keys ?? [])) return;
       // The target may still be connected to its replica, and would not notice the lost invalidation.
       this.isRedirectBroken = true;
-      connection.cut(
+      connection.disconnect(
         'missed-messages',
         `its invalidations cannot reach client ${redirect} on another replica`,
       );

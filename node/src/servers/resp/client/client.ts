@@ -2,7 +2,7 @@
 import type { Bookmark, ResumableSubscriber } from '../../../pubsub/resumable-subscriber.ts';
 import type { ClientLogin } from '../../../auth/passwords.ts';
 import { ANONYMOUS } from '../../../kv/acl/users.ts';
-import type { CutReason } from '../../../events/replica-events.ts';
+import type { DisconnectReason } from '../../../events/replica-events.ts';
 import type { Reply } from '../../../../lib/redis/reply.ts';
 import type { Protocol } from '../wire/client-reply.ts';
 import type { SubscriberMode, TrackingMode } from './push-modes.ts';
@@ -117,7 +117,7 @@ export interface ClientHandle {
   /** Makes a gateway close the connection after a failure, because the client would miss pushes. */
   forbidResumption(): void;
   /** Closes the connection at once because it exceeded a limit of the server. `why` is logged. */
-  cut(reason: CutReason, why?: string): void;
+  disconnect(reason: DisconnectReason, why?: string): void;
 }
 
 /** The operations that a request may perform on its connection. */

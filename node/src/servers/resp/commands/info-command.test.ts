@@ -62,7 +62,7 @@ test('INFO counts the clients that were disconnected for their memory, until CON
   const server = await runServer(t, new StoreReplica());
   for (const reason of ['memory', 'memory', 'slow-subscriber', 'idle'] as const) {
     await (await RawClient.open(server.port)).ask('PING\n', '+PONG\r\n');
-    [...server.clients.values()].at(-1)?.cut(reason);
+    [...server.clients.values()].at(-1)?.disconnect(reason);
   }
   assert.match(
     await info(server.port, 'stats'),

@@ -17,7 +17,7 @@ test('requests read as soon as a full replica has room count as waiting since it
   const replica = new StoreReplica();
   const server = await runServer(t, replica);
   let calls = 0;
-  const connection = { work: () => void (calls += 1), write: () => undefined, cut: () => undefined };
+  const connection = { work: () => void (calls += 1), write: () => undefined, disconnect: () => undefined };
   const replies = new ReplyQueue();
   const output = new OutputBuffer(new SocketTransport(new Socket()), replies, server, connection);
   const backpressure = new Backpressure(connection, server, replies, output);

@@ -9,7 +9,7 @@
  *
  * Waiting requests stay in the socket, so TCP flow control slows the client down.
  */
-import type { CutReason } from '../../../events/replica-events.ts';
+import type { DisconnectReason } from '../../../events/replica-events.ts';
 import type { MemoryHolder } from '../../../flow/memory/client-memory.ts';
 import { GROWING_BYTES_MIN, SLOW_SENDER_MS_MAX } from '../../../flow/memory/limits.ts';
 import type { FairQueue, Share } from '../../../flow/fair-queue.ts';
@@ -28,7 +28,7 @@ import type { ServerContext } from '../server-context.ts';
 export interface Throttled {
   /** Resumes the connection. */
   work(): void;
-  cut(reason: CutReason, why: string): void;
+  disconnect(reason: DisconnectReason, why: string): void;
 }
 
 export class Backpressure implements MemoryHolder {
@@ -213,7 +213,7 @@ export class Backpressure implements MemoryHolder {
   }
 
   timeOut(): void {
-    this.cut(
+    this.disconnect(
       'large-request',
       `its large request has not arrived within ${SLOW_SENDER_MS_MAX} ms, and other clients are waiting to send theirs`,
     );
@@ -225,8 +225,8 @@ export class Backpressure implements MemoryHolder {
     this.resume();
   }
 
-  cut(reason: CutReason, why: string): void {
-    this.#connection.cut(reason, why);
+  disconnect(reason: DisconnectReason, why: string): void {
+    this.#connection.disconnect(reason, why);
   }
 
   /**

@@ -9,7 +9,7 @@
  *     OutputBuffer   encodes the next replies, and writes them to the socket once per turn
  */
 import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
-import type { CutReason } from '../../../events/replica-events.ts';
+import type { DisconnectReason } from '../../../events/replica-events.ts';
 import type { Reply } from '../../../../lib/redis/reply.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../../pubsub/limits.ts';
 import type { StreamSetup } from '../../gateway/resumable/session-holder.ts';
@@ -169,13 +169,13 @@ export class Connection implements DispatcherOwner, TransportListener {
     this.workLater();
   }
 
-  cut(reason: CutReason, why?: string): void {
+  disconnect(reason: DisconnectReason, why?: string): void {
     if (why !== undefined) {
       const text = `closed the connection of Redis client ${this.client.remoteAddress}: ${why}`;
       this.#server.observer?.({ kind: 'notice', name: 'closing-client', text });
     }
     this.#server.observer?.({ kind: 'clientCut', reason });
-    this.#server.diagnostics.countCut(reason);
+    this.#server.diagnostics.countDisconnect(reason);
     this.kill();
   }
 
@@ -183,7 +183,7 @@ export class Connection implements DispatcherOwner, TransportListener {
     if (this.#closed || this.#transport.isOutputEnded) return;
     this.#replies.push(encoded, bookmark);
     if (this.#replies.pushBytes <= UNREAD_PUSHES_BYTES_MAX) return this.workLater();
-    this.cut(
+    this.disconnect(
       'slow-subscriber',
       `more than ${UNREAD_PUSHES_BYTES_MAX} bytes of messages are queued for it: read them faster`,
     );

@@ -31,7 +31,7 @@ export function closeIdleClients(
         idle.set(connection, { transferredBytes, sweeps: 0 });
       else {
         known.sweeps += 1;
-        if (known.sweeps * SWEEP_MS >= timeoutMs) connection.cut('idle');
+        if (known.sweeps * SWEEP_MS >= timeoutMs) connection.disconnect('idle');
       }
     }
   }, SWEEP_MS).unref();

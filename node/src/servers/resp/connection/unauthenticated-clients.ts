@@ -40,7 +40,7 @@ export class UnauthenticatedClients {
     parser.unauthenticated = true;
     this.#timers.set(
       connection,
-      this.#loop.after(UNAUTHENTICATED_MS_MAX, () => connection.cut('unauthenticated')),
+      this.#loop.after(UNAUTHENTICATED_MS_MAX, () => connection.disconnect('unauthenticated')),
     );
   }
 
@@ -64,18 +64,20 @@ export class UnauthenticatedClients {
   #add(connection: ClientHandle): void {
     const gateway = this.#gateways.get(connection.client);
     if (gateway === undefined) {
-      if (this.#direct.size >= this.max) this.#cutOldest(this.#direct);
+      if (this.#direct.size >= this.max) this.#disconnectOldest(this.#direct);
       this.#direct.add(connection);
       return;
     }
     if (this.#timers.size - this.#direct.size >= this.max)
-      this.#cutOldest(this.#byGateway.values().reduce((most, each) => (each.size > most.size ? each : most)));
+      this.#disconnectOldest(
+        this.#byGateway.values().reduce((most, each) => (each.size > most.size ? each : most)),
+      );
     this.#byGateway.set(gateway, (this.#byGateway.get(gateway) ?? new Set<ClientHandle>()).add(connection));
   }
 
-  #cutOldest([oldest]: ReadonlySet<ClientHandle>): void {
+  #disconnectOldest([oldest]: ReadonlySet<ClientHandle>): void {
     if (oldest === undefined) return;
     this.forget(oldest);
-    oldest.cut('unauthenticated');
+    oldest.disconnect('unauthenticated');
   }
 }

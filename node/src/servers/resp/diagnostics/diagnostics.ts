@@ -2,7 +2,7 @@
  * Collects statistics about the commands of Redis clients on all ports, for INFO, SLOWLOG, LATENCY and
  * MONITOR.
  */
-import type { CutReason, ReplicaEvent } from '../../../events/replica-events.ts';
+import type { DisconnectReason, ReplicaEvent } from '../../../events/replica-events.ts';
 import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
 import { settingOf } from '../../../kv/state/settings.ts';
 import { Failure, type ReplicaApi } from '../../../replica/replica-api.ts';
@@ -126,7 +126,7 @@ export class Diagnostics {
     this.#countError(error);
   }
 
-  countCut(reason: CutReason): void {
+  countDisconnect(reason: DisconnectReason): void {
     if (reason === 'memory') this.evictedClients += 1;
     else if (reason === 'unread-answers' || reason === 'slow-subscriber') this.slowReaders += 1;
   }

@@ -54,7 +54,7 @@ test('no request of a connection is in flight together with a large one', async 
   );
 });
 
-test('large requests that do not fit the memory of clients together take turns, and none is cut', async (t) => {
+test('large requests that do not fit the memory of clients together take turns, and none is disconnected', async (t) => {
   const replica = new ScriptedReplica();
   const server = await runServer(t, replica, { memory: new ClientMemory(3 * MIB, REAL_LOOP) });
   const clients = await Promise.all([1, 2, 3, 4].map(() => RawClient.open(server.port)));

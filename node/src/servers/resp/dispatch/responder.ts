@@ -66,7 +66,7 @@ export class Responder implements ReplySink {
 
   /** Replies to a request that was not executed. An open transaction will fail. */
   replyRefused(name: string, value: ErrorReply | Failure): void {
-    this.#parts.transaction.spoil();
+    this.#parts.transaction.markFailed();
     this.#fill(this.open(name, 'server', 'refused'), value);
   }
 

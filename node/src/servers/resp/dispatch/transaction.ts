@@ -51,7 +51,7 @@ export class Transaction {
   /** The connection has moved since WATCH, so the next EXEC must act as if a key had changed. */
   hasLostWatches = false;
   readonly #replica: ReplicaApi;
-  #spoiled = false;
+  #failed = false;
   #queue = new CommandQueue();
   #queueKeys = 0;
   /** The watches by qualified key, each as it was when the key was first watched. */
@@ -108,8 +108,8 @@ export class Transaction {
     return this.#watches.size > 0 || this.awaitsWatch || this.#watchFailed || this.hasLostWatches;
   }
 
-  get isSpoiled(): boolean {
-    return this.#spoiled;
+  get isFailed(): boolean {
+    return this.#failed;
   }
 
   begin(): ClientReply {
@@ -119,8 +119,8 @@ export class Transaction {
   }
 
   /** Makes EXEC fail because a command was refused. Has no effect outside a transaction. */
-  spoil(): void {
-    if (this.open) this.#spoiled = true;
+  markFailed(): void {
+    if (this.open) this.#failed = true;
   }
 
   /** Queues the command, or returns an error if a limit would be exceeded. */
@@ -133,7 +133,7 @@ export class Transaction {
     if (refusal !== undefined) return refusal;
     this.#queue.add(entry, args, bytes);
     this.#queueKeys += keys;
-    if (this.#missedKey !== undefined && mayUseSlot(entry, args, keySlot(this.#missedKey))) this.spoil();
+    if (this.#missedKey !== undefined && mayUseSlot(entry, args, keySlot(this.#missedKey))) this.markFailed();
     return undefined;
   }
 
@@ -233,7 +233,7 @@ export class Transaction {
 
   reset(): void {
     this.open = false;
-    this.#spoiled = false;
+    this.#failed = false;
     this.#queue = new CommandQueue();
     this.#queueKeys = 0;
     this.unwatch();
@@ -243,7 +243,7 @@ export class Transaction {
   take(caller: Caller): Execution | ErrorReply {
     if (!this.open) return new ErrorReply('ERR EXEC without MULTI');
     const queue = this.#queue;
-    const refused = this.#spoiled || this.#watchFailed;
+    const refused = this.#failed || this.#watchFailed;
     const watches = [...this.#watches.values()];
     const { hasLostWatches } = this;
     const storeRevision = this.#storeRevision;

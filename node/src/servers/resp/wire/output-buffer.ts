@@ -9,7 +9,7 @@
  * Its further requests are then read but not executed, so that it can finish writing. At that limit, a client
  * that reads nothing for `unreadReplies` is disconnected (see `TIMEOUTS`).
  */
-import type { CutReason } from '../../../events/replica-events.ts';
+import type { DisconnectReason } from '../../../events/replica-events.ts';
 import type { ClientTransport } from '../connection/client-transport.ts';
 import { OUTSTANDING_REQUESTS_MAX, STREAMED_BYTES_MAX } from '../limits.ts';
 import type { ReplyAccount, ReplyQueue } from '../connection/reply-queue.ts';
@@ -28,7 +28,7 @@ export interface OutputOwner {
   work(): void;
   /** Passes encoded output to the transport. */
   write(data: string | Buffer): void;
-  cut(reason: CutReason, why: string): void;
+  disconnect(reason: DisconnectReason, why: string): void;
 }
 
 /** The most bytes that one connection sends before it yields to the others. */
@@ -100,7 +100,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
     const isMore = this.#sendSome();
     const failure = this.#stream?.failure;
     if (failure !== undefined) {
-      this.#owner.cut(
+      this.#owner.disconnect(
         'unread-answers',
         `a long read failed while its reply was being sent: ${failure.message}`,
       );
@@ -174,8 +174,8 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
     this.#owner.work();
   }
 
-  cut(reason: CutReason, why: string): void {
-    this.#owner.cut(reason, why);
+  disconnect(reason: DisconnectReason, why: string): void {
+    this.#owner.disconnect(reason, why);
   }
 
   /** Drops all replies. It is called as soon as the connection is known to end, to release their memory. */
@@ -275,7 +275,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
   overdue(): void {
     this.#waitForReading(undefined);
     if (this.isDeadlocked) {
-      this.#owner.cut(
+      this.#owner.disconnect(
         'unread-answers',
         `it has read nothing for ${TIMEOUTS.unreadReplies.limitMs} ms, and ${this.heldBytes} bytes of replies are queued for it: ` +
           'read replies while writing requests, or send fewer requests at a time',
