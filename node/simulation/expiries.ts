@@ -17,15 +17,15 @@ export function endlessKey(machines: readonly Machine[]): string | undefined {
       const leftMs = Number(ask(machine, 'PTTL', key));
       return `Liveness: key ${key} has not expired on replica ${machine.place}: it has ${leftMs} ms left`;
     }
-    const hash = (keys as string[]).find((each) => hasFieldDeadline(machine, each));
+    const hash = (keys as string[]).find((each) => hasFieldExpiry(machine, each));
     if (hash !== undefined) return `Liveness: a field of ${hash} has not expired on replica ${machine.place}`;
   }
   return undefined;
 }
 
-function hasFieldDeadline(machine: Machine, key: string): boolean {
-  const deadlines = ask(machine, 'HPEXPIRETIME', key, 'FIELDS', String(FIELDS.length), ...FIELDS);
-  return Array.isArray(deadlines) && deadlines.some((deadline) => Number(deadline) > 0);
+function hasFieldExpiry(machine: Machine, key: string): boolean {
+  const expiries = ask(machine, 'HPEXPIRETIME', key, 'FIELDS', String(FIELDS.length), ...FIELDS);
+  return Array.isArray(expiries) && expiries.some((expiry) => Number(expiry) > 0);
 }
 
 function ask({ replica }: Machine, name: string, ...args: string[]): Outcome | undefined {

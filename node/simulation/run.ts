@@ -57,7 +57,7 @@ const SPREAD_MS_MAX = 300;
 /** The time limit for the final writes, which allows many round trips on the slowest network. */
 const LAST_WRITES_MS_MAX = 5_000;
 /** No client sets a TTL above 3 s, but clocks may be slow and an election may intervene. */
-const DEADLINES_MS_MAX = 6_000;
+const EXPIRIES_MS_MAX = 6_000;
 /** The time in which a watcher must receive all changes once the faults have ended. */
 const LEVEL_MS_MAX = 5_000;
 
@@ -123,7 +123,7 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
   const isUnbounded = cluster.options.dataQuotaBytes === undefined && !hasEvictionSettings(history);
   const lastWrites = new LivenessChecker(cluster.members, time, history, requestCounts, isUnbounded);
   within(time, LAST_WRITES_MS_MAX, 50, () => lastWrites.fault);
-  within(time, DEADLINES_MS_MAX, 50, () => endlessKey(cluster.members));
+  within(time, EXPIRIES_MS_MAX, 50, () => endlessKey(cluster.members));
   const servedLogs = new CatchUpChecker(cluster.members, cluster.chosen);
   within(time, LAST_WRITES_MS_MAX, 50, () => servedLogs.fault);
   awaitDeliveries(time, watchers, listeners);

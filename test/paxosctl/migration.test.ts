@@ -259,7 +259,7 @@ const STORIES: Readonly<Record<string, Story>> = {
       ['PERSIST', 'kept'],
       ['EXEC'],
     ]);
-    await eventually('the deadline has passed', async () => (await call(redis, 'GET', 'ended')) === null);
+    await eventually('the expiry time has passed', async () => (await call(redis, 'GET', 'ended')) === null);
     succeeded(await migration.begin('--switch').ended);
     assert.deepEqual(await call(ours, 'MGET', 'extended', 'kept', 'ended'), ['2', '2', null]);
     await assertSameContents(ours, redis);

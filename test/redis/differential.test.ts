@@ -66,7 +66,7 @@ const DIFFERENCES: readonly Difference[] = [
     redis: "-ERR unknown command 'nonsense', with args beginning with: 'a' \r\n",
   },
   {
-    why: 'a key whose deadline has passed when it is set is never there',
+    why: 'a key whose expiry time has passed when it is set is never there',
     before: [['SET', 'a', '1', 'PXAT', '1']],
     request: ['DBSIZE'],
     ours: ':0\r\n',

@@ -111,7 +111,7 @@ function assertSameState(left: Caller, right: Caller): void {
     store.quota.usedBytes,
     store.storage.records.expiring,
     store.storage.records.sizeByType,
-    store.expiry.earliestDeadlineMs(),
+    store.expiry.earliestExpiryMs(),
   ]);
   assert.deepEqual(first, second);
   assert.ok(snapshotOf(left.store).equals(snapshotOf(right.store)), 'the snapshots are equal');

@@ -4,16 +4,16 @@ import type { RealCluster } from './real-cluster.ts';
 import { type ReplyValue, RespConnection, valueOf } from './resp-connection.ts';
 
 export const LARGE_ELEMENTS = 1_200;
-const DEADLINE_MS = Date.UTC(2126, 0, 1);
+const EXPIRY_MS = Date.UTC(2126, 0, 1);
 
 const SMALL = [
   'SET colour blue',
   'RPUSH jobs resize \u00ff a\tb',
-  `PEXPIREAT jobs ${DEADLINE_MS}`,
+  `PEXPIREAT jobs ${EXPIRY_MS}`,
   'SADD online ada grace',
   'ZADD scores 0.1 ada -inf grace',
   'HSET cart apples 3 coupon <b>10%</b>',
-  `HPEXPIREAT cart ${DEADLINE_MS} FIELDS 1 coupon`,
+  `HPEXPIREAT cart ${EXPIRY_MS} FIELDS 1 coupon`,
   'XADD feed 1-1 user ada did login',
   'XADD feed 2-1 user grace did logout',
   'XADD feed 3-1 user ada',

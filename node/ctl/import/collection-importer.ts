@@ -45,7 +45,7 @@ interface Draft {
   /** Whether the temporary key existed after the last write. */
   exists?: boolean;
   /** The earliest expiry time of a field. From then on, the temporary key may disappear by itself. */
-  fieldDeadlineMs?: number;
+  fieldExpiryMs?: number;
 }
 
 export class CollectionImporter {
@@ -117,7 +117,7 @@ export class CollectionImporter {
     this.#steps += 1;
     this.#bytes += bytes;
     if (name === 'HPEXPIREAT')
-      draft.fieldDeadlineMs = Math.min(draft.fieldDeadlineMs ?? Infinity, Number(args[0]));
+      draft.fieldExpiryMs = Math.min(draft.fieldExpiryMs ?? Infinity, Number(args[0]));
     const { imported } = draft;
     const last = this.#batch.at(-1);
     if (last?.imported === imported && last.words[0] === name && VARIADIC.has(name)) last.words.push(...args);
@@ -177,11 +177,8 @@ export class CollectionImporter {
 }
 
 /** `found` is 0 if the temporary key is absent. Going on would import only a part of the collection. */
-function checkNotLost(
-  { exists, fieldDeadlineMs = Infinity, imported }: Draft,
-  found: Reply | undefined,
-): void {
-  if (found !== 0 || exists !== true || fieldDeadlineMs <= Date.now() + CLOCK_SKEW_MS) return;
+function checkNotLost({ exists, fieldExpiryMs = Infinity, imported }: Draft, found: Reply | undefined): void {
+  if (found !== 0 || exists !== true || fieldExpiryMs <= Date.now() + CLOCK_SKEW_MS) return;
   throw new CommandFailure(
     EXIT.no,
     `${originOf(imported)} cannot be imported: its temporary key was evicted or deleted before it was complete`,

@@ -235,6 +235,6 @@ async function loadLibrary(session: RedisSession, library: string, replaces: boo
   throw new CommandFailure(EXIT.no, `the library ${quoted(library)} cannot be imported: ${reply.message}`);
 }
 
-function hasPassed(deadlineMs: number | undefined): boolean {
-  return deadlineMs !== undefined && deadlineMs <= Date.now();
+function hasPassed(expiryMs: number | undefined): boolean {
+  return expiryMs !== undefined && expiryMs <= Date.now();
 }

@@ -21,7 +21,7 @@ import type { DatabaseChoice } from '../records/database-choice.ts';
 import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
-import { releaseDeadlines } from './held-expiries.ts';
+import { releaseExpiries } from './held-expiries.ts';
 import type { Position } from './replication-link.ts';
 import { START_OVER, type TranslatorState, unfollowable } from './translator.ts';
 
@@ -144,7 +144,7 @@ export class Copy {
       await this.flush();
     }
     for (const database of databases)
-      await releaseDeadlines(this.#session, database, checkpoint.translator.held, signal);
+      await releaseExpiries(this.#session, database, checkpoint.translator.held, signal);
     await this.#session.repeatable(this.#atHome('DEL', STATE_KEY));
   }
 

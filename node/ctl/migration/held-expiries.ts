@@ -64,14 +64,14 @@ while done < #KEYS and fields < tonumber(ARGV[2]) do
 end
 return {done, cursor}`;
 
-export function heldDeadlineMs(deadlineMs: number): number {
-  if (deadlineMs < SPAN_MS) return Math.max(1, deadlineMs) + SHIFT_MS;
+export function heldExpiryMs(expiryMs: number): number {
+  if (expiryMs < SPAN_MS) return Math.max(1, expiryMs) + SHIFT_MS;
   // A real expiry time in the shifted range must not be mistaken for a shifted one.
-  return deadlineMs < SHIFT_MS ? deadlineMs : Math.max(deadlineMs, SHIFT_MS + SPAN_MS);
+  return expiryMs < SHIFT_MS ? expiryMs : Math.max(expiryMs, SHIFT_MS + SPAN_MS);
 }
 
 /** Restores the real expiry times. It is safe to repeat. Throws `CommandFailure`. */
-export async function releaseDeadlines(
+export async function releaseExpiries(
   session: Pick<RedisSession, 'repeatable'>,
   database: number,
   held: Held,

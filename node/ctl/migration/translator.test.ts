@@ -7,7 +7,7 @@ import { Store } from '../../src/kv/store.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import type { DatabaseChoice } from '../records/database-choice.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
-import { releaseDeadlines } from './held-expiries.ts';
+import { releaseExpiries } from './held-expiries.ts';
 import { Translator } from './translator.ts';
 
 const LATER_MS = Date.UTC(2100, 0, 1);
@@ -26,7 +26,7 @@ async function copied(...lines: readonly string[]): Promise<(line: string) => Re
   const translator = new Translator('all');
   for (const line of lines) for (const words of await translator.translate(line.split(' '))) execute(words);
   const session = { repeatable: (words: RedisCommand) => Promise.resolve(execute(words)) };
-  await releaseDeadlines(session, 0, translator.state.held, new AbortController().signal);
+  await releaseExpiries(session, 0, translator.state.held, new AbortController().signal);
   return (line) => execute(line.split(' '));
 }
 

@@ -5,7 +5,7 @@
  */
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { isDeletionPolicy } from '../../src/kv/commands/stream/references.ts';
-import { DEADLINE_KINDS } from '../../src/kv/commands/support/expiry-time.ts';
+import { EXPIRY_KINDS } from '../../src/kv/commands/support/expiry-time.ts';
 import { digitsOf } from '../records/collection-line.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
@@ -16,13 +16,13 @@ import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/databa
 import { librariesIn } from '../rdb/rdb-reader.ts';
 import { payloadParts } from '../rdb/values.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
-import { type Held, heldDeadlineMs } from './held-expiries.ts';
+import { type Held, heldExpiryMs } from './held-expiries.ts';
 
 /** A paxosctl that fails may not know that another one has completed the switch. */
 export const START_OVER =
   'unless clients already write to the cluster, empty it with FLUSHALL (for a copy of one database: that database with FLUSHDB) and copy again';
 
-type Unit = keyof typeof DEADLINE_KINDS;
+type Unit = keyof typeof EXPIRY_KINDS;
 
 /** These commands do not change the copied data. `PFCOUNT` only caches its estimate. */
 const IGNORED = /^(?:PING|REPLCONF|S?PUBLISH|SCRIPT|PFCOUNT|XCFGSET|XIDMPRECORD)$/;
@@ -36,7 +36,7 @@ const EXPIRE_UNITS: Readonly<Record<string, Unit>> = {
 const SPENT_STREAM_OPTIONS: Readonly<Record<string, number>> = { LIMIT: 2, KEEPREF: 1, IDMP: 3, IDMPAUTO: 2 };
 
 /** Implements `HSETEX … KEEPTTL`, which is also how Redis 8 replicates `HINCRBYFLOAT`. */
-const SET_KEEPING_DEADLINES = `for at = 1, #ARGV, 2 do
+const SET_KEEPING_EXPIRIES = `for at = 1, #ARGV, 2 do
   local deadline = redis.call('HPEXPIRETIME', KEYS[1], 'FIELDS', 1, ARGV[at])[1]
   redis.call('HSET', KEYS[1], ARGV[at], ARGV[at + 1])
   if deadline > 0 then redis.call('HPEXPIREAT', KEYS[1], string.format('%.0f', deadline), 'FIELDS', 1, ARGV[at]) end
@@ -130,9 +130,9 @@ export class Translator {
 
   /** Redis 6 sends relative TTLs. They count from their arrival, as they do on its own replicas. */
   #hold(kind: keyof Held, unit: Unit, amount: string): string {
-    const { unitMs, absolute } = DEADLINE_KINDS[unit];
+    const { unitMs, absolute } = EXPIRY_KINDS[unit];
     if (!this.state.held[kind]) this.state = { ...this.state, held: { ...this.state.held, [kind]: true } };
-    return digitsOf(heldDeadlineMs(Number(amount) * unitMs + (absolute ? 0 : Date.now())));
+    return digitsOf(heldExpiryMs(Number(amount) * unitMs + (absolute ? 0 : Date.now())));
   }
 
   /** Translates the expiry options into nothing, `KEEPTTL`, or `PXAT` and a time. */
@@ -141,7 +141,7 @@ export class Translator {
     for (let at = 0; at < options.length; at += 1) {
       const option = (options[at] as string).toUpperCase();
       if (option === 'KEEPTTL') lifetime = [option];
-      else if (option in DEADLINE_KINDS)
+      else if (option in EXPIRY_KINDS)
         lifetime = ['PXAT', this.#hold(kind, option as Unit, options[at + 1] ?? '')];
       // IFEQ and similar options take a value.
       else if (option.startsWith('IF')) at += 1;
@@ -151,18 +151,18 @@ export class Translator {
 
   #setFields(key: string, args: readonly string[]): RedisCommand[] {
     const { items, options } = splitFields(args, 2);
-    const [kind, deadline] = this.#lifetime('fields', options);
-    if (kind === 'KEEPTTL') return [['EVAL', SET_KEEPING_DEADLINES, '1', key, ...items]];
+    const [kind, expiry] = this.#lifetime('fields', options);
+    if (kind === 'KEEPTTL') return [['EVAL', SET_KEEPING_EXPIRIES, '1', key, ...items]];
     const set = ['HSET', key, ...items];
-    if (deadline === undefined) return [set];
-    return [set, ['HPEXPIREAT', key, deadline, ...fieldList(items.filter((_, index) => index % 2 === 0))]];
+    if (expiry === undefined) return [set];
+    return [set, ['HPEXPIREAT', key, expiry, ...fieldList(items.filter((_, index) => index % 2 === 0))]];
   }
 
   #expireFields(key: string, args: readonly string[]): RedisCommand[] {
     const { items, options } = splitFields(args, 1);
     if (indexOfWord(options, 'PERSIST') >= 0) return [['HPERSIST', key, ...fieldList(items)]];
-    const [, deadline] = this.#lifetime('fields', options);
-    return deadline === undefined ? [] : [['HPEXPIREAT', key, deadline, ...fieldList(items)]];
+    const [, expiry] = this.#lifetime('fields', options);
+    return expiry === undefined ? [] : [['HPEXPIREAT', key, expiry, ...fieldList(items)]];
   }
 
   async #restore([, key = '', lifetime, payload = '', ...options]: RedisCommand): Promise<RedisCommand[]> {

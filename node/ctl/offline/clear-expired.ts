@@ -4,7 +4,7 @@
  * that a client could read.
  */
 import { openHash } from '../../src/kv/collections/hash.ts';
-import { hashDeadlines } from '../../src/kv/collections/named/hash-expiries.ts';
+import { hashExpiries } from '../../src/kv/collections/named/hash-expiries.ts';
 import { isPast } from '../../src/kv/heap/key-record.ts';
 import type { RecordSource } from '../../src/kv/database/database-view.ts';
 import type { Keyspace } from '../../src/kv/keyspace/keyspace.ts';
@@ -27,7 +27,7 @@ export function clearExpired(store: Store): ClearedKeys {
   const scan = (database: number, source: RecordSource): void => {
     for (let image = source.next(); image !== undefined; image = source.next()) {
       const name = qualifiedKey(database, image.key);
-      const fields = hashDeadlines(image.type, image.value);
+      const fields = hashExpiries(image.type, image.value);
       if (isPast(image.expiresAtMs, timeMs)) omitted.add(name);
       else if (fields !== undefined && isPast(fields.firstMs, timeMs)) hashes.push(name);
     }

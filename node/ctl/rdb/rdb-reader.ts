@@ -35,8 +35,8 @@ const OPCODE = {
   frequency: 249,
   property: 250,
   sizes: 251,
-  deadline: 252,
-  deadlineInSeconds: 253,
+  expiry: 252,
+  expiryInSeconds: 253,
   database: 254,
   end: 255,
 } as const;
@@ -67,9 +67,8 @@ export class RdbReader {
     let expiresAtMs: number | undefined;
     for (let code = await input.read(readByte); code !== OPCODE.end; code = await input.read(readByte)) {
       if (code === OPCODE.database) database = await input.read(readLength);
-      else if (code === OPCODE.deadline) expiresAtMs = Math.max(1, await input.read(readTimeMs));
-      else if (code === OPCODE.deadlineInSeconds)
-        expiresAtMs = Math.max(1, await input.read(readSecondsAsMs));
+      else if (code === OPCODE.expiry) expiresAtMs = Math.max(1, await input.read(readTimeMs));
+      else if (code === OPCODE.expiryInSeconds) expiresAtMs = Math.max(1, await input.read(readSecondsAsMs));
       else if (code === KEY_METADATA && header.startsWith('REDIS'))
         await decodeWhole(input, skipKeyMetadata());
       else if (code >= OPCODE_MIN) await this.#readOther(code);

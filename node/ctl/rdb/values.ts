@@ -44,7 +44,7 @@ const STEPS_OF_ELEMENT: Readonly<Record<Exclude<CollectionType, 'stream'>, (elem
   list: ([value = '']) => [['RPUSH', value]],
   set: ([member = '']) => [['SADD', member]],
   zset: ([member = '', score = '']) => [['ZADD', score, member]],
-  hash: ([field = '', value = '', deadline = '0']) => fieldSteps(field, value, Number(deadline)),
+  hash: ([field = '', value = '', expiry = '0']) => fieldSteps(field, value, Number(expiry)),
 };
 
 const TEMPLATE_HASH = 'it is a hash with a template of Redis 8.10, which paxosctl cannot read';

@@ -51,7 +51,7 @@ const STEPS: Readonly<Record<CollectionType, (element: LineFields) => Step[]>> =
       throw element.bad('score', 'must be a number, "inf" or "-inf"');
     return [['ZADD', String(score), element.bytes('member')]];
   },
-  hash: (element) => fieldSteps(element.bytes('field'), element.bytes('value'), element.deadline() ?? 0),
+  hash: (element) => fieldSteps(element.bytes('field'), element.bytes('value'), element.expiry() ?? 0),
   stream(entry) {
     const id = idIn(entry, 'id');
     const pairs = entry.list('fields', (pair) => [pair.bytes('field'), pair.bytes('value')]);
@@ -121,9 +121,9 @@ export function claimStep(
 }
 
 /** An expiry time below 1 means that the field does not expire. */
-export function fieldSteps(field: string, value: string, deadlineMs: number): Step[] {
+export function fieldSteps(field: string, value: string, expiryMs: number): Step[] {
   const set: Step = ['HSET', field, value];
-  return deadlineMs >= 1 ? [set, ['HPEXPIREAT', digitsOf(deadlineMs), 'FIELDS', '1', field]] : [set];
+  return expiryMs >= 1 ? [set, ['HPEXPIREAT', digitsOf(expiryMs), 'FIELDS', '1', field]] : [set];
 }
 
 function idIn(fields: LineFields, name: string): string {

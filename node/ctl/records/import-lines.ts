@@ -115,6 +115,6 @@ export function parseRecord(line: number, record: unknown, warn: WarnOfLine = ()
       throw fields.bad('db', 'must be the number of a database');
     const key = fields.bytes('key');
     const value = fields.has('type') ? parseCollection(fields) : fields.bytes('value');
-    return { line, database, key, value, expiresAtMs: fields.deadline() };
+    return { line, database, key, value, expiresAtMs: fields.expiry() };
   });
 }

@@ -79,7 +79,7 @@ export class LineFields {
   }
 
   /** Returns the field `expiresAtMs`, if it is present. */
-  deadline(): number | undefined {
+  expiry(): number | undefined {
     const value = this.get('expiresAtMs');
     if (value === undefined) return undefined;
     if (typeof value !== 'number' || value < 1 || value > 2 ** 63)

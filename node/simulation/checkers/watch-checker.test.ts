@@ -24,7 +24,7 @@ const changes = KEYS.map(([revision, key]): NaiveChange => ({
   key,
   value: `${revision}`,
   previous: key === 'a' && revision === 3 ? '1' : undefined,
-  deadlineMs: undefined,
+  expiryMs: undefined,
 }));
 
 function put(revision: number, key: string): ChangeEvent {

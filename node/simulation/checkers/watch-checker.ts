@@ -40,7 +40,7 @@ export class WatchChecker {
     const databases = new Map<number, Created>();
     const createdIn = (database: number): Created => databases.get(database) ?? new Map();
     for (const change of truth.changes) {
-      const { revision, kind, database, other = database, key, value, previous, deadlineMs } = change;
+      const { revision, kind, database, other = database, key, value, previous, expiryMs } = change;
       const created = createdIn(database);
       databases.set(database, created);
       if (kind === 'swap') {
@@ -63,7 +63,7 @@ export class WatchChecker {
         revision,
         createRevision: known?.revision ?? 0,
         version: known?.version ?? 0,
-        expiresAtMs: deadlineMs ?? 0,
+        expiresAtMs: expiryMs ?? 0,
       });
       this.#events.push({ revision, database, key: kind === 'clear' ? undefined : key, text });
     }

@@ -48,8 +48,8 @@ test('the naive types answer, expire and count in the quota as those of the stor
         [name, twin.execute(code, args, nowMs), twin.bytes, twin.revision],
       );
     }
-    for (const { key, value, deadlineMs = Infinity } of twin.contents())
-      assert.equal(store.keyspace.tryGetString(key) ?? '', deadlineMs > twin.nowMs ? value : '');
+    for (const { key, value, expiryMs = Infinity } of twin.contents())
+      assert.equal(store.keyspace.tryGetString(key) ?? '', expiryMs > twin.nowMs ? value : '');
   }
   assert.deepEqual([...unused.values()], []);
 });

@@ -36,8 +36,8 @@ export class NaiveEviction {
     return this.#quotas.get(database) ?? Infinity;
   }
 
-  allows(database: number, hasDeadline: boolean): boolean {
+  allows(database: number, hasExpiry: boolean): boolean {
     const policy = this.policyOf(database);
-    return policy.startsWith('allkeys-') || (policy.startsWith('volatile-') && hasDeadline);
+    return policy.startsWith('allkeys-') || (policy.startsWith('volatile-') && hasExpiry);
   }
 }

@@ -5,14 +5,14 @@ interface Field {
   readonly name: string;
   readonly value: string;
   /** Infinite for a field without a TTL. */
-  readonly deadlineMs: number;
+  readonly expiryMs: number;
 }
 
 export interface NaiveHash {
   /** Sorted by expiry time. Expired fields remain until the hash changes. */
   readonly fields: readonly Field[];
   /** The space for expiry times counts towards the quota, and remains after those fields have expired. */
-  readonly hasDeadlines: boolean;
+  readonly hasExpiries: boolean;
 }
 
 export const HASH_COMMANDS: ReadonlyMap<number, string> = new Map([
@@ -26,10 +26,10 @@ export const HASH_COMMANDS: ReadonlyMap<number, string> = new Map([
   [283, 'HGETDEL'],
 ]);
 
-const EMPTY: NaiveHash = { fields: [], hasDeadlines: false };
+const EMPTY: NaiveHash = { fields: [], hasExpiries: false };
 
 export function withoutExpired(hash: NaiveHash, nowMs: number): NaiveHash {
-  return { ...hash, fields: hash.fields.filter(({ deadlineMs }) => deadlineMs > nowMs) };
+  return { ...hash, fields: hash.fields.filter(({ expiryMs }) => expiryMs > nowMs) };
 }
 
 /**
@@ -49,7 +49,7 @@ export function executeOnHash(
   if (command === 'HINCRBY') {
     const before = find(args[0]);
     const sum = Number(before?.value ?? 0) + Number(args[1]);
-    const after = { name: args[0] ?? '', deadlineMs: Infinity, ...before, value: String(sum) };
+    const after = { name: args[0] ?? '', expiryMs: Infinity, ...before, value: String(sum) };
     return [
       sum,
       {
@@ -60,9 +60,9 @@ export function executeOnHash(
   }
   if (command === 'HSETEX') {
     const [, ttlMs, , , name = '', value = ''] = args;
-    const after = { name, value, deadlineMs: nowMs + Number(ttlMs) };
+    const after = { name, value, expiryMs: nowMs + Number(ttlMs) };
     const before = find(name);
-    if (before?.deadlineMs !== after.deadlineMs) return [1, withDeadline(hash, after, after.deadlineMs)];
+    if (before?.expiryMs !== after.expiryMs) return [1, withExpiry(hash, after, after.expiryMs)];
     return before.value === value
       ? [1]
       : [1, { ...hash, fields: fields.with(fields.indexOf(before), after) }];
@@ -70,34 +70,34 @@ export function executeOnHash(
   const field = find(args.at(-1));
   if (command === 'HGETDEL') return field === undefined ? [[null]] : [[field.value], without(hash, field)];
   if (command === 'HGETEX') {
-    const deadlineMs = nowMs + Number(args[1]);
-    if (field === undefined || field.deadlineMs === deadlineMs) return [[field?.value ?? null]];
-    return [[field.value], withDeadline(hash, field, deadlineMs)];
+    const expiryMs = nowMs + Number(args[1]);
+    if (field === undefined || field.expiryMs === expiryMs) return [[field?.value ?? null]];
+    return [[field.value], withExpiry(hash, field, expiryMs)];
   }
   if (field === undefined) return [[-2]];
-  if (command === 'HPEXPIRE') return [[1], withDeadline(hash, field, nowMs + Number(args[0]))];
-  if (field.deadlineMs === Infinity) return [[-1]];
-  return command === 'HPERSIST' ? [[1], withDeadline(hash, field, Infinity)] : [[field.deadlineMs]];
+  if (command === 'HPEXPIRE') return [[1], withExpiry(hash, field, nowMs + Number(args[0]))];
+  if (field.expiryMs === Infinity) return [[-1]];
+  return command === 'HPERSIST' ? [[1], withExpiry(hash, field, Infinity)] : [[field.expiryMs]];
 }
 
-function withDeadline(hash: NaiveHash, field: Field, deadlineMs: number): NaiveHash {
+function withExpiry(hash: NaiveHash, field: Field, expiryMs: number): NaiveHash {
   const others = hash.fields.filter(({ name }) => name !== field.name);
-  const position = others.filter((each) => each.deadlineMs <= deadlineMs).length;
-  const fields = others.toSpliced(position, 0, { ...field, deadlineMs });
-  return { fields, hasDeadlines: fields.some((each) => each.deadlineMs !== Infinity) };
+  const position = others.filter((each) => each.expiryMs <= expiryMs).length;
+  const fields = others.toSpliced(position, 0, { ...field, expiryMs });
+  return { fields, hasExpiries: fields.some((each) => each.expiryMs !== Infinity) };
 }
 
 /** Only the removal of the first field can free the space for expiry times. */
 function without(hash: NaiveHash, field: Field): NaiveHash {
   const fields = hash.fields.filter((each) => each !== field);
   if (hash.fields[0] !== field) return { ...hash, fields };
-  return { fields, hasDeadlines: fields.some((each) => each.deadlineMs !== Infinity) };
+  return { fields, hasExpiries: fields.some((each) => each.expiryMs !== Infinity) };
 }
 
 /** The size of the hash for the quota. */
-export function hashBytes({ fields, hasDeadlines }: NaiveHash): number {
-  let bytes = hasDeadlines ? 19 + fields.length : 1;
-  for (const { name, value, deadlineMs } of fields)
-    bytes += 2 + name.length + value.length + (deadlineMs === Infinity ? 0 : 6);
+export function hashBytes({ fields, hasExpiries }: NaiveHash): number {
+  let bytes = hasExpiries ? 19 + fields.length : 1;
+  for (const { name, value, expiryMs } of fields)
+    bytes += 2 + name.length + value.length + (expiryMs === Infinity ? 0 : 6);
   return bytes;
 }

@@ -178,7 +178,7 @@ test('the naive store and the real one give the same replies and revisions', () 
       }
       const found = naive
         .contents()
-        .map((entry) => [entry.key, entry.value, entry.deadlineMs ?? 0, entry.revision]);
+        .map((entry) => [entry.key, entry.value, entry.expiryMs ?? 0, entry.revision]);
       const expected = [...real.keyspace.recordsFrom('')].map((r) => [
         r.key,
         r.value,

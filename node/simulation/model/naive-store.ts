@@ -47,7 +47,7 @@ interface Entry {
   /** The contents of a set, a sorted set or a stream. */
   collection?: NaiveCollection;
   /** The expiry time in milliseconds since 1970. Undefined for a key without a TTL. */
-  deadlineMs: number | undefined;
+  expiryMs: number | undefined;
 }
 
 class NaiveDatabase {
@@ -84,7 +84,7 @@ export interface NaiveChange {
   readonly key: string;
   readonly value: string;
   readonly previous: string | undefined;
-  readonly deadlineMs: number | undefined;
+  readonly expiryMs: number | undefined;
 }
 
 const INT64_MAX = 2n ** 63n - 1n;
@@ -169,7 +169,7 @@ const SMALL_LIST_BYTES_MAX = 1024;
 const LARGE_LIST_BYTES = 17;
 const LARGE_ELEMENT_BYTES = 8;
 
-const NO_KEY = { key: '', value: '', previous: undefined, deadlineMs: undefined };
+const NO_KEY = { key: '', value: '', previous: undefined, expiryMs: undefined };
 
 export class NaiveStore {
   #databases = several(DATABASES, () => new NaiveDatabase());
@@ -224,7 +224,7 @@ export class NaiveStore {
    * Every key of database 0 with its value, expiry time (undefined for none) and the revision of its last
    * change, in key order.
    */
-  contents(): { key: string; value: string; deadlineMs: number | undefined; revision: number }[] {
+  contents(): { key: string; value: string; expiryMs: number | undefined; revision: number }[] {
     const keys = [...this.#database.entries.keys()].toSorted(compareBytes);
     return keys.map((key) => ({
       key,
@@ -315,9 +315,7 @@ export class NaiveStore {
 
   #canEvict(database: number): boolean {
     const { entries } = this.#databases[database] as NaiveDatabase;
-    return entries
-      .values()
-      .some(({ deadlineMs }) => this.eviction.allows(database, deadlineMs !== undefined));
+    return entries.values().some(({ expiryMs }) => this.eviction.allows(database, expiryMs !== undefined));
   }
 
   /** The databases that are affected by an exceeded limit and have keys that can be evicted. */
@@ -334,7 +332,7 @@ export class NaiveStore {
     let bytes = this.bytes;
     for (const [index, { entries }] of this.#databases.entries()) {
       for (const [key, entry] of entries)
-        if (this.eviction.allows(index, entry.deadlineMs !== undefined))
+        if (this.eviction.allows(index, entry.expiryMs !== undefined))
           bytes -= key.length + valueBytes(entry) + KEY_BYTES;
     }
     return bytes;
@@ -344,9 +342,9 @@ export class NaiveStore {
   evict(database: number, key: string): boolean {
     this.#changed = false;
     return this.#within(database, () => {
-      const { deadlineMs } = this.#entry(key);
+      const { expiryMs } = this.#entry(key);
       this.#drop(key, 'evict');
-      return deadlineMs !== undefined;
+      return expiryMs !== undefined;
     });
   }
 
@@ -514,7 +512,7 @@ export class NaiveStore {
       case 'INCRBY':
         return this.#increase(key, second);
       case 'APPEND':
-        this.#put(key, (this.#value(key) ?? '') + second, this.#find(key)?.deadlineMs);
+        this.#put(key, (this.#value(key) ?? '') + second, this.#find(key)?.expiryMs);
         return this.#entry(key).value.length;
       case 'PEXPIRE':
         assert.equal(args.length, 2, 'conditions of PEXPIRE are not modelled');
@@ -629,7 +627,7 @@ export class NaiveStore {
     if ([...BIT_COMMANDS.values()].includes(name)) {
       const before = present?.value ?? '';
       const [reply, value] = executeOnBits(name, args, before);
-      if (value !== before || name === 'SETRANGE') this.#put(key, value, present?.deadlineMs);
+      if (value !== before || name === 'SETRANGE') this.#put(key, value, present?.expiryMs);
       return reply;
     }
     if ([...HASH_COMMANDS.values()].includes(name)) {
@@ -677,8 +675,8 @@ export class NaiveStore {
 
   #timeLeft(key: string, nowMs: number): Reply {
     if (this.#find(key) === undefined) return -2;
-    const { deadlineMs } = this.#entry(key);
-    return deadlineMs === undefined ? -1 : Math.max(0, deadlineMs - nowMs);
+    const { expiryMs } = this.#entry(key);
+    return expiryMs === undefined ? -1 : Math.max(0, expiryMs - nowMs);
   }
 
   // Writing.
@@ -693,8 +691,8 @@ export class NaiveStore {
     this.#database.changedAt.set(key, this.#revision);
   }
 
-  #put(key: string, value: string, deadlineMs: number | undefined): void {
-    this.#putEntry(key, { value, deadlineMs });
+  #put(key: string, value: string, expiryMs: number | undefined): void {
+    this.#putEntry(key, { value, expiryMs });
   }
 
   /** Watchers do not receive the value of a collection. */
@@ -704,7 +702,7 @@ export class NaiveStore {
     this.#mark(key);
     if (present === undefined) this.#database.cameAt.set(key, this.#revision);
     this.#database.entries.set(key, entry);
-    const { value, deadlineMs } = entry;
+    const { value, expiryMs } = entry;
     const previous = isCollection(entry) ? undefined : present?.value;
     this.changes.push({
       revision: this.#revision,
@@ -713,7 +711,7 @@ export class NaiveStore {
       key,
       value,
       previous,
-      deadlineMs,
+      expiryMs,
     });
   }
 
@@ -746,7 +744,7 @@ export class NaiveStore {
   }
 
   #putCollection(key: string, content: Pick<Entry, 'elements' | 'isLarge' | 'hash' | 'collection'>): void {
-    this.#putEntry(key, { value: '', deadlineMs: this.#find(key)?.deadlineMs, ...content });
+    this.#putEntry(key, { value: '', expiryMs: this.#find(key)?.expiryMs, ...content });
   }
 
   #delete(key: string): boolean {
@@ -766,7 +764,7 @@ export class NaiveStore {
       key,
       value: '',
       previous,
-      deadlineMs: undefined,
+      expiryMs: undefined,
     });
     return true;
   }
@@ -790,17 +788,17 @@ export class NaiveStore {
     }
     const options = setOptions(words);
     if (options === undefined) return new ErrorReply(SYNTAX);
-    let deadlineMs = options.keepsDeadline ? this.#find(key)?.deadlineMs : undefined;
+    let expiryMs = options.keepsExpiry ? this.#find(key)?.expiryMs : undefined;
     if (options.lifetime !== undefined) {
       const amount = integer(options.lifetime);
       if (amount === undefined) return new ErrorReply(NOT_AN_INTEGER);
       const lifetimeMs = amount * options.unitMs;
       if (amount <= 0n || lifetimeMs + BigInt(nowMs) > INT64_MAX) return invalidExpireTime('set');
-      deadlineMs = Number(lifetimeMs + BigInt(nowMs));
+      expiryMs = Number(lifetimeMs + BigInt(nowMs));
     }
     const before = this.#value(key);
     const refused = (options.onlyAbsent && before !== null) || (options.onlyPresent && before === null);
-    if (!refused) this.#put(key, value, deadlineMs);
+    if (!refused) this.#put(key, value, expiryMs);
     if (options.returnsOld) return before;
     return refused ? null : OK;
   }
@@ -836,30 +834,30 @@ export class NaiveStore {
     if (amount === undefined || present === undefined) return new ErrorReply(NOT_AN_INTEGER);
     const sum = present + amount;
     if (sum > INT64_MAX || sum < INT64_MIN) return new ErrorReply(OVERFLOW);
-    this.#put(key, String(sum), this.#find(key)?.deadlineMs);
+    this.#put(key, String(sum), this.#find(key)?.expiryMs);
     return Number.isSafeInteger(Number(sum)) ? Number(sum) : sum;
   }
 
   #expireIn(key: string, lifetime: string, nowMs: number): Reply {
     const amount = integer(lifetime);
     if (amount === undefined) return new ErrorReply(NOT_AN_INTEGER);
-    const deadlineMs = amount + BigInt(nowMs);
-    if (deadlineMs > INT64_MAX) return invalidExpireTime('pexpire');
+    const expiryMs = amount + BigInt(nowMs);
+    if (expiryMs > INT64_MAX) return invalidExpireTime('pexpire');
     if (this.#find(key) === undefined) return 0;
     if (amount <= 0n) this.#delete(key);
-    else this.#put(key, this.#entry(key).value, Number(deadlineMs));
+    else this.#put(key, this.#entry(key).value, Number(expiryMs));
     return 1;
   }
 }
 
 /** When the key or the first of its fields expires. */
-function dueMs({ deadlineMs = Infinity, hash }: Entry): number {
-  return Math.min(deadlineMs, hash?.fields[0]?.deadlineMs ?? Infinity);
+function dueMs({ expiryMs = Infinity, hash }: Entry): number {
+  return Math.min(expiryMs, hash?.fields[0]?.expiryMs ?? Infinity);
 }
 
 /** When the key or the last of its fields expires. */
-function endMs({ deadlineMs = Infinity, hash }: Entry): number {
-  return Math.min(deadlineMs, hash?.fields.at(-1)?.deadlineMs ?? Infinity);
+function endMs({ expiryMs = Infinity, hash }: Entry): number {
+  return Math.min(expiryMs, hash?.fields.at(-1)?.expiryMs ?? Infinity);
 }
 
 function isCollection({ elements, hash, collection }: Entry): boolean {
@@ -897,7 +895,7 @@ function named(code: number, args: readonly string[]): NaiveCommand {
 interface SetOptions {
   onlyAbsent: boolean;
   onlyPresent: boolean;
-  keepsDeadline: boolean;
+  keepsExpiry: boolean;
   returnsOld: boolean;
   lifetime: string | undefined;
   unitMs: bigint;
@@ -911,14 +909,14 @@ function setOptions(words: readonly string[]): SetOptions | undefined {
   const options: SetOptions = {
     onlyAbsent: flags.includes('NX'),
     onlyPresent: flags.includes('XX'),
-    keepsDeadline: flags.includes('KEEPTTL'),
+    keepsExpiry: flags.includes('KEEPTTL'),
     returnsOld: flags.includes('GET'),
     lifetime: lifetimeAt === -1 ? undefined : words[lifetimeAt + 1],
     unitMs: upper[lifetimeAt] === 'EX' ? 1000n : 1n,
   };
   if (flags.some((word) => !['NX', 'XX', 'KEEPTTL', 'GET'].includes(word))) return undefined;
   if (options.onlyAbsent && options.onlyPresent) return undefined;
-  if (lifetimeAt !== -1 && (options.lifetime === undefined || options.keepsDeadline)) return undefined;
+  if (lifetimeAt !== -1 && (options.lifetime === undefined || options.keepsExpiry)) return undefined;
   return options;
 }
 

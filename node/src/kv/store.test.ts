@@ -76,7 +76,7 @@ test('Store expireDue() deletes by expiry time, then key, each with its own revi
   run(store, 'SET', 'b', '1', 'PX', '10');
   run(store, 'SET', 'a', '1', 'PX', '10');
   run(store, 'SET', 'stays', '1');
-  assert.equal(store.expiry.earliestDeadlineMs(), START_MS + 10);
+  assert.equal(store.expiry.earliestExpiryMs(), START_MS + 10);
   assert.equal(store.expiry.expireDue(START_MS + 9, 10), 0);
   assert.equal(store.expiry.expireDue(START_MS + 100, 1), 1);
   assert.equal(run(store, 'EXISTS', 'a'), 0);
@@ -84,7 +84,7 @@ test('Store expireDue() deletes by expiry time, then key, each with its own revi
   assert.equal(store.expiry.expireDue(START_MS + 100, 10), 2);
   assert.equal(store.state.revision, 7);
   assert.equal(store.keyspace.size, 1);
-  assert.equal(store.expiry.earliestDeadlineMs(), undefined);
+  assert.equal(store.expiry.earliestExpiryMs(), undefined);
 });
 
 test('a read finds a key until the log reaches its expiry time, with a TTL of 0 if the clock is ahead', () => {
@@ -215,7 +215,7 @@ test('Store behaves like a naive model: replies, revisions, expiry times, conten
         if (expected !== undefined) assert.deepEqual(reply, expected.reply, JSON.stringify(step));
         assert.equal(store.state.revision, naive.revision, JSON.stringify(step));
         assert.equal(store.keyspace.size, naive.records.size);
-        assert.equal(store.expiry.earliestDeadlineMs(), naive.earliestDeadlineMs());
+        assert.equal(store.expiry.earliestExpiryMs(), naive.earliestExpiryMs());
       }
       const sequences = new Map(
         [...store.keyspace.recordsFrom('')].map((record) => [record.key, record.createSequence]),

@@ -45,7 +45,7 @@ async function scrape(metrics: ReplicaMetrics): Promise<ReadonlyMap<string, numb
 }
 
 test('keys and bytes are reported by database, until a database other than 0 is empty', async () => {
-  let databases = [{ index: 3, keys: 2, bytes: 500, expiringKeys: 0, meanDeadlineMs: 0 }];
+  let databases = [{ index: 3, keys: 2, bytes: 500, expiringKeys: 0, meanExpiryMs: 0 }];
   const metrics = newMetrics({ status: () => ({ ...replica.status(), databases }) });
   const scraped = async (): Promise<string[]> =>
     [...(await scrape(metrics))]

@@ -336,7 +336,7 @@ export interface DatabaseStatus {
   /** The number of keys that have a TTL. */
   readonly expiringKeys: number;
   /** An estimate of the mean expiry time of those keys, or 0 if there are none. */
-  readonly meanDeadlineMs: number;
+  readonly meanExpiryMs: number;
   /** Its part of `DataStatus.bytes`. */
   readonly bytes: number;
 }

@@ -104,8 +104,8 @@ function* listNode(): Decoder<Element> {
 
 function* valkeyField(): Decoder<Element> {
   const pair = [yield* decodeString(), yield* decodeString()];
-  const deadline = yield* read((cursor) => cursor.integer(8));
-  yield deadline === '-1' ? pair : [...pair, deadline];
+  const expiry = yield* read((cursor) => cursor.integer(8));
+  yield expiry === '-1' ? pair : [...pair, expiry];
 }
 
 /** Expiry times are relative to the earliest one, which is stored as 1. */

@@ -12,7 +12,7 @@ import { SORT_COMMANDS } from './generic/sort.ts';
 import { GEO_SEARCH_COMMANDS } from './geo/geo-search.ts';
 import { GEO_COMMANDS } from './geo/geo.ts';
 import { COMBINED_FIELD_COMMANDS } from './hash/combined-fields.ts';
-import { FIELD_DEADLINE_COMMANDS } from './hash/field-expiries.ts';
+import { FIELD_EXPIRY_COMMANDS } from './hash/field-expiries.ts';
 import { HASH_COMMANDS } from './hash/hashes.ts';
 import { HYPERLOGLOG_COMMANDS } from './hyperloglog/hyperloglog.ts';
 import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from './internal/exec.ts';
@@ -60,7 +60,7 @@ export const COMMANDS: readonly Command[] = [
   ...OBJECT_COMMANDS,
   ...EXPIRY_COMMANDS,
   ...HASH_COMMANDS,
-  ...FIELD_DEADLINE_COMMANDS,
+  ...FIELD_EXPIRY_COMMANDS,
   ...COMBINED_FIELD_COMMANDS,
   ...SET_COMMANDS,
   ...SET_OPERATION_COMMANDS,

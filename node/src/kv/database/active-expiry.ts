@@ -21,7 +21,7 @@ export class ActiveExpiry {
   }
 
   /** Returns undefined if no key or field has an expiry time. */
-  earliestDeadlineMs(): number | undefined {
+  earliestExpiryMs(): number | undefined {
     return this.#firstDue()?.storage.records.firstDueMs;
   }
 

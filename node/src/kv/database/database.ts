@@ -235,10 +235,10 @@ export class Database implements Keyspace {
     this.strings.append(record, tail);
   }
 
-  setDeadline(record: KeyRecord, expiresAtMs: number): void {
+  setExpiry(record: KeyRecord, expiresAtMs: number): void {
     const { strings } = this;
     if (strings.isDueForPieces(record)) strings.putInPieces(record.key, strings.read(record), expiresAtMs);
-    else this.#writer.setDeadline(record, expiresAtMs);
+    else this.#writer.setExpiry(record, expiresAtMs);
   }
 
   copy(record: KeyRecord, target: string): void {

@@ -236,7 +236,7 @@ test('keys expire in the order of their expiry times, whatever their database is
     [5, 20],
   ] as const)
     call(caller, database, `SET k v PX ${ms}`);
-  assert.equal(caller.store.expiry.earliestDeadlineMs(), caller.nowMs + 10);
+  assert.equal(caller.store.expiry.earliestExpiryMs(), caller.nowMs + 10);
   assert.equal(caller.store.expiry.expireDue(caller.nowMs + 30, 2), 2);
   assert.deepEqual(
     [0, 3, 5, 7].map((database) => call(caller, database, 'DBSIZE')),

@@ -27,10 +27,10 @@ export function estimateEvictableBytes(definitions: ReadonlyDefinitions, storage
 
 /** Adds up what the keys that have an expiry time count towards the quota. It reads each of them. */
 export function expiringBytes({ records }: DatabaseStorage): number {
-  const { heap, byDeadline, expiring } = records;
+  const { heap, byExpiry, expiring } = records;
   let bytes = 0;
   for (let position = 0; position < expiring; position += 1) {
-    const id = byDeadline.at(position);
+    const id = byExpiry.at(position);
     const type = heap.typeOf(id);
     bytes += RECORD_BYTES + heap.keyBytesOf(id) + heap.valueBytesOf(id);
     if (type !== 'string') bytes += elementMemory(type, heap.valueOf(id));

@@ -1,11 +1,11 @@
 /** Decides whether a record has expired. An expired record is absent, although it is deleted only later. */
-import { hashDeadlines, VALUE_HEAD_BYTES } from '../collections/named/hash-expiries.ts';
+import { hashExpiries, VALUE_HEAD_BYTES } from '../collections/named/hash-expiries.ts';
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
 import type { Records } from './records.ts';
 
 /** Whether the expiry time of the key has passed, or those of all fields of a hash. */
 export function isExpiredAt(record: KeyRecord, cutoffMs: number): boolean {
-  return isPast(record.expiresAtMs, cutoffMs) || isPast(lastFieldDeadlineMs(record), cutoffMs);
+  return isPast(record.expiresAtMs, cutoffMs) || isPast(lastFieldExpiryMs(record), cutoffMs);
 }
 
 /**
@@ -17,7 +17,7 @@ export function isAbsent(records: Records, record: KeyRecord, cutoffMs: number):
 }
 
 /** Returns 0 unless the record is a hash in which every field has an expiry time. */
-function lastFieldDeadlineMs(record: KeyRecord): number {
+function lastFieldExpiryMs(record: KeyRecord): number {
   if (record.type !== 'hash') return 0;
-  return hashDeadlines('hash', record.part(0, Math.min(VALUE_HEAD_BYTES, record.valueBytes)))?.lastMs ?? 0;
+  return hashExpiries('hash', record.part(0, Math.min(VALUE_HEAD_BYTES, record.valueBytes)))?.lastMs ?? 0;
 }

@@ -3,7 +3,7 @@
  * copies for open views and for a rollback, and is reported to watchers, subscribers and blocked clients.
  */
 import type { Contents } from '../pages/collection-value.ts';
-import { deadlinesIn, hashDeadlines } from '../collections/named/hash-expiries.ts';
+import { expiriesIn, hashExpiries } from '../collections/named/hash-expiries.ts';
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
 import { type StoredType, type ValueType, valueTypeOf } from '../heap/value-type.ts';
 import type { StringPatch } from '../keyspace/keyspace.ts';
@@ -98,7 +98,7 @@ export class RecordWriter {
     if (record.type !== type || record instanceof LongStringRecord) records.setType(record.id, type);
     if (record.type !== valueTypeOf(type)) this.#state.waits.noteChange(this.#storage.index, record.key);
     if (record.expiresAtMs !== expiresAtMs || record.type === 'hash' || type === 'hash') {
-      records.setDeadline(record.id, expiresAtMs, hashDeadlines(type, value)?.firstMs ?? 0);
+      records.setExpiry(record.id, expiresAtMs, hashExpiries(type, value)?.firstMs ?? 0);
     }
   }
 
@@ -109,8 +109,8 @@ export class RecordWriter {
     this.#touch(record, 'value');
     records.setContents(id, contents);
     if (type === 'hash') {
-      const firstMs = deadlinesIn(contents)?.firstMs;
-      if (firstMs !== deadlinesIn(before)?.firstMs) records.setDeadline(id, expiresAtMs, firstMs ?? 0);
+      const firstMs = expiriesIn(contents)?.firstMs;
+      if (firstMs !== expiriesIn(before)?.firstMs) records.setExpiry(id, expiresAtMs, firstMs ?? 0);
     }
     this.#reportChange(record, type, '', undefined, expiresAtMs);
   }
@@ -139,13 +139,13 @@ export class RecordWriter {
     this.#reportChange(record, 'string', this.#versionAt(place), previous, record.expiresAtMs);
   }
 
-  setDeadline(record: KeyRecord, expiresAtMs: number): void {
+  setExpiry(record: KeyRecord, expiresAtMs: number): void {
     const { records } = this.#storage;
     const value = this.#previousOf(record);
     const fieldsFromMs =
-      record.type === 'hash' ? (deadlinesIn(records.contentsOf(record.id))?.firstMs ?? 0) : 0;
-    this.#touch(record, 'deadline');
-    records.setDeadline(record.id, expiresAtMs, fieldsFromMs);
+      record.type === 'hash' ? (expiriesIn(records.contentsOf(record.id))?.firstMs ?? 0) : 0;
+    this.#touch(record, 'expiry');
+    records.setExpiry(record.id, expiresAtMs, fieldsFromMs);
     this.#reportChange(record, record.type, value ?? '', value, expiresAtMs);
   }
 

@@ -10,7 +10,7 @@ import {
   valueOfContents,
   writePlaces,
 } from '../pages/collection-value.ts';
-import { hashDeadlines } from '../collections/named/hash-expiries.ts';
+import { hashExpiries } from '../collections/named/hash-expiries.ts';
 import { PageHistory } from '../pages/page-history.ts';
 import { childPages } from '../pages/page-layout.ts';
 import { Pages } from '../pages/pages.ts';
@@ -114,13 +114,13 @@ export class Records {
   }
 
   /** The keys that have an expiry time, in the order in which they or their first fields are due. */
-  get byDeadline(): Pick<ExpiryHeap, 'first' | 'firstDueMs' | 'at'> {
+  get byExpiry(): Pick<ExpiryHeap, 'first' | 'firstDueMs' | 'at'> {
     return this.#expiry;
   }
 
   /** An estimate of the mean expiry time, or 0 if there is none. */
-  get meanDeadlineMs(): number {
-    return this.#expiry.meanDeadlineMs;
+  get meanExpiryMs(): number {
+    return this.#expiry.meanExpiryMs;
   }
 
   /** The bytes of all keys and values, elements of collections included. */
@@ -250,8 +250,8 @@ export class Records {
     this.heap.setValue(id, value);
     this.#index.add(id, this.#index.hash(key));
     if (type !== 'string') this.setType(id, type);
-    const deadlines = hashDeadlines(type, value);
-    if (deadlines !== undefined) this.#noteDue(id, image.expiresAtMs, deadlines.firstMs);
+    const expiries = hashExpiries(type, value);
+    if (expiries !== undefined) this.#noteDue(id, image.expiresAtMs, expiries.firstMs);
     this.byKey.reclaim(RECLAIMED_PER_CHANGE);
   }
 
@@ -379,7 +379,7 @@ export class Records {
   /**
    * An expiry time of 0 means none. `fieldsFromMs` is the earliest expiry time among the fields of a hash.
    */
-  setDeadline(id: number, expiresAtMs: number, fieldsFromMs: number): void {
+  setExpiry(id: number, expiresAtMs: number, fieldsFromMs: number): void {
     const before = this.#expiryOf(this.heap.expiresAtMsOf(id));
     if (before !== this.#expiryOf(expiresAtMs)) before.remove(id);
     this.heap.setExpiresAtMs(id, expiresAtMs);

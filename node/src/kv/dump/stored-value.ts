@@ -71,7 +71,7 @@ function packedCollection(type: CollectionType, value: string, atMs: number): So
     case 'hash': {
       // The fields that expire come first, in the order of their expiry times.
       const fields = new PackedElements(HASH_RULES, value, atMs, UNMETERED).all();
-      return { type, firstDeadlineMs: fields[0]?.deadlineMs ?? 0, ...counted(fields) };
+      return { type, firstExpiryMs: fields[0]?.expiryMs ?? 0, ...counted(fields) };
     }
     default:
       return packedStream(packed);
@@ -86,16 +86,15 @@ function memberOf(entry: StoredEntry): SourceMember {
   return { member: rangeOf(entry, SCORE_BYTES, entry.length), score: scoreIn(entry.slice(0, SCORE_BYTES)) };
 }
 
-function largeHash(entries: Sequence, deadlines: ManyMembers | undefined, atMs: number): SourceHash {
-  const expired = deadlines?.countBelow(atMs, true) ?? 0;
+function largeHash(entries: Sequence, expiries: ManyMembers | undefined, atMs: number): SourceHash {
+  const expired = expiries?.countBelow(atMs, true) ?? 0;
   const { length, all } = countedIn(entries, (entry) => {
     const { text: name, end } = prefixedAt(entry, HASH_BYTES);
-    const deadlineMs = deadlines?.scoreOf(name.slice(0, name.length)) ?? 0;
-    return isPast(deadlineMs, atMs)
+    const expiryMs = expiries?.scoreOf(name.slice(0, name.length)) ?? 0;
+    return isPast(expiryMs, atMs)
       ? undefined
-      : { name, payload: rangeOf(entry, end, entry.length), deadlineMs };
+      : { name, payload: rangeOf(entry, end, entry.length), expiryMs };
   });
-  const firstDeadlineMs =
-    deadlines !== undefined && expired < deadlines.length ? deadlines.at(expired).score : 0;
-  return { type: 'hash', length: length - expired, all, firstDeadlineMs };
+  const firstExpiryMs = expiries !== undefined && expired < expiries.length ? expiries.at(expired).score : 0;
+  return { type: 'hash', length: length - expired, all, firstExpiryMs };
 }

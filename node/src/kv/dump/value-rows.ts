@@ -6,7 +6,7 @@
  *     zset         member · score
  *     hash         field · value · expiry time in milliseconds, if it has one
  */
-import { FIELD_DEADLINE_MS_MAX } from '../collections/named/hash-expiries.ts';
+import { FIELD_EXPIRY_MS_MAX } from '../collections/named/hash-expiries.ts';
 import { newHash, openHash } from '../collections/hash.ts';
 import { ListElements } from '../collections/list.ts';
 import { openSet } from '../collections/set.ts';
@@ -76,18 +76,18 @@ export const ROW_FORMATS: Readonly<Record<ValueType, RowFormat>> = {
     read(keyspace, key) {
       const hash = openHash(keyspace, key);
       return Iterator.from(hash.all()).map(({ name, payload }) => {
-        const deadlineMs = hash.deadlineOf(name);
-        return deadlineMs === 0 ? [name, payload] : [name, payload, String(deadlineMs)];
+        const expiryMs = hash.expiryOf(name);
+        return expiryMs === 0 ? [name, payload] : [name, payload, String(expiryMs)];
       });
     },
-    checker: () => (row) => row.length === 2 || (row.length === 3 && isCount(row[2], FIELD_DEADLINE_MS_MAX)),
+    checker: () => (row) => row.length === 2 || (row.length === 3 && isCount(row[2], FIELD_EXPIRY_MS_MAX)),
     builder(keyspace, key) {
       const hash = newHash(keyspace, key);
       return {
-        add([name = '', payload, deadline = '0']) {
-          if (isPast(Number(deadline), keyspace.expiryCutoffMs)) return;
+        add([name = '', payload, expiry = '0']) {
+          if (isPast(Number(expiry), keyspace.expiryCutoffMs)) return;
           hash.set(name, payload);
-          if (deadline !== '0') hash.setDeadline(name, Number(deadline));
+          if (expiry !== '0') hash.setExpiry(name, Number(expiry));
         },
         save: () => hash.save(),
       };

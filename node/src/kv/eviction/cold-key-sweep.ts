@@ -37,7 +37,7 @@ interface SweepPosition {
 }
 
 interface Search {
-  readonly needsDeadline: boolean;
+  readonly needsExpiry: boolean;
   readonly candidates: Candidate[];
   leftBytes: number;
   leftKeys: number;
@@ -68,10 +68,10 @@ export class ColdKeySweep {
 
   /** The group's policy must be LRU or LFU. No key is returned again before its `release`. */
   take(group: EvictionGroup, { bytes, keysMax, samples }: Demand): Candidate[] {
-    const needsDeadline = isVolatile(group.policy);
-    const search: Search = { needsDeadline, candidates: [], leftBytes: bytes, leftKeys: keysMax };
+    const needsExpiry = isVolatile(group.policy);
+    const search: Search = { needsExpiry, candidates: [], leftBytes: bytes, leftKeys: keysMax };
     while (!isDone(search)) {
-      const cold = this.#coldSample(group, needsDeadline, samples);
+      const cold = this.#coldSample(group, needsExpiry, samples);
       const threshold = cold.at(-1)?.coldness;
       if (threshold === undefined) break;
       for (const { storage, id } of cold) {
@@ -129,8 +129,7 @@ export class ColdKeySweep {
     const { heap, usage } = records;
     if ((usage?.coldnessOf(id) ?? 0) < threshold) return false;
     const createSequence = heap.createSequenceOf(id);
-    if (this.#taken.has(createSequence) || (search.needsDeadline && heap.expiresAtMsOf(id) === 0))
-      return false;
+    if (this.#taken.has(createSequence) || (search.needsExpiry && heap.expiresAtMsOf(id) === 0)) return false;
     this.#taken.add(createSequence);
     search.candidates.push({ database: index, createSequence });
     // This omits the elements of large values. Candidates that are not needed simply stay.
@@ -140,14 +139,14 @@ export class ColdKeySweep {
   }
 
   /** Returns the coldest keys of a random sample that are not taken, the coldest first. */
-  #coldSample({ databases }: EvictionGroup, needsDeadline: boolean, samples: number): SampledKey[] {
-    const sizeOf = ({ expiring, size }: Records): number => (needsDeadline ? expiring : size);
+  #coldSample({ databases }: EvictionGroup, needsExpiry: boolean, samples: number): SampledKey[] {
+    const sizeOf = ({ expiring, size }: Records): number => (needsExpiry ? expiring : size);
     const keys = databases.reduce((sum, { storage }) => sum + sizeOf(storage.records), 0);
     const sample: SampledKey[] = [];
     for (const { storage } of databases) {
       const { records } = storage;
       const count = Math.ceil((2 * samples * COLD_SAMPLES * sizeOf(records)) / keys);
-      for (const id of sampleIds(records, needsDeadline, count, this.#random)) {
+      for (const id of sampleIds(records, needsExpiry, count, this.#random)) {
         if (this.#taken.size === 0 || !this.#taken.has(records.heap.createSequenceOf(id)))
           sample.push({ storage, id, coldness: records.usage?.coldnessOf(id) ?? 0 });
       }
@@ -161,9 +160,9 @@ function isDone({ leftBytes, leftKeys }: Search): boolean {
   return leftBytes <= 0 || leftKeys <= 0;
 }
 
-function sampleIds(records: Records, needsDeadline: boolean, count: number, random: RandomNumbers): number[] {
-  const { byCreation, byDeadline, expiring, size } = records;
-  if (needsDeadline) return random.positions(expiring, count).map((position) => byDeadline.at(position));
+function sampleIds(records: Records, needsExpiry: boolean, count: number, random: RandomNumbers): number[] {
+  const { byCreation, byExpiry, expiring, size } = records;
+  if (needsExpiry) return random.positions(expiring, count).map((position) => byExpiry.at(position));
   const positions = random.positions(size, count);
   if (size < count * SPARSE_SAMPLE_FROM) return byCreation.atEach(positions);
   return positions.map((position) => byCreation.near(position / size));

@@ -26,7 +26,7 @@ import { RandomNumbers } from './random-numbers.ts';
 import { usageKindOf } from './usage-tracker.ts';
 import {
   atRandom,
-  byDeadline,
+  byExpiry,
   byModification,
   fromCandidates,
   type Victim,
@@ -147,7 +147,7 @@ export class Evictor {
   }
 
   #sourceOf(group: EvictionGroup, count: number, random: RandomNumbers): VictimSource {
-    if (group.policy === 'volatile-ttl') return byDeadline(group);
+    if (group.policy === 'volatile-ttl') return byExpiry(group);
     if (group.policy.endsWith('-random')) return atRandom(group, count, random);
     return byModification(group, count, evictionSettingsOf(this.#store.state.definitions).samples, random);
   }

@@ -20,7 +20,7 @@ export type VictimSource = () => Victim | undefined;
 export function fromCandidates(group: EvictionGroup, candidates: EvictionCandidates): VictimSource {
   const { policy, databases } = group;
   const reader = databases.map(({ storage }) => storage.index).join();
-  const needsDeadline = isVolatile(policy);
+  const needsExpiry = isVolatile(policy);
   return () => {
     for (let next = candidates.next(reader); next !== undefined; next = candidates.next(reader)) {
       const index = next.database;
@@ -29,19 +29,19 @@ export function fromCandidates(group: EvictionGroup, candidates: EvictionCandida
       const { byCreation, heap } = database.storage.records;
       const id = byCreation.find(next.createSequence);
       if (id === undefined || heap.modifyRevisionOf(id) > candidates.revision) continue;
-      if (!needsDeadline || heap.expiresAtMsOf(id) !== 0) return { database, id };
+      if (!needsExpiry || heap.expiresAtMsOf(id) !== 0) return { database, id };
     }
     return undefined;
   };
 }
 
 /** Takes the keys that are due first. Among equals, the database with the lower number goes first. */
-export function byDeadline({ databases }: EvictionGroup): VictimSource {
+export function byExpiry({ databases }: EvictionGroup): VictimSource {
   return () => {
     let victim: Victim | undefined;
     let firstMs = Infinity;
     for (const database of databases) {
-      const { first, firstDueMs = Infinity } = database.storage.records.byDeadline;
+      const { first, firstDueMs = Infinity } = database.storage.records.byExpiry;
       if (first === undefined || firstDueMs >= firstMs) continue;
       victim = { database, id: first };
       firstMs = firstDueMs;
@@ -77,20 +77,20 @@ export function byModification(
 
 /** Only the sample of a volatile policy can be empty, if few keys have an expiry time. */
 function sourceOf(group: EvictionGroup, victims: readonly Victim[]): VictimSource {
-  if (victims.length === 0) return byDeadline(group);
+  if (victims.length === 0) return byExpiry(group);
   let next = 0;
   return () => victims[next++];
 }
 
 /** Returns about `count` distinct evictable keys, ordered by database and creation. */
 function sampleOf({ policy, databases }: EvictionGroup, count: number, random: RandomNumbers): Victim[] {
-  const needsDeadline = isVolatile(policy);
+  const needsExpiry = isVolatile(policy);
   const keys = databases.reduce((sum, { storage }) => sum + storage.records.size, 0);
   const expiring = databases.reduce((sum, { storage }) => sum + storage.records.expiring, 0);
-  const draws = needsDeadline ? Math.ceil((count * keys) / expiring) : count;
+  const draws = needsExpiry ? Math.ceil((count * keys) / expiring) : count;
   // If few keys have an expiry time, it takes less time to visit them all than to find enough among the
   // others.
-  if (needsDeadline && expiring < draws) return shareOfExpiring(databases, count / expiring, random);
+  if (needsExpiry && expiring < draws) return shareOfExpiring(databases, count / expiring, random);
   const positions = random.positions(keys, draws);
   const sample: Victim[] = [];
   let start = 0;
@@ -101,7 +101,7 @@ function sampleOf({ policy, databases }: EvictionGroup, count: number, random: R
       if (position >= start && position < start + size) own.push(position - start);
     const ids = Int32Array.from(byCreation.atEach(own));
     heap.prefetch(ids, ids.length);
-    for (const id of ids) if (!needsDeadline || heap.expiresAtMsOf(id) !== 0) sample.push({ database, id });
+    for (const id of ids) if (!needsExpiry || heap.expiresAtMsOf(id) !== 0) sample.push({ database, id });
     start += size;
   }
   return sample;
@@ -118,7 +118,7 @@ function shareOfExpiring(
 ): Victim[] {
   const seed = Math.floor(random.next() * 2 ** 32);
   return databases.flatMap((database) => {
-    const { byDeadline: order, expiring, heap } = database.storage.records;
+    const { byExpiry: order, expiring, heap } = database.storage.records;
     const ids: number[] = [];
     for (let position = 0; position < expiring; position += 1) {
       const id = order.at(position);

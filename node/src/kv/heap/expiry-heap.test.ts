@@ -13,10 +13,10 @@ test('ExpiryHeap has the record due first on top, whatever is placed, moved and 
       const ids = Array.from({ length: 31 }, (_, index) =>
         heap.allocate(`k${index}`, 0, 0, 1, 1, 1, 0, index),
       );
-      for (const [index, deadline] of changes) {
+      for (const [index, expiry] of changes) {
         const id = ids[index] as number;
-        heap.setExpiresAtMs(id, deadline);
-        if (deadline === 0) due.remove(id);
+        heap.setExpiresAtMs(id, expiry);
+        if (expiry === 0) due.remove(id);
         else due.place(id);
         const placed = ids.map((each) => heap.read(each)).filter(({ expiresAtMs }) => expiresAtMs !== 0);
         placed.sort((left, right) => left.expiresAtMs - right.expiresAtMs || (left.key < right.key ? -1 : 1));

@@ -31,7 +31,7 @@ export class ExpiryHeap {
 
   /** The expiry time of the record that is due first. */
   get firstDueMs(): number | undefined {
-    return this.size === 0 ? undefined : this.#deadlineAt(0);
+    return this.size === 0 ? undefined : this.#expiryAt(0);
   }
 
   get size(): number {
@@ -41,7 +41,7 @@ export class ExpiryHeap {
   /** Whether this heap has a record that is due before all of the other's. */
   isDueBefore(other: ExpiryHeap): boolean {
     if (this.size === 0) return false;
-    return other.size === 0 || other.#isDueBefore(this.at(0), this.#deadlineAt(0), 0);
+    return other.size === 0 || other.#isDueBefore(this.at(0), this.#expiryAt(0), 0);
   }
 
   /** The id at a position below `size`. Only position 0 is the same on all replicas. */
@@ -52,38 +52,38 @@ export class ExpiryHeap {
   /** Returns 0 for a record that is in no heap. */
   dueMsOf(id: number): number {
     const position = this.#heap.duePositionOf(id);
-    return position < 0 ? 0 : this.#deadlineAt(position);
+    return position < 0 ? 0 : this.#expiryAt(position);
   }
 
-  #deadlineAt(position: number): number {
+  #expiryAt(position: number): number {
     return this.#entries.get(position * 2 + 1);
   }
 
   /** The mean of the records' own expiry times, from at most 100 samples, or 0 if there are none. */
-  get meanDeadlineMs(): number {
+  get meanExpiryMs(): number {
     const step = Math.ceil(this.size / SAMPLES_MAX);
     let sum = 0;
     let count = 0;
     for (let index = 0; index < this.size; index += step) {
-      const deadline = this.#heap.expiresAtMsOf(this.at(index));
-      if (deadline === 0) continue;
-      sum += deadline;
+      const expiry = this.#heap.expiresAtMsOf(this.at(index));
+      if (expiry === 0) continue;
+      sum += expiry;
       count += 1;
     }
     return count === 0 ? 0 : sum / count;
   }
 
   /** Inserts or repositions a record. A hash may be due before its own expiry time because of its fields. */
-  place(id: number, deadline = this.#heap.expiresAtMsOf(id)): void {
+  place(id: number, expiry = this.#heap.expiresAtMsOf(id)): void {
     const position = this.#heap.duePositionOf(id);
     if (position < 0) {
       this.#entries.push(id);
-      this.#entries.push(deadline);
-      return this.#put(id, deadline, this.#rise(id, deadline, this.size - 1));
+      this.#entries.push(expiry);
+      return this.#put(id, expiry, this.#rise(id, expiry, this.size - 1));
     }
-    const before = this.#deadlineAt(position);
-    if (deadline > before) this.#sink(id, deadline, position);
-    else if (deadline < before) this.#put(id, deadline, this.#rise(id, deadline, position));
+    const before = this.#expiryAt(position);
+    if (expiry > before) this.#sink(id, expiry, position);
+    else if (expiry < before) this.#put(id, expiry, this.#rise(id, expiry, position));
   }
 
   /** Does nothing if the record is not in the heap. */
@@ -91,47 +91,47 @@ export class ExpiryHeap {
     const hole = this.#heap.duePositionOf(id);
     if (hole < 0) return;
     this.#heap.setDuePosition(id, -1);
-    const deadline = this.#entries.pop();
+    const expiry = this.#entries.pop();
     const last = this.#entries.pop() | 0;
-    if (last !== id) this.#sink(last, deadline, this.#rise(last, deadline, hole));
+    if (last !== id) this.#sink(last, expiry, this.#rise(last, expiry, hole));
   }
 
   /** Sifts up from `from` to make room for the record, and returns the position of the hole. */
-  #rise(id: number, deadline: number, from: number): number {
+  #rise(id: number, expiry: number, from: number): number {
     let position = from;
     while (position > 0) {
       const parent = ((position - 1) / CHILDREN) | 0;
-      if (!this.#isDueBefore(id, deadline, parent)) break;
-      this.#put(this.at(parent), this.#deadlineAt(parent), position);
+      if (!this.#isDueBefore(id, expiry, parent)) break;
+      this.#put(this.at(parent), this.#expiryAt(parent), position);
       position = parent;
     }
     return position;
   }
 
-  #sink(id: number, deadline: number, from: number): void {
+  #sink(id: number, expiry: number, from: number): void {
     let position = from;
     for (;;) {
       let child = CHILDREN * position + 1;
       const end = Math.min(this.size, child + CHILDREN);
       if (child >= end) break;
       for (let other = child + 1; other < end; other += 1)
-        if (this.#isDueBefore(this.at(other), this.#deadlineAt(other), child)) child = other;
-      if (this.#isDueBefore(id, deadline, child)) break;
-      this.#put(this.at(child), this.#deadlineAt(child), position);
+        if (this.#isDueBefore(this.at(other), this.#expiryAt(other), child)) child = other;
+      if (this.#isDueBefore(id, expiry, child)) break;
+      this.#put(this.at(child), this.#expiryAt(child), position);
       position = child;
     }
-    this.#put(id, deadline, position);
+    this.#put(id, expiry, position);
   }
 
-  #put(id: number, deadline: number, position: number): void {
+  #put(id: number, expiry: number, position: number): void {
     this.#entries.set(position * 2, id);
-    this.#entries.set(position * 2 + 1, deadline);
+    this.#entries.set(position * 2 + 1, expiry);
     this.#heap.setDuePosition(id, position);
   }
 
-  #isDueBefore(id: number, deadline: number, other: number): boolean {
-    const otherDeadline = this.#deadlineAt(other);
-    if (deadline !== otherDeadline) return deadline < otherDeadline;
+  #isDueBefore(id: number, expiry: number, other: number): boolean {
+    const otherExpiry = this.#expiryAt(other);
+    if (expiry !== otherExpiry) return expiry < otherExpiry;
     return this.#heap.compareKeys(id, this.at(other)) < 0;
   }
 }

@@ -81,7 +81,7 @@ export interface Keyspace {
   /** Overwrites a string and keeps its expiry time. */
   setValue(record: KeyRecord, value: string): void;
   append(record: KeyRecord, tail: string): void;
-  setDeadline(record: KeyRecord, expiresAtMs: number): void;
+  setExpiry(record: KeyRecord, expiresAtMs: number): void;
   /**
    * Overwrites `target` with the value and the expiry time of a record, which may be in another database. The
    * value must not have sequences.

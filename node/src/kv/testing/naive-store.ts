@@ -39,9 +39,9 @@ export class NaiveStore {
     return reply === undefined ? undefined : { reply };
   }
 
-  earliestDeadlineMs(): number | undefined {
-    const deadlines = [...this.records.values()].map((record) => record.expiresAtMs).filter((ms) => ms !== 0);
-    return deadlines.length === 0 ? undefined : Math.min(...deadlines);
+  earliestExpiryMs(): number | undefined {
+    const expiries = [...this.records.values()].map((record) => record.expiresAtMs).filter((ms) => ms !== 0);
+    return expiries.length === 0 ? undefined : Math.min(...expiries);
   }
 
   contents(): NaiveRecord[] {
@@ -90,7 +90,7 @@ export class NaiveStore {
       case 'GETEX':
         if (record === undefined) return null;
         return this.#whenPositive(third, 'getex', (amount) => {
-          this.#setDeadline(key, nowMs + amount, nowMs);
+          this.#setExpiry(key, nowMs + amount, nowMs);
           return record.value;
         });
       case 'MSET':
@@ -113,9 +113,9 @@ export class NaiveStore {
       case 'PEXPIRE':
         if (!isInteger(second)) return NOT_AN_INTEGER;
         if (BigInt(second) + BigInt(nowMs) > INT64_MAX) return invalidExpire('pexpire');
-        return this.#setDeadline(key, nowMs + Number(second), nowMs);
+        return this.#setExpiry(key, nowMs + Number(second), nowMs);
       case 'PEXPIREAT':
-        return this.#setDeadline(key, Number(second), nowMs);
+        return this.#setExpiry(key, Number(second), nowMs);
       case 'PERSIST':
         if (record === undefined || record.expiresAtMs === 0) return 0;
         this.#put(key, record.value, 0);
@@ -158,9 +158,9 @@ export class NaiveStore {
         return before;
       default:
         return this.#whenPositive(amount, 'set', (milliseconds) => {
-          const deadline = option === 'PX' ? nowMs + milliseconds : milliseconds;
-          if (deadline <= nowMs) this.#delete(key);
-          else this.#put(key, value, deadline);
+          const expiry = option === 'PX' ? nowMs + milliseconds : milliseconds;
+          if (expiry <= nowMs) this.#delete(key);
+          else this.#put(key, value, expiry);
           return OK;
         });
     }
@@ -172,11 +172,11 @@ export class NaiveStore {
     return BigInt(text) <= 0n || BigInt(text) === INT64_MAX ? invalidExpire(name) : then(Number(text));
   }
 
-  #setDeadline(key: string, deadline: number, nowMs: number): number {
+  #setExpiry(key: string, expiry: number, nowMs: number): number {
     const record = this.#find(key);
     if (record === undefined) return 0;
-    if (deadline <= nowMs) this.#delete(key);
-    else this.#put(key, record.value, deadline);
+    if (expiry <= nowMs) this.#delete(key);
+    else this.#put(key, record.value, expiry);
     return 1;
   }
 

@@ -245,7 +245,7 @@ function primaryTimeMs({ following }: ReplicationState, step: LoggedStep, versio
 }
 
 function hasTtls({ expiry }: Store): boolean {
-  return expiry.earliestDeadlineMs() !== undefined;
+  return expiry.earliestExpiryMs() !== undefined;
 }
 
 /** Whether the step turns the target of a split into a shard. It takes effect at the end of its batch. */

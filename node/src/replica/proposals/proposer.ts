@@ -328,8 +328,8 @@ export class Proposer {
 
   #expiryIsDue(leadership: Leader): boolean {
     if (!this.#applier.isPrimary) return false;
-    const deadlineMs = this.#applier.store.expiry.earliestDeadlineMs();
-    return deadlineMs !== undefined && deadlineMs <= this.#stamp(leadership);
+    const expiryMs = this.#applier.store.expiry.earliestExpiryMs();
+    return expiryMs !== undefined && expiryMs <= this.#stamp(leadership);
   }
 
   #mayExpire(slot: Slot, work: number): boolean {

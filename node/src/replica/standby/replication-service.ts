@@ -133,7 +133,7 @@ export class ReplicationService implements ReplicationApi {
       timeMs: timeKeeper.nowMs,
     });
     const { awaited } = this.#options.restartGuard;
-    const hasTtls = applier.store.expiry.earliestDeadlineMs() !== undefined;
+    const hasTtls = applier.store.expiry.earliestExpiryMs() !== undefined;
     const suspension = this.#options.servingGate?.refusal && ({ isSuspended: true } as const);
     return { ...status, hasTtls, ...suspension, ...(awaited.length > 0 && { awaitedStandbys: awaited }) };
   }

@@ -23,7 +23,7 @@ for (const [how, drop] of [
     await setImmediate();
     collectGarbage();
     assert.ok(heap.deref() === undefined, 'the old records are still reachable');
-    assert.equal(status.databases[0]?.meanDeadlineMs, 5000);
+    assert.equal(status.databases[0]?.meanExpiryMs, 5000);
     assert.equal(store.databases.size, 0);
   });
 }

@@ -56,7 +56,7 @@ export function keyCounts(
       index,
       keys: records.size,
       expiringKeys: records.expiring,
-      meanDeadlineMs: records.meanDeadlineMs,
+      meanExpiryMs: records.meanExpiryMs,
       bytes: usedBytes,
     });
   }

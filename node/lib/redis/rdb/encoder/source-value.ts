@@ -23,14 +23,14 @@ export interface SourceMember {
 export interface SourceHash extends Counted<SourceField | undefined> {
   readonly type: 'hash';
   /** The earliest expiry time of a field, or 0 if no field has one. */
-  readonly firstDeadlineMs: number;
+  readonly firstExpiryMs: number;
 }
 
 export interface SourceField {
   readonly name: Text;
   readonly payload: Text;
   /** It is 0 if the field does not expire. */
-  readonly deadlineMs: number;
+  readonly expiryMs: number;
 }
 
 /** Each ID consists of 16 big-endian bytes. Entries and pending entries ascend by ID. */

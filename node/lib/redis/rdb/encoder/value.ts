@@ -48,7 +48,7 @@ export function* encodeValue(value: SourceValue, target: RdbTarget, key?: string
     const hasBoundarySize = yield* encodeStream(value, layout, padsBoundaries);
     return hasBoundarySize && !padsBoundaries ? BOUNDARY_SIZE_VERSIONS[family] : version;
   }
-  if (value.type === 'hash' && value.firstDeadlineMs !== 0) {
+  if (value.type === 'hash' && value.firstExpiryMs !== 0) {
     const { code, version } = EXPIRING_HASH_ENCODINGS[family];
     yield* encodeHead(code, key);
     yield* encodeHash(value, family);
@@ -92,19 +92,18 @@ function encodeScore(score: number): string {
 }
 
 /** Redis stores an expiry time before its field, relative to the earliest one. Valkey stores it after it. */
-function* encodeHash(hash: SourceHash, deadlines: ServerFamily | undefined): Pieces {
-  if (deadlines === 'redis') yield littleEndian(hash.firstDeadlineMs, 8);
+function* encodeHash(hash: SourceHash, expiries: ServerFamily | undefined): Pieces {
+  if (expiries === 'redis') yield littleEndian(hash.firstExpiryMs, 8);
   yield encodeLength(hash.length);
   for (const field of hash.all()) {
     if (field === undefined) {
       yield '';
       continue;
     }
-    const { name, payload, deadlineMs } = field;
-    if (deadlines === 'redis')
-      yield encodeLength(deadlineMs === 0 ? 0 : deadlineMs - hash.firstDeadlineMs + 1);
+    const { name, payload, expiryMs } = field;
+    if (expiries === 'redis') yield encodeLength(expiryMs === 0 ? 0 : expiryMs - hash.firstExpiryMs + 1);
     yield* encodeString(name);
     yield* encodeString(payload);
-    if (deadlines === 'valkey') yield littleEndian(deadlineMs === 0 ? -1 : deadlineMs, 8);
+    if (expiries === 'valkey') yield littleEndian(expiryMs === 0 ? -1 : expiryMs, 8);
   }
 }

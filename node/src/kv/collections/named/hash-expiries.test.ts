@@ -7,7 +7,7 @@ import { Caller } from '../../testing/caller.ts';
 interface Field {
   value: string;
   /** Infinity if the field has no TTL. */
-  deadlineMs: number;
+  expiryMs: number;
 }
 
 /** A reference model that implements the behavior in Redis's documentation on a plain map. */
@@ -16,12 +16,12 @@ class NaiveHash {
 
   /** Drops expired fields. Clients must not be able to tell whether the store has deleted them yet. */
   advance(nowMs: number): void {
-    for (const [name, { deadlineMs }] of this.fields) if (deadlineMs <= nowMs) this.fields.delete(name);
+    for (const [name, { expiryMs }] of this.fields) if (expiryMs <= nowMs) this.fields.delete(name);
   }
 
   set(names: readonly string[], value: string): number {
     const added = names.filter((name) => !this.fields.has(name)).length;
-    for (const name of names) this.fields.set(name, { value, deadlineMs: Infinity });
+    for (const name of names) this.fields.set(name, { value, expiryMs: Infinity });
     return added;
   }
 
@@ -29,19 +29,19 @@ class NaiveHash {
     return names.filter((name) => this.fields.delete(name)).length;
   }
 
-  expire(names: readonly string[], deadlineMs: number, condition: string, nowMs: number): number[] {
+  expire(names: readonly string[], expiryMs: number, condition: string, nowMs: number): number[] {
     return names.map((name) => {
       const field = this.fields.get(name);
       if (field === undefined) return -2;
-      const present = field.deadlineMs;
+      const present = field.expiryMs;
       const isRefused =
         (condition === 'NX' && present !== Infinity) ||
         (condition === 'XX' && present === Infinity) ||
-        (condition === 'GT' && deadlineMs <= present) ||
-        (condition === 'LT' && deadlineMs >= present);
+        (condition === 'GT' && expiryMs <= present) ||
+        (condition === 'LT' && expiryMs >= present);
       if (isRefused) return 0;
-      field.deadlineMs = deadlineMs;
-      if (deadlineMs > nowMs) return 1;
+      field.expiryMs = expiryMs;
+      if (expiryMs > nowMs) return 1;
       this.fields.delete(name);
       return 2;
     });
@@ -51,16 +51,16 @@ class NaiveHash {
     return names.map((name) => {
       const field = this.fields.get(name);
       if (field === undefined) return -2;
-      if (field.deadlineMs === Infinity) return -1;
-      field.deadlineMs = Infinity;
+      if (field.expiryMs === Infinity) return -1;
+      field.expiryMs = Infinity;
       return 1;
     });
   }
 
   leftMs(nowMs: number): [string, number][] {
-    return [...this.fields].map(([name, { deadlineMs }]) => [
+    return [...this.fields].map(([name, { expiryMs }]) => [
       name,
-      deadlineMs === Infinity ? -1 : deadlineMs - nowMs,
+      expiryMs === Infinity ? -1 : expiryMs - nowMs,
     ]);
   }
 }
@@ -136,8 +136,8 @@ it('a hash with expiry times answers like a map that forgets fields at once, del
       }
       while (client.store.expiry.expireDue(client.nowMs, 7) > 0);
       check(client, naive);
-      const next = Math.min(...[...naive.fields.values()].map(({ deadlineMs }) => deadlineMs));
-      assert.equal(client.store.expiry.earliestDeadlineMs() ?? Infinity, next);
+      const next = Math.min(...[...naive.fields.values()].map(({ expiryMs }) => expiryMs));
+      assert.equal(client.store.expiry.earliestExpiryMs() ?? Infinity, next);
       client.call('DEL h');
       assert.equal(client.store.quota.usedBytes, 0);
     }),

@@ -17,7 +17,7 @@ import {
   sequenceCount,
 } from '../../pages/collection-value.ts';
 
-export interface HashDeadlines {
+export interface HashExpiries {
   readonly firstMs: number;
   /** 0 if some field has no expiry time, in which case the hash outlives its expiring fields. */
   readonly lastMs: number;
@@ -25,34 +25,34 @@ export interface HashDeadlines {
 }
 
 /** The latest allowed expiry time of a field, as in Redis: more than 2,000 years from now. */
-export const FIELD_DEADLINE_MS_MAX = 2 ** 46 - 1;
+export const FIELD_EXPIRY_MS_MAX = 2 ** 46 - 1;
 
 /** The total size of the fields above. */
-export const DEADLINES_BYTES = 18;
+export const EXPIRIES_BYTES = 18;
 /** A large hash has one sequence for its elements, and two for the expiry times of its fields. */
-const SEQUENCES_WITH_DEADLINES = 3;
+const SEQUENCES_WITH_EXPIRIES = 3;
 /** A prefix of the value of this length includes the expiry times. */
-export const VALUE_HEAD_BYTES = ownPartAt(SEQUENCES_WITH_DEADLINES) + DEADLINES_BYTES;
+export const VALUE_HEAD_BYTES = ownPartAt(SEQUENCES_WITH_EXPIRIES) + EXPIRIES_BYTES;
 
-export function deadlinesText({ firstMs, lastMs, bytes }: HashDeadlines): string {
+export function expiriesText({ firstMs, lastMs, bytes }: HashExpiries): string {
   return integerText(firstMs, 6) + integerText(lastMs, 6) + integerText(bytes, 6);
 }
 
 /** `value` may be truncated after `VALUE_HEAD_BYTES`. Returns undefined if no field has an expiry time. */
-export function hashDeadlines(type: StoredType, value: string): HashDeadlines | undefined {
+export function hashExpiries(type: StoredType, value: string): HashExpiries | undefined {
   if (type !== 'hash') return undefined;
-  if (isSortedValue(value)) return readDeadlines(value, 1);
-  if (sequenceCount(value) !== SEQUENCES_WITH_DEADLINES) return undefined;
-  return readDeadlines(value, ownPartAt(SEQUENCES_WITH_DEADLINES));
+  if (isSortedValue(value)) return readExpiries(value, 1);
+  if (sequenceCount(value) !== SEQUENCES_WITH_EXPIRIES) return undefined;
+  return readExpiries(value, ownPartAt(SEQUENCES_WITH_EXPIRIES));
 }
 
-/** Like `hashDeadlines`, for the decoded value of a hash. */
-export function deadlinesIn(contents: Contents): HashDeadlines | undefined {
-  if (typeof contents === 'string') return isSortedValue(contents) ? readDeadlines(contents, 1) : undefined;
-  return contents.roots.length === SEQUENCES_WITH_DEADLINES ? readDeadlines(contents.own, 0) : undefined;
+/** Like `hashExpiries`, for the decoded value of a hash. */
+export function expiriesIn(contents: Contents): HashExpiries | undefined {
+  if (typeof contents === 'string') return isSortedValue(contents) ? readExpiries(contents, 1) : undefined;
+  return contents.roots.length === SEQUENCES_WITH_EXPIRIES ? readExpiries(contents.own, 0) : undefined;
 }
 
-function readDeadlines(value: string, at: number): HashDeadlines {
+function readExpiries(value: string, at: number): HashExpiries {
   return {
     firstMs: integerAt(value, at, 6),
     lastMs: integerAt(value, at + 6, 6),

@@ -5,7 +5,7 @@
 import { isPast } from '../../heap/key-record.ts';
 import type { CollectionRecord } from '../collection-record.ts';
 import type { ElementPlaces } from '../../pages/collection-value.ts';
-import { deadlinesIn, deadlinesText } from './hash-expiries.ts';
+import { expiriesIn, expiriesText } from './hash-expiries.ts';
 import { isScanCursor, NamedEntries, type NamedEntry } from '../../pages/named-entries.ts';
 import type { StoredEntry } from '../../pages/long-entry.ts';
 import { ManyMembers } from '../sorted/sorted-members.ts';
@@ -21,7 +21,7 @@ export class LargeElements {
   /** The size of the entries, as counted in the data size. */
   #entryBytes = 0;
   /** Undefined while no element has an expiry time. */
-  #deadlines: ManyMembers | undefined;
+  #expiries: ManyMembers | undefined;
   #expiredCount = 0;
   /** The positions of the expired fields among all entries. */
   #expiredPositions: readonly number[] | undefined;
@@ -34,12 +34,12 @@ export class LargeElements {
     this.#entries = new NamedEntries(record.sequence(places?.roots[0]));
     if (places === undefined) return;
     this.#entryBytes = places.bytes;
-    const deadlines = deadlinesIn(places);
-    if (deadlines === undefined) return;
-    this.#entryBytes -= deadlines.bytes;
+    const expiries = expiriesIn(places);
+    if (expiries === undefined) return;
+    this.#entryBytes -= expiries.bytes;
     const [order, byName] = places.roots.slice(1);
-    this.#deadlines = new ManyMembers(record.sequence(order), record.sequence(byName), deadlines.bytes);
-    if (isPast(deadlines.firstMs, atMs)) this.#expiredCount = this.#deadlines.countBelow(atMs, true);
+    this.#expiries = new ManyMembers(record.sequence(order), record.sequence(byName), expiries.bytes);
+    if (isPast(expiries.firstMs, atMs)) this.#expiredCount = this.#expiries.countBelow(atMs, true);
   }
 
   get length(): number {
@@ -52,20 +52,20 @@ export class LargeElements {
   }
 
   get bytes(): number {
-    return this.#entryBytes + (this.#deadlines?.bytes ?? 0);
+    return this.#entryBytes + (this.#expiries?.bytes ?? 0);
   }
 
   get contents(): ElementPlaces {
-    const deadlines = this.#deadlines;
+    const expiries = this.#expiries;
     const { root } = this.#entries.sequence;
-    if (deadlines === undefined) return { bytes: this.bytes, roots: [root], own: '' };
-    const isForAll = deadlines.length === this.#entries.length;
-    const own = deadlinesText({
-      firstMs: deadlines.at(0).score,
-      lastMs: isForAll ? deadlines.at(deadlines.length - 1).score : 0,
-      bytes: deadlines.bytes,
+    if (expiries === undefined) return { bytes: this.bytes, roots: [root], own: '' };
+    const isForAll = expiries.length === this.#entries.length;
+    const own = expiriesText({
+      firstMs: expiries.at(0).score,
+      lastMs: isForAll ? expiries.at(expiries.length - 1).score : 0,
+      bytes: expiries.bytes,
     });
-    return { bytes: this.bytes, roots: [root, ...deadlines.roots], own };
+    return { bytes: this.bytes, roots: [root, ...expiries.roots], own };
   }
 
   get(name: string): StoredEntry | undefined {
@@ -76,20 +76,20 @@ export class LargeElements {
     return !this.#isExpired(name) && this.#entries.has(name);
   }
 
-  set(name: string, payload: string, keepsDeadline: boolean): number | undefined {
-    const deadlineMs = this.#deadlines?.scoreOf(name) ?? 0;
-    const isExpired = isPast(deadlineMs, this.#atMs);
+  set(name: string, payload: string, keepsExpiry: boolean): number | undefined {
+    const expiryMs = this.#expiries?.scoreOf(name) ?? 0;
+    const isExpired = isPast(expiryMs, this.#atMs);
     const before = this.#entries.payloadBytesOf(name);
     if (before === undefined) this.#entryBytes += name.length + payload.length + ELEMENT_BYTES;
     else this.#entryBytes += payload.length - before;
     if (this.#entries.set(name, payload)) this.isChanged = true;
-    if (deadlineMs !== 0 && (isExpired || !keepsDeadline)) this.setDeadline(name, 0);
+    if (expiryMs !== 0 && (isExpired || !keepsExpiry)) this.setExpiry(name, 0);
     return isExpired ? undefined : before;
   }
 
   remove(name: string): number | undefined {
     if (this.#isExpired(name)) return undefined;
-    if (this.#deadlines !== undefined) this.setDeadline(name, 0);
+    if (this.#expiries !== undefined) this.setExpiry(name, 0);
     return this.#removeEntry(name);
   }
 
@@ -120,45 +120,45 @@ export class LargeElements {
   }
 
   /** Returns the expiry time of an existing element, or 0 if it has none. */
-  deadlineOf(name: string): number {
-    return this.#deadlines?.scoreOf(name) ?? 0;
+  expiryOf(name: string): number {
+    return this.#expiries?.scoreOf(name) ?? 0;
   }
 
   /** Sets the expiry time of an existing element. 0 removes the expiry time. */
-  setDeadline(name: string, deadlineMs: number): void {
-    const before = this.#deadlines?.scoreOf(name);
-    if ((before ?? 0) === deadlineMs) return;
+  setExpiry(name: string, expiryMs: number): void {
+    const before = this.#expiries?.scoreOf(name);
+    if ((before ?? 0) === expiryMs) return;
     this.isChanged = true;
     if (before !== undefined && isPast(before, this.#atMs)) {
       this.#expiredCount -= 1;
       this.#expiredPositions = undefined;
     }
-    if (deadlineMs !== 0) {
-      this.#deadlines ??= new ManyMembers(this.#record.sequence(), this.#record.sequence());
-      this.#deadlines.put({ member: name, score: deadlineMs }, before);
+    if (expiryMs !== 0) {
+      this.#expiries ??= new ManyMembers(this.#record.sequence(), this.#record.sequence());
+      this.#expiries.put({ member: name, score: expiryMs }, before);
     } else if (before !== undefined) {
-      this.#deadlines?.remove({ member: name, score: before });
-      this.#forgetNoDeadlines();
+      this.#expiries?.remove({ member: name, score: before });
+      this.#forgetNoExpiries();
     }
   }
 
   /** Deletes expired elements, earliest first, and returns their number. */
   removeExpired(countMax: number): number {
-    const deadlines = this.#deadlines;
+    const expiries = this.#expiries;
     const count = Math.min(this.#expiredCount, countMax);
-    if (deadlines === undefined || count === 0) return 0;
+    if (expiries === undefined || count === 0) return 0;
     for (const name of this.#expiredNames(count)) this.#removeEntry(name);
-    deadlines.removeRange(0, count);
+    expiries.removeRange(0, count);
     this.#expiredCount -= count;
     this.#expiredPositions = undefined;
-    this.#forgetNoDeadlines();
+    this.#forgetNoExpiries();
     return count;
   }
 
   /** Discards the elements. Their pages are freed later. */
   abandon(): void {
     this.#entries.sequence.abandon();
-    this.#deadlines?.abandon();
+    this.#expiries?.abandon();
   }
 
   #removeEntry(name: string): number | undefined {
@@ -169,14 +169,14 @@ export class LargeElements {
     return before;
   }
 
-  #forgetNoDeadlines(): void {
-    if (this.#deadlines?.length !== 0) return;
-    this.#deadlines.abandon();
-    this.#deadlines = undefined;
+  #forgetNoExpiries(): void {
+    if (this.#expiries?.length !== 0) return;
+    this.#expiries.abandon();
+    this.#expiries = undefined;
   }
 
   #isExpired(name: string): boolean {
-    return this.#expiredCount > 0 && isPast(this.deadlineOf(name), this.#atMs);
+    return this.#expiredCount > 0 && isPast(this.expiryOf(name), this.#atMs);
   }
 
   *#present(): Generator<NamedEntry> {
@@ -185,7 +185,7 @@ export class LargeElements {
 
   /** Returns the names of the `count` fields that expired first. */
   #expiredNames(count: number): string[] {
-    return this.#deadlines?.names(0, count) ?? [];
+    return this.#expiries?.names(0, count) ?? [];
   }
 
   /** Converts a position among the unexpired elements into a position among all entries. */

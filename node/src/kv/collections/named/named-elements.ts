@@ -77,9 +77,9 @@ export class NamedElements {
   }
 
   /** Returns the length of the payload that the element had; undefined when it is new. */
-  set(name: string, payload = '', keepsDeadline?: 'keeps deadline'): number | undefined {
+  set(name: string, payload = '', keepsExpiry?: 'keeps expiry'): number | undefined {
     if (Math.max(name.length, payload.length) > this.#rules.packedBytesMax) this.#spread();
-    const before = this.#elements.set(name, payload, keepsDeadline !== undefined);
+    const before = this.#elements.set(name, payload, keepsExpiry !== undefined);
     if (before === undefined && this.#elements instanceof PackedElements && this.#elements.isFull)
       this.#spread();
     return before;
@@ -121,13 +121,13 @@ export class NamedElements {
   }
 
   /** Returns the expiry time of an existing element, or 0 if it has none. */
-  deadlineOf(name: string): number {
-    return this.#elements.deadlineOf(name);
+  expiryOf(name: string): number {
+    return this.#elements.expiryOf(name);
   }
 
   /** Sets the expiry time of an existing element. 0 removes the expiry time. */
-  setDeadline(name: string, deadlineMs: number): void {
-    this.#elements.setDeadline(name, deadlineMs);
+  setExpiry(name: string, expiryMs: number): void {
+    this.#elements.setExpiry(name, expiryMs);
   }
 
   /** Deletes expired fields, at most `countMax` from a large hash, and returns their number. */
@@ -162,8 +162,8 @@ export class NamedElements {
     const large = new LargeElements(this.#record, this.#atMs);
     for (const { name, payload } of packed.all()) {
       large.set(name, payload, false);
-      const deadlineMs = packed.deadlineOf(name);
-      if (deadlineMs !== 0) large.setDeadline(name, deadlineMs);
+      const expiryMs = packed.expiryOf(name);
+      if (expiryMs !== 0) large.setExpiry(name, expiryMs);
     }
     this.#elements = large;
   }

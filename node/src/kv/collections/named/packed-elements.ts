@@ -18,13 +18,13 @@ import {
   packedValue,
 } from '../../pages/collection-value.ts';
 import type { ElementRules } from './element-rules.ts';
-import { DEADLINES_BYTES, deadlinesText } from './hash-expiries.ts';
+import { EXPIRIES_BYTES, expiriesText } from './hash-expiries.ts';
 import type { NamedEntry } from '../../pages/named-entries.ts';
 import { isEntryAt, spliced } from '../../pages/entry-text.ts';
 
 interface PackedEntry extends NamedEntry {
   /** The expiry time, or 0 if there is none. */
-  readonly deadlineMs: number;
+  readonly expiryMs: number;
 }
 
 const MINUS = 45;
@@ -49,7 +49,7 @@ export class PackedElements {
   /** Whether this is a set that has only ever held integers. */
   #isOfIntegers: boolean;
   /** Whether each element includes an expiry time part. */
-  #hasDeadlines = false;
+  #hasExpiries = false;
 
   /** Starts empty if `value` is undefined. */
   constructor(rules: ElementRules, value: string | undefined, atMs: number, meter: ElementMeter) {
@@ -60,10 +60,10 @@ export class PackedElements {
     if (value === undefined) return;
     this.#text = packedElements(value) ?? '';
     if (!isSorted || !rules.hasPayload) return;
-    this.#hasDeadlines = true;
-    this.#text = this.#text.slice(DEADLINES_BYTES);
+    this.#hasExpiries = true;
+    this.#text = this.#text.slice(EXPIRIES_BYTES);
     let at = 0;
-    for (; at < this.#text.length && isPast(this.#read(at).deadlineMs, atMs); at = this.#endOf(at)) {
+    for (; at < this.#text.length && isPast(this.#read(at).expiryMs, atMs); at = this.#endOf(at)) {
       this.expiredCount += 1;
     }
     this.#text = this.#text.slice(at);
@@ -89,15 +89,15 @@ export class PackedElements {
   /** The name of the encoding in Redis. */
   get encoding(): string {
     if (this.#isOfIntegers) return 'intset';
-    return this.#hasDeadlines ? 'listpackex' : 'listpack';
+    return this.#hasExpiries ? 'listpackex' : 'listpack';
   }
 
   get contents(): string {
-    if (!this.#hasDeadlines) return packedValue(this.#text, this.#isOfIntegers);
+    if (!this.#hasExpiries) return packedValue(this.#text, this.#isOfIntegers);
     const entries = this.all();
-    const firstMs = entries[0]?.deadlineMs ?? 0;
-    const lastMs = entries.at(-1)?.deadlineMs ?? 0;
-    return packedValue(deadlinesText({ firstMs, lastMs, bytes: 0 }) + this.#text, true);
+    const firstMs = entries[0]?.expiryMs ?? 0;
+    const lastMs = entries.at(-1)?.expiryMs ?? 0;
+    return packedValue(expiriesText({ firstMs, lastMs, bytes: 0 }) + this.#text, true);
   }
 
   get(name: string): string | undefined {
@@ -110,13 +110,13 @@ export class PackedElements {
     return this.#find(name) >= 0;
   }
 
-  set(name: string, payload: string, keepsDeadline: boolean): number | undefined {
+  set(name: string, payload: string, keepsExpiry: boolean): number | undefined {
     const at = this.#find(name);
-    if (at >= 0 && (!this.#hasDeadlines || keepsDeadline || this.#read(at).deadlineMs === 0))
+    if (at >= 0 && (!this.#hasExpiries || keepsExpiry || this.#read(at).expiryMs === 0))
       return this.#rules.hasPayload ? this.#replacePayload(at + 1 + name.length, payload) : 0;
     this.isChanged = true;
     const before = at < 0 ? undefined : this.#removeAt(at).payloadBytes;
-    this.#add({ name, payload, payloadBytes: payload.length, deadlineMs: 0 });
+    this.#add({ name, payload, payloadBytes: payload.length, expiryMs: 0 });
     return before;
   }
 
@@ -151,16 +151,16 @@ export class PackedElements {
   }
 
   /** Returns the expiry time of an existing element, or 0 if it has none. */
-  deadlineOf(name: string): number {
-    return this.#hasDeadlines ? this.#read(this.#find(name)).deadlineMs : 0;
+  expiryOf(name: string): number {
+    return this.#hasExpiries ? this.#read(this.#find(name)).expiryMs : 0;
   }
 
   /** Sets the expiry time of an existing element. 0 removes the expiry time. */
-  setDeadline(name: string, deadlineMs: number): void {
+  setExpiry(name: string, expiryMs: number): void {
     this.isChanged = true;
     const entry = this.#removeAt(this.#find(name));
-    if (deadlineMs !== 0 && !this.#hasDeadlines) this.#rewrite(true);
-    this.#add({ ...entry, deadlineMs });
+    if (expiryMs !== 0 && !this.#hasExpiries) this.#rewrite(true);
+    this.#add({ ...entry, expiryMs });
   }
 
   /** Keeps the elements in insertion order from now on, even if they are integers. */
@@ -177,7 +177,7 @@ export class PackedElements {
     }
     const text = this.#text;
     const { hasPayload } = this.#rules;
-    const hasDeadlines = this.#hasDeadlines;
+    const hasExpiries = this.#hasExpiries;
     let seen = 0;
     let count = 0;
     let at = 0;
@@ -189,7 +189,7 @@ export class PackedElements {
       seen |= bit;
       at += 1 + length;
       if (hasPayload) at += 1 + text.charCodeAt(at);
-      if (hasDeadlines) at += 1 + text.charCodeAt(at);
+      if (hasExpiries) at += 1 + text.charCodeAt(at);
     }
     this.#meter.skipped(count, name.length);
     if (at < text.length) return at;
@@ -202,28 +202,28 @@ export class PackedElements {
     const text = this.#text;
     let at = start + 1 + text.charCodeAt(start);
     if (this.#rules.hasPayload) at += 1 + text.charCodeAt(at);
-    return this.#hasDeadlines ? at + 1 + text.charCodeAt(at) : at;
+    return this.#hasExpiries ? at + 1 + text.charCodeAt(at) : at;
   }
 
   #read(start: number): PackedEntry {
     const name = partAt(this.#text, start);
-    if (!this.#rules.hasPayload) return { name, payload: '', payloadBytes: 0, deadlineMs: 0 };
+    if (!this.#rules.hasPayload) return { name, payload: '', payloadBytes: 0, expiryMs: 0 };
     const payloadAt = start + 1 + name.length;
     const payload = partAt(this.#text, payloadAt);
-    const deadline = this.#hasDeadlines ? partAt(this.#text, payloadAt + 1 + payload.length) : '';
+    const expiry = this.#hasExpiries ? partAt(this.#text, payloadAt + 1 + payload.length) : '';
     return {
       name,
       payload,
       payloadBytes: payload.length,
-      deadlineMs: deadline === '' ? 0 : integerAt(deadline, 0, 6),
+      expiryMs: expiry === '' ? 0 : integerAt(expiry, 0, 6),
     };
   }
 
-  #textOf({ name, payload, deadlineMs }: PackedEntry): string {
+  #textOf({ name, payload, expiryMs }: PackedEntry): string {
     let text = String.fromCharCode(name.length) + name;
     if (this.#rules.hasPayload) text += String.fromCharCode(payload.length) + payload;
-    if (!this.#hasDeadlines) return text;
-    return text + (deadlineMs === 0 ? '\0' : `\u0006${integerText(deadlineMs, 6)}`);
+    if (!this.#hasExpiries) return text;
+    return text + (expiryMs === 0 ? '\0' : `\u0006${integerText(expiryMs, 6)}`);
   }
 
   #splice(start: number, end: number, inserted: string): void {
@@ -243,31 +243,31 @@ export class PackedElements {
     this.#splice(at, this.#endOf(at), '');
     if (this.#length !== undefined) this.#length -= 1;
     // If the last expiry time was removed, the hash returns to the format without expiry times.
-    if (this.#hasDeadlines && at === 0 && (this.#text === '' || this.#read(0).deadlineMs === 0)) {
+    if (this.#hasExpiries && at === 0 && (this.#text === '' || this.#read(0).expiryMs === 0)) {
       this.#rewrite(false);
     }
     return entry;
   }
 
-  #rewrite(hasDeadlines: boolean): void {
+  #rewrite(hasExpiries: boolean): void {
     const entries = this.all();
-    this.#hasDeadlines = hasDeadlines;
+    this.#hasExpiries = hasExpiries;
     this.#text = entries.map((entry) => this.#textOf(entry)).join('');
   }
 
   /** Returns the offset for a new element. The first non-integer permanently ends the sorting of integers. */
-  #placeFor({ name, deadlineMs }: PackedEntry): number {
-    if (deadlineMs === 0 && this.#isOfIntegers) this.#isOfIntegers = parseInteger(name) !== undefined;
+  #placeFor({ name, expiryMs }: PackedEntry): number {
+    if (expiryMs === 0 && this.#isOfIntegers) this.#isOfIntegers = parseInteger(name) !== undefined;
     const text = this.#text;
-    if (deadlineMs === 0 && !this.#isOfIntegers) return text.length;
+    if (expiryMs === 0 && !this.#isOfIntegers) return text.length;
     this.#meter.skipped(this.length);
     let at = 0;
     for (; at < text.length; at = this.#endOf(at)) {
-      if (deadlineMs === 0) {
+      if (expiryMs === 0) {
         if (isHigher(text, at, name)) break;
       } else {
-        const other = this.#read(at).deadlineMs;
-        if (other === 0 || other > deadlineMs) break;
+        const other = this.#read(at).expiryMs;
+        if (other === 0 || other > expiryMs) break;
       }
     }
     return at;

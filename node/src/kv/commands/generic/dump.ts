@@ -22,7 +22,7 @@ import { COST, inBatches, LongWork, type Steps } from '../../work/long-work.ts';
 import { isPast } from '../../heap/key-record.ts';
 import { VALUE_TYPES, type ValueType } from '../../heap/value-type.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { DEADLINE_KINDS, deadlineMs } from '../support/expiry-time.ts';
+import { EXPIRY_KINDS, expiryMs } from '../support/expiry-time.ts';
 
 export const DUMP_COMMANDS: readonly Command[] = [
   command({
@@ -134,8 +134,8 @@ function restore(keyspace: Keyspace, args: Arguments<3>, { nowMs }: Context): Re
   const ttl = integerArgument(ttlText);
   if (ttl < 0) return NEGATIVE_TTL;
   if (payload.length > keyspace.rules.stringBytesMax) return keyspace.rules.dumpTooLarge;
-  const kind = options.ABSTTL === true ? DEADLINE_KINDS.PXAT : DEADLINE_KINDS.PX;
-  const expiresAtMs = ttl === 0 ? 0 : deadlineMs(ttl, kind, nowMs);
+  const kind = options.ABSTTL === true ? EXPIRY_KINDS.PXAT : EXPIRY_KINDS.PX;
+  const expiresAtMs = ttl === 0 ? 0 : expiryMs(ttl, kind, nowMs);
   const content = openPayload(payload);
   if (content === undefined) {
     if (!keyspace.rules.isRedisPayload(payload)) return NOT_A_PAYLOAD;
@@ -192,7 +192,7 @@ function* build(
   }
   builder.save();
   const record = keyspace.find(key);
-  if (record !== undefined && expiresAtMs !== 0) keyspace.setDeadline(record, expiresAtMs);
+  if (record !== undefined && expiresAtMs !== 0) keyspace.setExpiry(record, expiresAtMs);
   return OK;
 }
 

@@ -7,9 +7,9 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { invalidExpireTime, quotable } from '../../error-replies.ts';
 import {
-  DEADLINE_KINDS,
-  type DeadlineKind,
-  deadlineMs,
+  EXPIRY_KINDS,
+  type ExpiryKind,
+  expiryMs,
   EXPIRE_CONDITIONS,
   type ExpireCondition,
   meetsCondition,
@@ -25,7 +25,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW update')],
-    run: expire('expire', DEADLINE_KINDS.EX),
+    run: expire('expire', EXPIRY_KINDS.EX),
   }),
   command({
     syntax: 'PEXPIRE key milliseconds [NX|XX|GT|LT]',
@@ -36,7 +36,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW update')],
     event: 'expire',
-    run: expire('pexpire', DEADLINE_KINDS.PX),
+    run: expire('pexpire', EXPIRY_KINDS.PX),
   }),
   command({
     syntax: 'EXPIREAT key unix-seconds [NX|XX|GT|LT]',
@@ -47,7 +47,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW update')],
     event: 'expire',
-    run: expire('expireat', DEADLINE_KINDS.EXAT),
+    run: expire('expireat', EXPIRY_KINDS.EXAT),
   }),
   command({
     syntax: 'PEXPIREAT key unix-milliseconds [NX|XX|GT|LT]',
@@ -58,7 +58,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW update')],
     event: 'expire',
-    run: expire('pexpireat', DEADLINE_KINDS.PXAT),
+    run: expire('pexpireat', EXPIRY_KINDS.PXAT),
   }),
   command({
     syntax: 'TTL key',
@@ -68,7 +68,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: reportDeadline((deadline, nowMs) => nearestSecond(ttlMs(deadline, nowMs))),
+    run: reportExpiry((expiry, nowMs) => nearestSecond(ttlMs(expiry, nowMs))),
   }),
   command({
     syntax: 'PTTL key',
@@ -78,7 +78,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: reportDeadline(ttlMs),
+    run: reportExpiry(ttlMs),
   }),
   command({
     syntax: 'EXPIRETIME key',
@@ -88,7 +88,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: reportDeadline(nearestSecond),
+    run: reportExpiry(nearestSecond),
   }),
   command({
     syntax: 'PEXPIRETIME key',
@@ -98,7 +98,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: reportDeadline((deadline) => deadline),
+    run: reportExpiry((expiry) => expiry),
   }),
   command({
     syntax: 'PERSIST key',
@@ -111,14 +111,14 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     run(keyspace, [key]) {
       const record = keyspace.find(key);
       if (record === undefined || record.expiresAtMs === 0) return 0;
-      keyspace.setDeadline(record, 0);
+      keyspace.setExpiry(record, 0);
       return 1;
     },
   }),
 ];
 
 const NO_SUCH_KEY = -2;
-const NO_DEADLINE = -1;
+const NO_EXPIRY = -1;
 
 const NX_WITH_OTHERS = new ErrorReply('ERR NX and XX, GT or LT options at the same time are not compatible');
 const GT_WITH_LT = new ErrorReply('ERR GT and LT options at the same time are not compatible');
@@ -128,17 +128,17 @@ const EXPIRE_RULES = {
   unknown: (word: string) => new ErrorReply(`ERR Unsupported option ${quotable(word)}`),
 };
 
-function expire(name: string, kind: DeadlineKind): Run<Arguments<2>> {
+function expire(name: string, kind: ExpiryKind): Run<Arguments<2>> {
   return (keyspace, args, { nowMs }) => {
     const [key, amount] = args;
     const conditions = args.length > 2 ? readConditions(new ArgumentReader(args, 2)) : [];
-    const deadline = deadlineMs(integerArgument(amount), kind, nowMs);
-    if (deadline === undefined) return invalidExpireTime(name);
+    const expiry = expiryMs(integerArgument(amount), kind, nowMs);
+    if (expiry === undefined) return invalidExpireTime(name);
     const record = keyspace.find(key);
     if (record === undefined) return 0;
-    if (!conditions.every((condition) => meetsCondition(condition, record.expiresAtMs, deadline))) return 0;
-    if (deadline <= nowMs) keyspace.remove(record);
-    else keyspace.setDeadline(record, deadline);
+    if (!conditions.every((condition) => meetsCondition(condition, record.expiresAtMs, expiry))) return 0;
+    if (expiry <= nowMs) keyspace.remove(record);
+    else keyspace.setExpiry(record, expiry);
     return 1;
   };
 }
@@ -153,11 +153,11 @@ function readConditions(reader: ArgumentReader): ExpireCondition[] {
 }
 
 /** `convert` computes the reply for a key that has an expiry time. */
-function reportDeadline(convert: (deadline: number, nowMs: number) => number): Run<Arguments<1>> {
+function reportExpiry(convert: (expiry: number, nowMs: number) => number): Run<Arguments<1>> {
   return (keyspace, [key], { nowMs }) => {
     const record = keyspace.find(key);
     if (record === undefined) return NO_SUCH_KEY;
-    if (record.expiresAtMs === 0) return NO_DEADLINE;
+    if (record.expiresAtMs === 0) return NO_EXPIRY;
     const amount = convert(record.expiresAtMs, nowMs);
     // Expiry times are doubles, so the highest ones are rounded up to 2^63.
     return keyspace.rules.expiryReply(amount);

@@ -55,7 +55,7 @@ export const COMBINED_FIELD_COMMANDS: readonly Command[] = [
     since: 4,
     // The expiry times of a large hash store each name twice more, so they could exhaust the memory.
     flags: ['write', 'denyoom', 'fast'],
-    growsWith: setsDeadline,
+    growsWith: setsExpiry,
     keys: [keyAt(1, 'RW access update')],
     notifications: noNotifications,
     returnsValues: true,
@@ -108,22 +108,22 @@ function* setFields(
   nowMs: number,
 ): Steps {
   if (!(yield* meetsConditions(hash, request))) return 0;
-  const { options, deadlineMs, items } = request;
-  const isPast = deadlineMs !== undefined && deadlineMs <= nowMs;
+  const { options, expiryMs, items } = request;
+  const isPast = expiryMs !== undefined && expiryMs <= nowMs;
   // It would be wasted work to remove an expiry time that is about to be replaced.
-  const keeps = deadlineMs !== undefined || options.includes('KEEPTTL') ? 'keeps deadline' : undefined;
+  const keeps = expiryMs !== undefined || options.includes('KEEPTTL') ? 'keeps expiry' : undefined;
   yield* visitEach(items.length / 2, (index) => {
     const field = argumentAt(items, 2 * index);
     if (isPast) hash.remove(field);
     else {
       hash.set(field, argumentAt(items, 2 * index + 1), keeps);
-      if (deadlineMs !== undefined) changeDeadline(hash, field, deadlineMs);
+      if (expiryMs !== undefined) changeExpiry(hash, field, expiryMs);
     }
   });
   const isEmptied = isPast && hash.length === 0;
   hash.save();
   keyspace.effects.addHashEvent('hset', key);
-  if (deadlineMs !== undefined) keyspace.effects.addHashEvent(isPast ? 'hdel' : 'hexpire', key);
+  if (expiryMs !== undefined) keyspace.effects.addHashEvent(isPast ? 'hdel' : 'hexpire', key);
   if (isEmptied) keyspace.effects.addHashEvent('del', key);
   return 1;
 }
@@ -144,13 +144,13 @@ function* meetsConditions(hash: NamedElements, { options, items }: FieldRequest)
 function getAndExpire(keyspace: Keyspace, args: Arguments<1>, { nowMs }: Context): Reply | LongWork {
   const [key] = args;
   const hash = openHash(keyspace, key);
-  const { options, deadlineMs, items: fields } = readFieldRequest(args, HGETEX_SYNTAX, nowMs);
+  const { options, expiryMs, items: fields } = readFieldRequest(args, HGETEX_SYNTAX, nowMs);
   let events: readonly string[] = [];
   const change = (field: string): void => {
-    if (deadlineMs === undefined) {
-      if (options.includes('PERSIST') && changeDeadline(hash, field, 0)) events = ['hpersist'];
-    } else if (deadlineMs > nowMs) {
-      changeDeadline(hash, field, deadlineMs);
+    if (expiryMs === undefined) {
+      if (options.includes('PERSIST') && changeExpiry(hash, field, 0)) events = ['hpersist'];
+    } else if (expiryMs > nowMs) {
+      changeExpiry(hash, field, expiryMs);
       events = ['hexpire'];
     } else {
       hash.remove(field);
@@ -197,14 +197,14 @@ function* getFields(
 }
 
 /** Returns whether the field had another expiry time. 0 stands for none. */
-function changeDeadline(hash: NamedElements, field: string, deadlineMs: number): boolean {
-  if (hash.deadlineOf(field) === deadlineMs) return false;
-  hash.setDeadline(field, deadlineMs);
+function changeExpiry(hash: NamedElements, field: string, expiryMs: number): boolean {
+  if (hash.expiryOf(field) === expiryMs) return false;
+  hash.setExpiry(field, expiryMs);
   return true;
 }
 
 /** The time does not matter here: a request that is invalid at time 0 is also invalid later. */
-function setsDeadline(args: readonly string[]): boolean {
+function setsExpiry(args: readonly string[]): boolean {
   const request = catchRefusal(() => readFieldRequest(args, HGETEX_SYNTAX, 0));
-  return !(request instanceof ErrorReply) && request.deadlineMs !== undefined;
+  return !(request instanceof ErrorReply) && request.expiryMs !== undefined;
 }

@@ -1,10 +1,10 @@
 /** Reads the arguments of commands that name hash fields after `FIELDS`. The errors are those of Redis. */
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
-import { FIELD_DEADLINE_MS_MAX } from '../../collections/named/hash-expiries.ts';
+import { FIELD_EXPIRY_MS_MAX } from '../../collections/named/hash-expiries.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
 import { invalidExpireTime, SYNTAX_ERROR } from '../../error-replies.ts';
-import { DEADLINE_KINDS, type DeadlineKind, deadlineMs } from '../support/expiry-time.ts';
+import { EXPIRY_KINDS, type ExpiryKind, expiryMs } from '../support/expiry-time.ts';
 
 const NEGATIVE_TIME = new ErrorReply('ERR invalid expire time, must be >= 0');
 const TIME_MISSING = new ErrorReply('ERR missing expire time');
@@ -30,22 +30,15 @@ export function readFields(reader: ArgumentReader, invalidCount = NO_FIELDS): re
 }
 
 /** Reads a TTL or an expiry time, which may be in the past. `name` is the command's name in lower case. */
-export function readDeadline(
-  reader: ArgumentReader,
-  kind: DeadlineKind,
-  nowMs: number,
-  name: string,
-): number {
+export function readExpiry(reader: ArgumentReader, kind: ExpiryKind, nowMs: number, name: string): number {
   if (reader.remaining === 0) refuse(TIME_MISSING);
   const amount = reader.integer();
   if (amount < 0) refuse(NEGATIVE_TIME);
-  const deadline = deadlineMs(amount, kind, nowMs);
-  return deadline === undefined || deadline > FIELD_DEADLINE_MS_MAX
-    ? refuse(invalidExpireTime(name))
-    : deadline;
+  const expiry = expiryMs(amount, kind, nowMs);
+  return expiry === undefined || expiry > FIELD_EXPIRY_MS_MAX ? refuse(invalidExpireTime(name)) : expiry;
 }
 
-type Option = keyof typeof DEADLINE_KINDS | 'KEEPTTL' | 'PERSIST' | 'NX' | 'XX' | 'FNX' | 'FXX';
+type Option = keyof typeof EXPIRY_KINDS | 'KEEPTTL' | 'PERSIST' | 'NX' | 'XX' | 'FNX' | 'FXX';
 
 /** Options that exclude each other. One of them may be repeated, as in Valkey. */
 interface Choice {
@@ -80,7 +73,7 @@ export const HGETEX_SYNTAX: FieldSyntax = {
 export interface FieldRequest {
   readonly options: readonly Option[];
   /** Undefined unless the request has `EX`, `PX`, `EXAT` or `PXAT`. */
-  readonly deadlineMs: number | undefined;
+  readonly expiryMs: number | undefined;
   /** The fields, each followed by its value if the command takes values. */
   readonly items: readonly string[];
 }
@@ -89,7 +82,7 @@ export interface FieldRequest {
 export function readFieldRequest(args: readonly string[], syntax: FieldSyntax, nowMs: number): FieldRequest {
   const reader = new ArgumentReader(args, 1);
   const options: Option[] = [];
-  let deadline: number | undefined;
+  let expiry: number | undefined;
   let items: readonly string[] | undefined;
   while (reader.remaining > 0) {
     if (reader.accept('FIELDS')) {
@@ -98,9 +91,9 @@ export function readFieldRequest(args: readonly string[], syntax: FieldSyntax, n
     }
     const option = matchOption(reader.next(), syntax.choices, options);
     if (!options.includes(option)) options.push(option);
-    if (takesTime(option)) deadline = readDeadline(reader, DEADLINE_KINDS[option], nowMs, syntax.name);
+    if (takesTime(option)) expiry = readExpiry(reader, EXPIRY_KINDS[option], nowMs, syntax.name);
   }
-  return { options, deadlineMs: deadline, items: items ?? refuse(FIELDS_MISSING) };
+  return { options, expiryMs: expiry, items: items ?? refuse(FIELDS_MISSING) };
 }
 
 function readItems(reader: ArgumentReader, width: number): readonly string[] {
@@ -120,8 +113,8 @@ function matchOption(word: string, choices: readonly Choice[], given: readonly O
   return refuse(new ErrorReply(`ERR unknown argument: ${word.slice(0, QUOTED_BYTES_MAX)}`));
 }
 
-function takesTime(option: Option): option is keyof typeof DEADLINE_KINDS {
-  return option in DEADLINE_KINDS;
+function takesTime(option: Option): option is keyof typeof EXPIRY_KINDS {
+  return option in EXPIRY_KINDS;
 }
 
 function onlyOneOf(...options: readonly Option[]): Choice {

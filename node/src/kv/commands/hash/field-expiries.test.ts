@@ -72,7 +72,7 @@ describe('expiry times of fields', () => {
       assert.deepEqual(client.call('HTTL h FIELDS 2 a c'), [-2, -1]);
       assert.equal(client.call('HDEL h a'), 0);
     }
-    assert.equal(client.store.expiry.earliestDeadlineMs(), undefined);
+    assert.equal(client.store.expiry.earliestExpiryMs(), undefined);
     assert.equal(client.call('HSET h a new'), 1);
     assert.deepEqual(client.call('HTTL h FIELDS 1 a'), [-1]);
   });
@@ -121,15 +121,15 @@ describe('expiry times of fields', () => {
     client.words('HPEXPIRE', 'h', '100', 'FIELDS', '500', ...fields);
     client.call('HPEXPIRE h 50 FIELDS 1 f7');
     client.call('EXPIRE h 100');
-    assert.equal(client.store.expiry.earliestDeadlineMs(), client.nowMs + 50);
+    assert.equal(client.store.expiry.earliestExpiryMs(), client.nowMs + 50);
     assert.equal(client.store.storage.records.expiring, 1);
     client.nowMs += 100;
     assert.equal(client.store.expiry.expireDue(client.nowMs, 600), 200);
     assert.equal(client.call('HLEN h'), 1);
     assert.equal(client.store.expiry.expireDue(client.nowMs, 1_000), 300);
-    assert.equal(client.store.expiry.earliestDeadlineMs(), client.nowMs + 99_900);
+    assert.equal(client.store.expiry.earliestExpiryMs(), client.nowMs + 99_900);
     client.call('PERSIST h');
-    assert.equal(client.store.expiry.earliestDeadlineMs(), undefined);
+    assert.equal(client.store.expiry.earliestExpiryMs(), undefined);
     client.call('HPEXPIRE h 10 FIELDS 1 permanent');
     client.nowMs += 10;
     assert.equal(client.store.expiry.expireDue(client.nowMs, 1_000), 1);

@@ -9,15 +9,15 @@ import type { Command } from '../../declaration/command.ts';
 import { command, type Run } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import {
-  DEADLINE_KINDS,
-  type DeadlineKind,
+  EXPIRY_KINDS,
+  type ExpiryKind,
   EXPIRE_CONDITIONS,
   meetsCondition,
   ttlMs,
 } from '../support/expiry-time.ts';
-import { readDeadline, readFields } from './field-arguments.ts';
+import { readExpiry, readFields } from './field-arguments.ts';
 
-export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
+export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HEXPIRE key seconds [NX|XX|GT|LT] FIELDS numfields field ...',
     summary: 'Set the TTL of fields in seconds',
@@ -29,7 +29,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW update')],
     event: expireEvent,
     scriptStepFactor: 4,
-    run: expire('hexpire', DEADLINE_KINDS.EX),
+    run: expire('hexpire', EXPIRY_KINDS.EX),
   }),
   command({
     syntax: 'HPEXPIRE key milliseconds [NX|XX|GT|LT] FIELDS numfields field ...',
@@ -42,7 +42,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW update')],
     event: expireEvent,
     scriptStepFactor: 4,
-    run: expire('hpexpire', DEADLINE_KINDS.PX),
+    run: expire('hpexpire', EXPIRY_KINDS.PX),
   }),
   command({
     syntax: 'HEXPIREAT key unix-seconds [NX|XX|GT|LT] FIELDS numfields field ...',
@@ -55,7 +55,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW update')],
     event: expireEvent,
     scriptStepFactor: 4,
-    run: expire('hexpireat', DEADLINE_KINDS.EXAT),
+    run: expire('hexpireat', EXPIRY_KINDS.EXAT),
   }),
   command({
     syntax: 'HPEXPIREAT key unix-milliseconds [NX|XX|GT|LT] FIELDS numfields field ...',
@@ -68,7 +68,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW update')],
     event: expireEvent,
     scriptStepFactor: 4,
-    run: expire('hpexpireat', DEADLINE_KINDS.PXAT),
+    run: expire('hpexpireat', EXPIRY_KINDS.PXAT),
   }),
   command({
     syntax: 'HTTL key FIELDS numfields field ...',
@@ -79,7 +79,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: reportDeadlines((deadline, nowMs) => secondsRoundedUp(ttlMs(deadline, nowMs))),
+    run: reportExpiries((expiry, nowMs) => secondsRoundedUp(ttlMs(expiry, nowMs))),
   }),
   command({
     syntax: 'HPTTL key FIELDS numfields field ...',
@@ -90,7 +90,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: reportDeadlines(ttlMs),
+    run: reportExpiries(ttlMs),
   }),
   command({
     syntax: 'HEXPIRETIME key FIELDS numfields field ...',
@@ -101,7 +101,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: reportDeadlines(secondsRoundedUp),
+    run: reportExpiries(secondsRoundedUp),
   }),
   command({
     syntax: 'HPEXPIRETIME key FIELDS numfields field ...',
@@ -112,7 +112,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: reportDeadlines((deadline) => deadline),
+    run: reportExpiries((expiry) => expiry),
   }),
   command({
     syntax: 'HPERSIST key FIELDS numfields field ...',
@@ -129,8 +129,8 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
       const fields = readFields(reader);
       const results = fields.map((field) => {
         if (!hash.has(field)) return NO_SUCH_FIELD;
-        if (hash.deadlineOf(field) === 0) return NO_DEADLINE;
-        hash.setDeadline(field, 0);
+        if (hash.expiryOf(field) === 0) return NO_EXPIRY;
+        hash.setExpiry(field, 0);
         return DONE;
       });
       keyspace.chargeWork(fields.length / 2);
@@ -142,29 +142,29 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
 
 /** The results for a field. */
 const NO_SUCH_FIELD = -2;
-const NO_DEADLINE = -1;
+const NO_EXPIRY = -1;
 const CONDITION_NOT_MET = 0;
 const DONE = 1;
 const DELETED = 2;
 
 const NO_FIELDS_TO_EXPIRE = new ErrorReply('ERR Parameter `numFields` should be greater than 0');
 
-function expire(name: string, kind: DeadlineKind): Run {
+function expire(name: string, kind: ExpiryKind): Run {
   return (keyspace, args, { nowMs }) => {
     const reader = new ArgumentReader(args);
     const hash = openHash(keyspace, reader.next());
-    const deadline = readDeadline(reader, kind, nowMs, name);
+    const expiry = readExpiry(reader, kind, nowMs, name);
     const condition = EXPIRE_CONDITIONS.find((keyword) => reader.accept(keyword));
     const fields = readFields(reader, NO_FIELDS_TO_EXPIRE);
     const results = fields.map((field) => {
       if (!hash.has(field)) return NO_SUCH_FIELD;
-      if (condition !== undefined && !meetsCondition(condition, hash.deadlineOf(field), deadline))
+      if (condition !== undefined && !meetsCondition(condition, hash.expiryOf(field), expiry))
         return CONDITION_NOT_MET;
-      if (deadline <= nowMs) {
+      if (expiry <= nowMs) {
         hash.remove(field);
         return DELETED;
       }
-      hash.setDeadline(field, deadline);
+      hash.setExpiry(field, expiry);
       return DONE;
     });
     keyspace.chargeWork(fields.length / 2);
@@ -174,7 +174,7 @@ function expire(name: string, kind: DeadlineKind): Run {
 }
 
 /** `convert` computes the result for a field that has an expiry time. */
-function reportDeadlines(convert: (deadline: number, nowMs: number) => number): Run {
+function reportExpiries(convert: (expiry: number, nowMs: number) => number): Run {
   return (keyspace, args, { nowMs }) => {
     const reader = new ArgumentReader(args);
     const hash = openHash(keyspace, reader.next());
@@ -182,8 +182,8 @@ function reportDeadlines(convert: (deadline: number, nowMs: number) => number): 
     keyspace.chargeWork(fields.length / 4);
     return fields.map((field) => {
       if (!hash.has(field)) return NO_SUCH_FIELD;
-      const deadline = hash.deadlineOf(field);
-      return deadline === 0 ? NO_DEADLINE : convert(deadline, nowMs);
+      const expiry = hash.expiryOf(field);
+      return expiry === 0 ? NO_EXPIRY : convert(expiry, nowMs);
     });
   };
 }

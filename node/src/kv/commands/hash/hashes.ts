@@ -192,7 +192,7 @@ export const HASH_COMMANDS: readonly Command[] = [
       if (current === undefined) return NOT_AN_INTEGER_FIELD;
       const sum = addIntegers(current, increment);
       if (sum === undefined) return OUT_OF_RANGE_SUM;
-      hash.set(field, `${sum}`, 'keeps deadline');
+      hash.set(field, `${sum}`, 'keeps expiry');
       hash.save();
       return sum;
     },
@@ -216,7 +216,7 @@ export const HASH_COMMANDS: readonly Command[] = [
       const sum = addExtended(current, increment);
       if (sum === 'infinite') return INFINITE_SUM;
       const text = formatExtended(sum);
-      hash.set(field, text, 'keeps deadline');
+      hash.set(field, text, 'keeps expiry');
       hash.save();
       return text;
     },

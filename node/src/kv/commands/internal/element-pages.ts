@@ -130,7 +130,7 @@ const FILL: Readonly<Record<ValueType, Fill>> = {
     fillByScan(page, openSet(keyspace, key), cursor, (member) => [member]),
   hash(page, keyspace, key, cursor) {
     const hash = openHash(keyspace, key);
-    return fillByScan(page, hash, cursor, (field, value) => [field, value, String(hash.deadlineOf(field))]);
+    return fillByScan(page, hash, cursor, (field, value) => [field, value, String(hash.expiryOf(field))]);
   },
   stream: fillByIds,
 };

@@ -8,7 +8,7 @@ import { SYNTAX_ERROR } from '../../error-replies.ts';
 import { requireLength } from '../support/string-values.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Reply } from '../../../../lib/redis/reply.ts';
-import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/expiry-time.ts';
+import { EXPIRY_KINDS, positiveExpiryMs } from '../support/expiry-time.ts';
 import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
 import { command } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
@@ -88,11 +88,11 @@ function versionOfCondition(kind: string | undefined): number {
 function put(store: StoreScope, args: Arguments<5>, context: Context): Reply {
   const [key, value, condition, expected, lifetime] = args;
   requireLength(store.keyspace, value.length);
-  let deadline = 0;
+  let expiry = 0;
   if (lifetime !== '') {
-    const parsed = positiveDeadlineMs(lifetime, DEADLINE_KINDS.PX, context.nowMs, 'kv.put');
+    const parsed = positiveExpiryMs(lifetime, EXPIRY_KINDS.PX, context.nowMs, 'kv.put');
     if (parsed instanceof ErrorReply) return parsed;
-    deadline = parsed;
+    expiry = parsed;
   }
   const present = store.keyspace.find(key);
   const revision = store.keyspace.revisionOf(present);
@@ -100,7 +100,7 @@ function put(store: StoreScope, args: Arguments<5>, context: Context): Reply {
   if (held === undefined) return SYNTAX_ERROR;
   if (!held) return [0, revision, 0];
   const created = present === undefined ? 1 : 0;
-  store.keyspace.put(key, value, deadline);
+  store.keyspace.put(key, value, expiry);
   return [1, store.state.revision, created];
 }
 

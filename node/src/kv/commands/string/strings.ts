@@ -19,7 +19,7 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { WRONG_TYPE } from '../../error-replies.ts';
 import type { SetOptions } from '../../keyspace/data-rules.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { DEADLINE_KINDS, type DeadlineKind, positiveDeadlineMs } from '../support/expiry-time.ts';
+import { EXPIRY_KINDS, type ExpiryKind, positiveExpiryMs } from '../support/expiry-time.ts';
 import { answerString, answerStrings } from '../support/string-replies.ts';
 import { requireLength } from '../support/string-values.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
@@ -87,7 +87,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'OW update')],
     storesValue: true,
     notifications: ([key]) => setNotifications(key, true),
-    run: setWithTtl('setex', DEADLINE_KINDS.EX),
+    run: setWithTtl('setex', EXPIRY_KINDS.EX),
   }),
   command({
     syntax: 'PSETEX key milliseconds value',
@@ -99,7 +99,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'OW update')],
     storesValue: true,
     notifications: ([key]) => setNotifications(key, true),
-    run: setWithTtl('psetex', DEADLINE_KINDS.PX),
+    run: setWithTtl('psetex', EXPIRY_KINDS.PX),
   }),
   command({
     syntax: 'GETSET key value',
@@ -152,10 +152,10 @@ export const STRING_COMMANDS: readonly Command[] = [
       const record = keyspace.findOf('string', key);
       if (record === undefined) return null;
       const value = keyspace.strings.read(record);
-      const deadline = deadlineOf(options, nowMs, 'getex');
-      if (deadline > nowMs) keyspace.setDeadline(record, deadline);
-      else if (deadline !== 0) keyspace.remove(record);
-      else if (options.PERSIST === true && record.expiresAtMs !== 0) keyspace.setDeadline(record, 0);
+      const expiry = expiryOf(options, nowMs, 'getex');
+      if (expiry > nowMs) keyspace.setExpiry(record, expiry);
+      else if (expiry !== 0) keyspace.remove(record);
+      else if (options.PERSIST === true && record.expiresAtMs !== 0) keyspace.setExpiry(record, 0);
       return value;
     },
   }),
@@ -268,15 +268,15 @@ function accessOfSet(args: readonly string[]): KeyAccess {
 }
 
 /** Returns the expiry time that the options ask for, or 0 if they have none. `name` is in lower case. */
-function deadlineOf(
+function expiryOf(
   { EX, PX, EXAT, PXAT }: Options<typeof EXPIRY_OPTIONS>,
   nowMs: number,
   name: string,
 ): number {
-  if (EX !== undefined) return orRefuse(positiveDeadlineMs(EX, DEADLINE_KINDS.EX, nowMs, name));
-  if (PX !== undefined) return orRefuse(positiveDeadlineMs(PX, DEADLINE_KINDS.PX, nowMs, name));
-  if (EXAT !== undefined) return orRefuse(positiveDeadlineMs(EXAT, DEADLINE_KINDS.EXAT, nowMs, name));
-  return PXAT === undefined ? 0 : orRefuse(positiveDeadlineMs(PXAT, DEADLINE_KINDS.PXAT, nowMs, name));
+  if (EX !== undefined) return orRefuse(positiveExpiryMs(EX, EXPIRY_KINDS.EX, nowMs, name));
+  if (PX !== undefined) return orRefuse(positiveExpiryMs(PX, EXPIRY_KINDS.PX, nowMs, name));
+  if (EXAT !== undefined) return orRefuse(positiveExpiryMs(EXAT, EXPIRY_KINDS.EXAT, nowMs, name));
+  return PXAT === undefined ? 0 : orRefuse(positiveExpiryMs(PXAT, EXPIRY_KINDS.PXAT, nowMs, name));
 }
 
 export function readSetOptions(args: readonly string[]): SetOptions {
@@ -286,13 +286,13 @@ export function readSetOptions(args: readonly string[]): SetOptions {
 function setWithOptions(keyspace: Keyspace, args: Arguments<2>, { nowMs }: Context): Reply {
   const [key, value] = args;
   const options = keyspace.rules.readSetOptions(args);
-  const deadline = deadlineOf(options, nowMs, 'set');
+  const expiry = expiryOf(options, nowMs, 'set');
   const record = (options.NX ?? options.XX ?? options.KEEPTTL) === undefined ? undefined : keyspace.find(key);
   const previous = options.GET === true ? keyspace.getString(key) : null;
   const isPrevented = record === undefined ? options.XX : options.NX;
   if (isPrevented === true || !meetsConditionOf(keyspace, key, options)) return previous;
   if (options.KEEPTTL === true) keyspace.put(key, value, record?.expiresAtMs ?? 0);
-  else putOrRemove(keyspace, key, value, deadline, nowMs);
+  else putOrRemove(keyspace, key, value, expiry, nowMs);
   return options.GET === true ? previous : OK;
 }
 
@@ -312,7 +312,7 @@ function setAllWithOptions(keyspace: Keyspace, args: Arguments<1>, { nowMs }: Co
   const reader = new ArgumentReader(args, 1);
   const words = reader.take(2 * count, MISSING_PAIRS);
   const options = reader.options(MSETEX_OPTIONS, MSETEX_RULES);
-  const deadline = deadlineOf(options, nowMs, 'msetex');
+  const expiry = expiryOf(options, nowMs, 'msetex');
   const pairs = parsePairs(keyspace, words, 'msetex');
   keyspace.chargeWork(count / 4);
   const exists = ([key]: Pair): boolean => keyspace.find(key) !== undefined;
@@ -320,16 +320,16 @@ function setAllWithOptions(keyspace: Keyspace, args: Arguments<1>, { nowMs }: Co
   if (options.XX === true && !pairs.every(exists)) return 0;
   for (const [key, value] of inInsertionOrder(keyspace, pairs)) {
     if (options.KEEPTTL === true) keyspace.put(key, value, keyspace.find(key)?.expiresAtMs ?? 0);
-    else putOrRemove(keyspace, key, value, deadline, nowMs);
+    else putOrRemove(keyspace, key, value, expiry, nowMs);
   }
   return 1;
 }
 
-function setWithTtl(name: string, kind: DeadlineKind): Run<Arguments<3>> {
+function setWithTtl(name: string, kind: ExpiryKind): Run<Arguments<3>> {
   return (keyspace, [key, ttl, value], { nowMs }) => {
-    const deadline = orRefuse(positiveDeadlineMs(ttl, kind, nowMs, name));
+    const expiry = orRefuse(positiveExpiryMs(ttl, kind, nowMs, name));
     requireLength(keyspace, value.length);
-    putOrRemove(keyspace, key, value, deadline, nowMs);
+    putOrRemove(keyspace, key, value, expiry, nowMs);
     return OK;
   };
 }
@@ -338,9 +338,9 @@ function setWithTtl(name: string, kind: DeadlineKind): Run<Arguments<3>> {
  * Deletes the key instead of setting it if the expiry time has already passed. An expiry time of 0 means
  * none.
  */
-function putOrRemove(keyspace: Keyspace, key: string, value: string, deadline: number, nowMs: number): void {
-  if (deadline === 0 || deadline > nowMs) {
-    keyspace.put(key, value, deadline);
+function putOrRemove(keyspace: Keyspace, key: string, value: string, expiry: number, nowMs: number): void {
+  if (expiry === 0 || expiry > nowMs) {
+    keyspace.put(key, value, expiry);
     return;
   }
   const record = keyspace.find(key);

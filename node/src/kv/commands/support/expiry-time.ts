@@ -3,44 +3,44 @@ import { addIntegers, type Integer, multiplyIntegers, parseInteger } from '../..
 import type { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { invalidExpireTime, NOT_AN_INTEGER } from '../../error-replies.ts';
 
-export interface DeadlineKind {
+export interface ExpiryKind {
   readonly unitMs: 1 | 1000;
   /** The amount is a Unix time instead of a TTL. */
   readonly absolute: boolean;
 }
 
 /** The kinds by the keyword that `SET` has for them. */
-export const DEADLINE_KINDS = {
+export const EXPIRY_KINDS = {
   EX: { unitMs: 1000, absolute: false },
   PX: { unitMs: 1, absolute: false },
   EXAT: { unitMs: 1000, absolute: true },
   PXAT: { unitMs: 1, absolute: true },
-} as const satisfies Record<string, DeadlineKind>;
+} as const satisfies Record<string, ExpiryKind>;
 
 /** Returns undefined if the expiry time overflows 64 bits. The amount may be negative or lie in the past. */
-export function deadlineMs(amount: Integer, kind: DeadlineKind, nowMs: number): number | undefined {
+export function expiryMs(amount: Integer, kind: ExpiryKind, nowMs: number): number | undefined {
   const milliseconds = multiplyIntegers(amount, kind.unitMs);
   if (milliseconds === undefined) return undefined;
-  const deadline = kind.absolute ? milliseconds : addIntegers(milliseconds, nowMs);
-  return deadline === undefined ? undefined : Number(deadline);
+  const expiry = kind.absolute ? milliseconds : addIntegers(milliseconds, nowMs);
+  return expiry === undefined ? undefined : Number(expiry);
 }
 
 /** Parses the amount of `SET` and similar commands, which must be positive. `name` is in lower case. */
-export function positiveDeadlineMs(
+export function positiveExpiryMs(
   text: string,
-  kind: DeadlineKind,
+  kind: ExpiryKind,
   nowMs: number,
   name: string,
 ): number | ErrorReply {
   const amount = parseInteger(text);
   if (amount === undefined) return NOT_AN_INTEGER;
   if (amount <= 0) return invalidExpireTime(name);
-  return deadlineMs(amount, kind, nowMs) ?? invalidExpireTime(name);
+  return expiryMs(amount, kind, nowMs) ?? invalidExpireTime(name);
 }
 
 /** A read's clock may be ahead of the log's time, which decides on expiry. The TTL is then 0. */
-export function ttlMs(deadline: number, nowMs: number): number {
-  return Math.max(0, deadline - nowMs);
+export function ttlMs(expiry: number, nowMs: number): number {
+  return Math.max(0, expiry - nowMs);
 }
 
 export const EXPIRE_CONDITIONS = ['NX', 'XX', 'GT', 'LT'] as const;

@@ -7,7 +7,7 @@ import type { StoredType } from '../../heap/value-type.ts';
 import type { Records } from '../records.ts';
 import { textOf, type ValueCopies, type ValueCopy } from './value-copies.ts';
 
-export type RecordChange = 'value' | 'deadline' | 'removal';
+export type RecordChange = 'value' | 'expiry' | 'removal';
 
 interface KeptRecord {
   readonly head: KeyRecord<StoredType>;
@@ -109,13 +109,13 @@ export class DatabaseUndo {
   /** Keeps a record unless it is kept already, and returns the size of the old value that this adds. */
   keepRecord(record: KeyRecord, change: RecordChange, isFirstChange: boolean): number {
     const { id, key } = record;
-    const lacksValue = change !== 'deadline' && this.#withoutValue?.delete(id) === true;
+    const lacksValue = change !== 'expiry' && this.#withoutValue?.delete(id) === true;
     if (!isFirstChange && !lacksValue) return 0;
     const isCollection = isFirstChange && record.type !== 'string';
     // For a string in pieces, `record` describes the string instead of what is stored.
     const head = isCollection ? record : this.records.heap.read(id, key);
     let overwritten: KeptRecord['overwritten'] = '';
-    if (change === 'deadline') (this.#withoutValue ??= new Set()).add(id);
+    if (change === 'expiry') (this.#withoutValue ??= new Set()).add(id);
     else if (change === 'removal') {
       this.records.retain(id);
       this.#hasRemoved = true;
@@ -123,7 +123,7 @@ export class DatabaseUndo {
       overwritten = this.records.contentsOf(id);
     else overwritten = this.#copies.add(this.records.heap, id);
     this.#keys.push({ head, change, overwritten });
-    return change === 'deadline' ? 0 : key.length + head.valueBytes;
+    return change === 'expiry' ? 0 : key.length + head.valueBytes;
   }
 
   pageCreated(page: number): void {
@@ -156,7 +156,7 @@ export class DatabaseUndo {
       return typeof overwritten === 'object' && 'buffer' in overwritten
         ? textOf(overwritten)
         : valueOfContents(overwritten);
-    const text = this.records.heap.valueOf(change === 'deadline' ? presentId : head.id);
+    const text = this.records.heap.valueOf(change === 'expiry' ? presentId : head.id);
     if (change === 'removal') this.records.release(head.id);
     return text;
   }

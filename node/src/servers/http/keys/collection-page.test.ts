@@ -6,7 +6,7 @@ import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { CollectionPage } from './collection-page.ts';
 import { runHttpServer } from '../testing/running-server.ts';
 
-const DEADLINE_MS = 1_900_000_000_000;
+const EXPIRY_MS = 1_900_000_000_000;
 
 async function serve(t: TestContext) {
   const { replica, url } = await runHttpServer(t);
@@ -34,10 +34,10 @@ test('elements of each type come as JSON, with expiry times, infinite scores and
   const elementsOf = async (key: string): Promise<unknown> =>
     (await Array.fromAsync(pages(key)))[0]?.elements;
   run('RPUSH l a \u00ff');
-  run(`PEXPIREAT l ${DEADLINE_MS}`);
+  run(`PEXPIREAT l ${EXPIRY_MS}`);
   const elements = [{ value: 'a' }, { value: '/w==', valueEncoding: 'base64' }];
   assert.deepEqual(await Array.fromAsync(pages('l')), [
-    { type: 'list', revision: 2, expiresAtMs: DEADLINE_MS, length: 2, elements },
+    { type: 'list', revision: 2, expiresAtMs: EXPIRY_MS, length: 2, elements },
   ]);
   run('SADD s a');
   assert.deepEqual(await elementsOf('s'), [{ member: 'a' }]);
@@ -47,8 +47,8 @@ test('elements of each type come as JSON, with expiry times, infinite scores and
     { member: 'a', score: 1.5 },
   ]);
   run('HSET h a 1');
-  run(`HPEXPIREAT h ${DEADLINE_MS} FIELDS 1 a`);
-  assert.deepEqual(await elementsOf('h'), [{ field: 'a', value: '1', expiresAtMs: DEADLINE_MS }]);
+  run(`HPEXPIREAT h ${EXPIRY_MS} FIELDS 1 a`);
+  assert.deepEqual(await elementsOf('h'), [{ field: 'a', value: '1', expiresAtMs: EXPIRY_MS }]);
   run('XADD x 5-1 a 1 a 2');
   assert.deepEqual(await elementsOf('x'), [
     {

@@ -41,9 +41,9 @@ const ELEMENT: Readonly<Record<CollectionType, (row: ElementRow) => Json>> = {
     ...bytesInJson({ member }),
     score: score.endsWith('inf') ? score : Number(score),
   }),
-  hash: ([field = '', value = '', deadline]) => ({
+  hash: ([field = '', value = '', expiry]) => ({
     ...bytesInJson({ field, value }),
-    ...deadlineOf(Number(deadline)),
+    ...expiryOf(Number(expiry)),
   }),
   stream: ([id, ...texts]) => ({
     id,
@@ -89,7 +89,7 @@ function answerPage(reply: ElementsReply, address: string, response: ServerRespo
   const page: CollectionPage = {
     type,
     revision,
-    ...deadlineOf(Number(expiresAtMs)),
+    ...expiryOf(Number(expiresAtMs)),
     length,
     ...(stream === null ? { elements } : streamJson(elements, stream)),
     ...(cursor === '' ? {} : { next: `${address}&cursor=${cursor}` }),
@@ -118,6 +118,6 @@ function pendingJson([, group = '', consumer = '', atMs, deliveries]: ElementRow
   return { ...bytesInJson({ group, consumer }), deliveredAtMs: Number(atMs), deliveries: Number(deliveries) };
 }
 
-function deadlineOf(expiresAtMs: number): { readonly expiresAtMs?: number } {
+function expiryOf(expiresAtMs: number): { readonly expiresAtMs?: number } {
   return expiresAtMs === 0 ? {} : { expiresAtMs };
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type RunningHttpServer, runHttpServer } from '../testing/running-server.ts';
 
 /** Twenty years from now, and the result of `EXPIRE key 9223372036854775`. Both exceed the limit of `ttl`. */
-const DEADLINES = [Date.now() + 20 * 365 * 24 * 3600 * 1000, 2 ** 63];
+const EXPIRIES = [Date.now() + 20 * 365 * 24 * 3600 * 1000, 2 ** 63];
 
 async function put(
   server: RunningHttpServer,
@@ -20,13 +20,13 @@ async function itemsOf(server: RunningHttpServer): Promise<unknown> {
 
 test('PUT sets the expiry time that a listing reports, however far ahead, and keeps its conditions', async (t) => {
   const server = await runHttpServer(t);
-  for (const [index, expiresAtMs] of DEADLINES.entries()) {
+  for (const [index, expiresAtMs] of EXPIRIES.entries()) {
     const response = await put(server, `expiresAtMs=${expiresAtMs}`);
     assert.equal(response.status, index === 0 ? 201 : 204);
     const revision = Number(response.headers.get('paxoskv-revision'));
     assert.deepEqual(await itemsOf(server), [{ key: 'k', revision, value: 'x', expiresAtMs }]);
   }
-  const [soon] = DEADLINES;
+  const [soon] = EXPIRIES;
   const refused = await put(server, `expiresAtMs=${soon}`, { 'If-None-Match': '*' });
   assert.equal(refused.status, 412);
   const { currentRevision } = (await refused.json()) as { currentRevision: number };
@@ -40,7 +40,7 @@ test('PUT sets the expiry time that a listing reports, however far ahead, and ke
 
 test('a put in a transaction accepts the same expiry time, and has one result', async (t) => {
   const server = await runHttpServer(t);
-  const [expiresAtMs] = DEADLINES;
+  const [expiresAtMs] = EXPIRIES;
   const success = [{ put: { key: 'a', value: '1', expiresAtMs } }, { get: { key: 'a' } }];
   const response = await fetch(server.url('/v1/txn'), { method: 'POST', body: JSON.stringify({ success }) });
   const { results, revision } = (await response.json()) as Record<string, unknown>;

@@ -15,22 +15,22 @@ import { encodeTxn } from '../../../kv/wrappers/conditional-txn.ts';
 /**
  * The largest expiry time that Redis clients can set. At this size a JSON number is exact to about a second.
  */
-const DEADLINE_MAX = 2 ** 63;
+const EXPIRY_MAX = 2 ** 63;
 
 const PEXPIREAT = commandByName('PEXPIREAT');
 assert(PEXPIREAT !== undefined, 'a key can be given an expiry time');
 const { code: EXPIRE } = PEXPIREAT;
 
 /** Whether the command sets the expiry time of the preceding put. Such a command has no result of its own. */
-export function isDeadline({ code }: QueuedCommand): boolean {
+export function isExpiry({ code }: QueuedCommand): boolean {
   return code === EXPIRE;
 }
 
 export function putUntil(key: string, value: string, expiresAtMs: number): QueuedCommand[] {
-  const deadline = expiresAtMs < DEADLINE_MAX ? BigInt(expiresAtMs) : 2n ** 63n - 1n;
+  const expiry = expiresAtMs < EXPIRY_MAX ? BigInt(expiresAtMs) : 2n ** 63n - 1n;
   return [
     { code: INTERNAL.put, args: [key, value, '', '', ''] },
-    { code: EXPIRE, args: [key, String(deadline)] },
+    { code: EXPIRE, args: [key, String(expiry)] },
   ];
 }
 
@@ -51,16 +51,15 @@ export function replyOfPutUntil(reply: Reply): Reply {
 }
 
 /** Throws `InvalidInput`. */
-export function checkDeadline(name: string, value: unknown): number {
-  if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= DEADLINE_MAX)
-    return value;
+export function checkExpiry(name: string, value: unknown): number {
+  if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= EXPIRY_MAX) return value;
   throw new InvalidInput(name, value, 'must be a Unix time in milliseconds, from 1 to 2^63');
 }
 
 /** Parses the parameter `expiresAtMs`. */
-export function deadlineParameter(values: ReadonlyMap<string, string>): number | undefined {
+export function expiryParameter(values: ReadonlyMap<string, string>): number | undefined {
   const text = values.get('expiresAtMs');
   if (text === undefined) return undefined;
   if (values.has('ttl')) throw new InvalidInput('expiresAtMs', text, 'cannot be combined with ttl');
-  return checkDeadline('expiresAtMs', /^\d{1,19}$/.test(text) ? Number(text) : text);
+  return checkExpiry('expiresAtMs', /^\d{1,19}$/.test(text) ? Number(text) : text);
 }

@@ -12,7 +12,7 @@ import type { BodyRead, BodyReader } from '../transport/body.ts';
 import type { RequestQueue } from '../request-queue.ts';
 import { answerElements } from './collection-page.ts';
 import { read, readOptions } from './consistency.ts';
-import { conditionalPutUntil, deadlineParameter, putUntil, replyOfPutUntil } from './dated-put.ts';
+import { conditionalPutUntil, expiryParameter, putUntil, replyOfPutUntil } from './dated-put.ts';
 import { type FoundKey, noSuchKey, wrongType } from './found-key.ts';
 import { IdempotentWrite } from './idempotent-write.ts';
 import { keyMissing, keyProblem } from './key.ts';
@@ -143,7 +143,7 @@ export class KvRoutes {
   #put(key: string, query: string, request: Request, response: Response): void {
     const parameters = parseQuery(query, PUT_PARAMETERS);
     const ttlMs = ttlParameter(parameters);
-    const expiresAtMs = deadlineParameter(parameters);
+    const expiresAtMs = expiryParameter(parameters);
     const preconditions = preconditionsOf(request);
     const range = request.headers['content-range'];
     if (range !== undefined)

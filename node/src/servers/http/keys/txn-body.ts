@@ -5,7 +5,7 @@ import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../../kv/wrappers/multi-exec.ts';
 import type { Comparison, Txn } from '../../../kv/wrappers/conditional-txn.ts';
 import { bytesOf, KEY_BYTES_MAX } from './key.ts';
-import { checkDeadline, putUntil } from './dated-put.ts';
+import { checkExpiry, putUntil } from './dated-put.ts';
 import { parseJsonBody } from '../transport/json-body.ts';
 import { parseTtl } from '../transport/query.ts';
 
@@ -74,9 +74,9 @@ function operation(item: unknown, name: string): QueuedCommand[] {
   const { ttl, expiresAtMs } = own;
   if (expiresAtMs === undefined)
     return [{ code: INTERNAL.put, args: [key, value, '', '', ttlOf(own, where)] }];
-  const deadline = `${where}.expiresAtMs`;
-  if (ttl !== undefined) throw new InvalidInput(deadline, expiresAtMs, 'cannot be combined with "ttl"');
-  return putUntil(key, value, checkDeadline(deadline, expiresAtMs));
+  const expiry = `${where}.expiresAtMs`;
+  if (ttl !== undefined) throw new InvalidInput(expiry, expiresAtMs, 'cannot be combined with "ttl"');
+  return putUntil(key, value, checkExpiry(expiry, expiresAtMs));
 }
 
 function ttlOf({ ttl }: Fields, where: string): string {

@@ -8,7 +8,7 @@ import { encodeTxn, type Txn } from '../../../kv/wrappers/conditional-txn.ts';
 import { replyOf, sendJson } from '../transport/responses.ts';
 import type { BodyReader } from '../transport/body.ts';
 import type { RequestQueue } from '../request-queue.ts';
-import { isDeadline } from './dated-put.ts';
+import { isExpiry } from './dated-put.ts';
 import type { FoundKey } from './found-key.ts';
 import { IdempotentWrite } from './idempotent-write.ts';
 import { setBytes } from './bytes-in-json.ts';
@@ -56,7 +56,7 @@ function execute(write: IdempotentWrite, body: Buffer, response: Response): void
       succeeded: succeeded === 1,
       revision,
       results: branch.flatMap((command, index) =>
-        isDeadline(command) ? [] : [resultOf(command, replies[index] as Reply)],
+        isExpiry(command) ? [] : [resultOf(command, replies[index] as Reply)],
       ),
     });
   });

@@ -389,8 +389,8 @@ function processorFields(): Fields {
 /** Omits an empty database, as Redis does. `avg_ttl` is in milliseconds, and is an estimate as in Redis. */
 function keyspaceFields(server: ServerContext, { databases }: ReplicaStatus): Fields {
   return Object.fromEntries(
-    databases.map(({ index, keys, expiringKeys, meanDeadlineMs }) => {
-      const ttlMs = Math.max(0, Math.round(meanDeadlineMs - server.clock()));
+    databases.map(({ index, keys, expiringKeys, meanExpiryMs }) => {
+      const ttlMs = Math.max(0, Math.round(meanExpiryMs - server.clock()));
       return [`db${index}`, `keys=${keys},expires=${expiringKeys},avg_ttl=${ttlMs}`];
     }),
   );

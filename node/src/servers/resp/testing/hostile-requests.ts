@@ -249,11 +249,10 @@ export class HostileRequests {
 
   #payload(type = this.pick(['string', 'hash', 'list', 'set', 'zset', 'stream'])): string {
     const name = (): string => this.pick(this.pick([NAMES, TEXTS]));
-    const deadline = (): string[] =>
-      this.pick([[], [], ['0'], ['1'], ['1800000000005'], ['281474976710655']]);
+    const expiry = (): string[] => this.pick([[], [], ['0'], ['1'], ['1800000000005'], ['281474976710655']]);
     const row = (): Words => {
       if (type === 'zset') return [name(), this.pick(this.pick([SMALL, DOUBLES]))];
-      return type === 'hash' ? [name(), this.pick(NUMBERS), ...deadline()] : [name()];
+      return type === 'hash' ? [name(), this.pick(NUMBERS), ...expiry()] : [name()];
     };
     const count = type === 'string' ? 1 : this.pick([1, 2, 5, 200]);
     const rows = type === 'stream' ? this.#streamRows() : Array.from({ length: count }, row);

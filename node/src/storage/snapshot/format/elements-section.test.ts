@@ -87,7 +87,7 @@ describe('the elements of large collections in a snapshot', () => {
           const copy = restored(bytes);
           assert.deepEqual(snapshotOf(copy.store), bytes);
           assert.equal(copy.store.quota.usedBytes, twin.store.quota.usedBytes);
-          assert.equal(copy.store.expiry.earliestDeadlineMs(), twin.store.expiry.earliestDeadlineMs());
+          assert.equal(copy.store.expiry.earliestExpiryMs(), twin.store.expiry.earliestExpiryMs());
           copy.nowMs = twin.nowMs;
           copy.store.state.timeMs = twin.store.state.timeMs;
           // The restored store behaves like one that was never restored.

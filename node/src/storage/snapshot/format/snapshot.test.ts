@@ -85,7 +85,7 @@ function assertSame(actual: Store, expected: Store): void {
   assert.equal(actual.state.digest.text, expected.state.digest.text);
   assert.equal(actual.state.revision, expected.state.revision);
   assert.equal(actual.quota.usedBytes, expected.quota.usedBytes);
-  assert.equal(actual.expiry.earliestDeadlineMs(), expected.expiry.earliestDeadlineMs());
+  assert.equal(actual.expiry.earliestExpiryMs(), expected.expiry.earliestExpiryMs());
   assert.deepEqual(contents(actual), contents(expected));
   const scan = ['SCAN', '0', 'COUNT', '1000'];
   assert.deepEqual(run(actual, ...scan), run(expected, ...scan));
