@@ -43,7 +43,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     commands: [
       `PAXOSKV_TEST_RUNS=5000 ${TEST} test/redis/differential test/redis/mock-differential`,
       `PAXOSKV_TEST_RUNS=50 ${TEST} hostile-values`,
-      `PAXOSKV_TEST_OPERATIONS=1000000 ${TEST} collections/pages/pages`,
+      `PAXOSKV_TEST_OPERATIONS=1000000 ${TEST} kv/pages/pages`,
     ],
     needs: ['redis'],
   },
