@@ -61,7 +61,7 @@ import { CLIENTS_MAX } from './servers/resp/limits.ts';
 import { Diagnostics } from './servers/resp/diagnostics/diagnostics.ts';
 import { RdbTransfers } from './servers/resp/rdb-transfers.ts';
 import { Saves } from './servers/resp/saves.ts';
-import { RespServer } from './servers/resp/server.ts';
+import { RespServer } from './servers/redis-port/server.ts';
 import { REVIEW_INTERVAL_MS as MASTER_REVIEW_INTERVAL_MS } from './servers/sentinel/limits.ts';
 import { MasterAgreement } from './servers/sentinel/master-agreement.ts';
 import { SentinelServer } from './servers/sentinel/server.ts';

@@ -1,7 +1,7 @@
 /** Generates the tables of commands and of command codes from the declarations. */
-import { COMMAND_TABLE } from '../../node/src/servers/resp/dispatch/command-table.ts';
+import { COMMAND_TABLE } from '../../node/src/servers/resp/commands/command-table.ts';
 import type { CommandGroup } from '../../node/src/kv/declaration/categories.ts';
-import { manualOf, type ManualPage } from '../../node/src/servers/resp/manual/manual.ts';
+import { manualOf, type ManualPage } from '../../node/src/servers/resp/commands/command-docs/command-page.ts';
 import { commandByCode } from '../../node/src/kv/execution/registry.ts';
 import type { Draft, GeneratedFile } from './draft.ts';
 import { withGeneratedParts } from './generated-parts.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isCommandName } from '../../node/src/kv/acl/catalog.ts';
-import { COMMAND_TABLE } from '../../node/src/servers/resp/dispatch/command-table.ts';
-import { manualOf } from '../../node/src/servers/resp/manual/manual.ts';
+import { COMMAND_TABLE } from '../../node/src/servers/resp/commands/command-table.ts';
+import { manualOf } from '../../node/src/servers/resp/commands/command-docs/command-page.ts';
 
 test('ACL rules know the name of every command', () => {
   const names = manualOf(COMMAND_TABLE)

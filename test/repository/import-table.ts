@@ -460,6 +460,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/servers/resp': REDIS_SERVER_IMPORTS,
   'node/src/servers/gateway': REDIS_SERVER_IMPORTS,
   'node/src/servers/sharding': REDIS_SERVER_IMPORTS,
+  'node/src/servers/redis-port': REDIS_SERVER_IMPORTS,
   'node/src/replication/plan': [
     'node/src/paxos/cluster-version.ts',
     'node/src/replication/problems.ts',

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
 import { splitInlineCommand } from '../../lib/redis/inline-command.ts';
 import { BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';
-import { commandEntry } from '../../src/servers/resp/dispatch/command-table.ts';
+import { commandEntry } from '../../src/servers/resp/commands/command-table.ts';
 import { COPY_APPEND_ONLY, MANIFEST_START } from './append-only-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';

@@ -2,7 +2,7 @@
  * Finds text in a typed command that `redis-cli` would store as data, although the author probably meant it
  * as syntax.
  */
-import { commandEntry } from '../../src/servers/resp/dispatch/command-table.ts';
+import { commandEntry } from '../../src/servers/resp/commands/command-table.ts';
 import { quoted } from '../keys/json-bytes.ts';
 
 const CURLY_QUOTE = /^[“”„‘’‚]/;

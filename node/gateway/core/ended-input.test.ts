@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { COMMAND_TABLE } from '../../src/servers/resp/dispatch/command-table.ts';
+import { COMMAND_TABLE } from '../../src/servers/resp/commands/command-table.ts';
 import { BLOCKING_POPS } from './ended-input.ts';
 import { GatewayBench } from './testing/gateway-bench.ts';
 

@@ -5,7 +5,7 @@
 import { SESSION_GONE } from '../../src/kv/commands/internal/gateways.ts';
 import { encodeCommands } from '../../lib/redis/encode-commands.ts';
 import { InvalidResp, RespReader, type ValueBuilder } from '../../lib/redis/resp-reader.ts';
-import type { TransportListener } from '../../src/servers/resp/connection/client-transport.ts';
+import type { TransportListener } from '../../src/servers/resp/output/client-transport.ts';
 import { Violation } from '../violation.ts';
 import type { ConnectionRecord, SimulatedGateway } from './gateway-process.ts';
 import { AMPLE_BUFFER_BYTES, type GatewayWorld } from './world.ts';

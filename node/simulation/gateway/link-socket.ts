@@ -5,7 +5,7 @@ import type { Link } from '../../gateway/core/link.ts';
 import { ReplicaFrameReader } from '../../lib/gateway-protocol/frame-reader.ts';
 import { GatewayFrameWriter } from '../../lib/gateway-protocol/frame-writer.ts';
 import { encodeLinkRequest, LINK_ACCEPTED, type LinkRequest } from '../../lib/gateway-protocol/handshake.ts';
-import type { TransportListener } from '../../src/servers/resp/connection/client-transport.ts';
+import type { TransportListener } from '../../src/servers/resp/output/client-transport.ts';
 import { Violation } from '../violation.ts';
 import type { Trace } from '../trace.ts';
 import type { WireEnd } from './wire.ts';

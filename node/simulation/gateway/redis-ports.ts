@@ -5,7 +5,7 @@ import { ClientMemory } from '../../src/flow/memory/client-memory.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { ClientIds } from '../../src/servers/resp/client/client-ids.ts';
 import { CLIENTS_MAX } from '../../src/servers/resp/limits.ts';
-import { RespPort } from '../../src/servers/resp/port.ts';
+import { RespPort } from '../../src/servers/redis-port/port.ts';
 import { RdbTransfers } from '../../src/servers/resp/rdb-transfers.ts';
 import { Saves } from '../../src/servers/resp/saves.ts';
 import type { ShardDirectory } from '../../src/sharding/shard-directory.ts';

@@ -1,9 +1,6 @@
 /** A TCP connection in virtual time. Bytes arrive in order, after a delay, and split at any offset. */
 import { UNSENT_BYTES_MIN } from '../../src/flow/memory/limits.ts';
-import type {
-  ClientTransport,
-  TransportListener,
-} from '../../src/servers/resp/connection/client-transport.ts';
+import type { ClientTransport, TransportListener } from '../../src/servers/resp/output/client-transport.ts';
 import type { Process } from '../runtime/process.ts';
 import type { Time } from '../runtime/time.ts';
 import type { Random } from '../random.ts';

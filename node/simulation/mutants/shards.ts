@@ -395,7 +395,7 @@ const GATEWAYS: readonly Mutant[] = [
   },
   {
     name: 'id of a resumed connection assigned again',
-    file: 'src/servers/resp/port.ts',
+    file: 'src/servers/redis-port/port.ts',
     replace: 'while (this.clusterClients.local.has(id))',
     by: 'while (false)',
     why: 'a new client replaces the resumed one in the list of clients, so its request is never released',

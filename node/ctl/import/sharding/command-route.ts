@@ -1,7 +1,7 @@
 /** Decides where a command or transaction of an import runs in a sharded cluster. */
 import { RequestReach } from '../../../src/kv/execution/request-slot.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
-import { commandEntry } from '../../../src/servers/resp/dispatch/command-table.ts';
+import { commandEntry } from '../../../src/servers/resp/commands/command-table.ts';
 import type { DatabaseCommand } from '../../redis/database-commands.ts';
 
 /** A number is a hash slot of database 0. `home` is the Redis port of shard 0, for the other databases. */

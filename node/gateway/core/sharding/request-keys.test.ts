@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { keysOfCommand } from '../../../src/kv/acl/catalog.ts';
-import { COMMAND_TABLE } from '../../../src/servers/resp/dispatch/command-table.ts';
-import { LAST_SHARD_CHANNEL } from '../../../src/servers/resp/manual/routing.ts';
+import { COMMAND_TABLE } from '../../../src/servers/resp/commands/command-table.ts';
+import { LAST_SHARD_CHANNEL } from '../../../src/servers/resp/commands/command-docs/routing.ts';
 import { describeRequest } from './request-keys.ts';
 
 const ARGUMENTS: Readonly<Record<string, string>> = {

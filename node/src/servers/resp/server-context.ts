@@ -13,11 +13,11 @@ import type { ClientMemory } from '../../flow/memory/client-memory.ts';
 import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { RdbTransfers } from './rdb-transfers.ts';
 import type { Saves } from './saves.ts';
-import type { PortShards } from '../sharding/port-shards.ts';
+import type { PortShards } from './cluster/port-shards.ts';
 import type { RefusalCounts } from '../sharding/refusal-counts.ts';
 import type { Topology } from './topology.ts';
 import type { StartingSubscriptions } from './client/starting-subscriptions.ts';
-import type { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
+import type { UnauthenticatedClients } from './client/unauthenticated-clients.ts';
 
 /**
  * `plain` serves every command; `cluster` redirects commands with keys to the leader, as Redis Cluster does.

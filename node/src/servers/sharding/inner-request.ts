@@ -1,7 +1,7 @@
 /** Looks into `PXKV.ONCE`, which belongs where its inner command belongs. */
 import { fitsArity } from '../../kv/declaration/command.ts';
-import type { CommandEntry } from '../resp/dispatch/command-entry.ts';
-import { commandEntry } from '../resp/dispatch/command-table.ts';
+import type { CommandEntry } from '../resp/commands/command-entry.ts';
+import { commandEntry } from '../resp/commands/command-table.ts';
 
 /** Returns undefined for any other command, and for a request that `PXKV.ONCE` will refuse. */
 export function innerRequestOf(

@@ -6,8 +6,8 @@ import { SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
 import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { Outcome, ReplySink } from '../../replica/replica-api.ts';
 import type { ConnectionParts } from '../resp/dispatch/connection-parts.ts';
-import { unknownOwner } from './port-refusals.ts';
-import { HOLD_MS_MAX, type PortShards } from './port-shards.ts';
+import { unknownOwner } from '../resp/cluster/port-refusals.ts';
+import { HOLD_MS_MAX, type PortShards } from '../resp/cluster/port-shards.ts';
 
 interface Repeatable {
   readonly token: number;

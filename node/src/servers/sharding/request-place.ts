@@ -4,7 +4,7 @@ import { RequestReach } from '../../kv/execution/request-slot.ts';
 import { databaseCountOf } from '../../kv/state/settings.ts';
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import type { ErrorReply } from '../../../lib/redis/reply.ts';
-import type { CommandEntry } from '../resp/dispatch/command-entry.ts';
+import type { CommandEntry } from '../resp/commands/command-entry.ts';
 import type { ConnectionParts } from '../resp/dispatch/connection-parts.ts';
 
 /**

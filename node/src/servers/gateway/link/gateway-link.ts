@@ -17,7 +17,7 @@ import type {
 import type { LinkRequest } from '../../../../lib/gateway-protocol/handshake.ts';
 import { GATEWAY_SILENCE_MS_MAX, STATUS_INTERVAL_MS } from '../../../../lib/gateway-protocol/limits.ts';
 import type { SessionsApi } from '../../../replica/resumable/sessions-api.ts';
-import type { ClientTransport, TransportListener } from '../../resp/connection/client-transport.ts';
+import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
 import { CLOSE_SWEEP_MS, HALF_CLOSED_MS, TOO_MANY_CLIENTS } from '../../resp/limits.ts';
 import { RECLAIM_INTERVAL_MS } from './limits.ts';
 import type { LinkHost, StreamConnection } from './link-host.ts';

@@ -10,7 +10,7 @@ import type {
 import { LINK_ACCEPTED, type LinkRequest } from '../../../../lib/gateway-protocol/handshake.ts';
 import { STATUS_INTERVAL_MS } from '../../../../lib/gateway-protocol/limits.ts';
 import type { RoutingApi } from '../../../replica/replica-api.ts';
-import type { ClientTransport, TransportListener } from '../../resp/connection/client-transport.ts';
+import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
 import { GatewayLink, type LinkOwner } from './gateway-link.ts';
 import { NEARLY_FULL_SHARE } from './limits.ts';
 import type { LinkHost } from './link-host.ts';

@@ -1,6 +1,6 @@
 /** The transport of a client that is connected through a gateway. */
 import type { Checkpoint, Opening, Reentry } from '../../../../lib/gateway-protocol/frames.ts';
-import type { ClientTransport } from '../../resp/connection/client-transport.ts';
+import type { ClientTransport } from '../../resp/output/client-transport.ts';
 
 export interface StreamOpening extends Opening {
   /** The id of the gateway, which is a hash of its key. */

@@ -1,6 +1,6 @@
 /** Sends the frames of one link with one write per turn, and shares the link among its streams. */
 import { ReplicaFrameWriter } from '../../../../lib/gateway-protocol/frame-writer.ts';
-import type { ClientTransport } from '../../resp/connection/client-transport.ts';
+import type { ClientTransport } from '../../resp/output/client-transport.ts';
 import type { LinkHost } from './link-host.ts';
 import type { LinkMemory } from './link-memory.ts';
 import type { LinkStream, StreamCarrier } from './link-stream.ts';

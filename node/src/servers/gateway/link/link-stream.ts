@@ -5,7 +5,7 @@
 import { MalformedFrame } from '../../../../lib/gateway-protocol/frame-body.ts';
 import type { Checkpoint, Reentry, ReplicaFrames } from '../../../../lib/gateway-protocol/frames.ts';
 import { INITIAL_CREDIT_BYTES, PAYLOAD_BYTES_MAX } from '../../../../lib/gateway-protocol/limits.ts';
-import type { TransportListener } from '../../resp/connection/client-transport.ts';
+import type { TransportListener } from '../../resp/output/client-transport.ts';
 import { UNSENT_BYTES_MIN } from '../../../flow/memory/limits.ts';
 import type { GatewayStream, StreamEnding, StreamOpening } from './gateway-stream.ts';
 import { InputWindow } from './input-window.ts';

@@ -13,9 +13,9 @@ import type { TrackingMode } from '../../resp/client/push-modes.ts';
 import { isSyncOptions, type SyncOptions } from '../../resp/client/sync-options.ts';
 import { refuseName } from '../../resp/commands/client-name.ts';
 import type { Caller } from '../../resp/commands/connection-command.ts';
-import { commandEntry } from '../../resp/dispatch/command-table.ts';
-import { selectAtOnce } from '../../resp/dispatch/select-command.ts';
-import type { Transaction } from '../../resp/dispatch/transaction.ts';
+import { commandEntry } from '../../resp/commands/command-table.ts';
+import { selectAtOnce } from '../../resp/commands/select-command.ts';
+import type { Transaction } from '../../resp/commands/transaction/transaction.ts';
 import type { Protocol } from '../../resp/wire/client-reply.ts';
 
 /** What the requests up to some position have done to their connection. */

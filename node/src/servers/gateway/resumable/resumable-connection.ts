@@ -18,11 +18,11 @@ import {
   isLogged,
   type PendingReply,
   type Route,
-} from '../../resp/connection/reply-queue.ts';
-import type { CommandEntry } from '../../resp/dispatch/command-entry.ts';
+} from '../../resp/output/reply-queue.ts';
+import type { CommandEntry } from '../../resp/commands/command-entry.ts';
 import type { ConnectionParts } from '../../resp/dispatch/connection-parts.ts';
-import { selectAtOnce } from '../../resp/dispatch/select-command.ts';
-import { drawSessionId } from '../../resp/dispatch/session-commands.ts';
+import { selectAtOnce } from '../../resp/commands/select-command.ts';
+import { drawSessionId } from '../../resp/commands/session-commands.ts';
 import type { GatewayStream } from '../link/gateway-stream.ts';
 import { type CheckpointSource, CheckpointWriter, type StateChange } from './checkpoint-writer.ts';
 import {
@@ -35,7 +35,7 @@ import {
 } from './connection-state.ts';
 import { HARMLESS_COMMANDS, UNREPEATABLE_COMMANDS } from './repetition.ts';
 import { SessionHolder, type StreamSetup } from './session-holder.ts';
-import { type Prepared, ShardGuard } from './sharding/shard-guard.ts';
+import { type Prepared, ShardGuard } from '../sharding/gateway-slot-check.ts';
 
 /** What became of a request. One that is `skipped` has no reply, like an empty line or `CLIENT REPLY OFF`. */
 export type Handling = 'executed' | 'queued' | 'refused' | 'skipped';

@@ -10,7 +10,7 @@ import { pushInvalidation } from './client-subscriber.ts';
 import type { Caller } from '../commands/connection-command.ts';
 import { encodePush } from '../wire/encoder.ts';
 import type { TrackingMode, TrackingOptions } from './push-modes.ts';
-import type { PendingReply } from '../connection/reply-queue.ts';
+import type { PendingReply } from '../output/reply-queue.ts';
 import { keysOfCommand } from '../../../kv/acl/catalog.ts';
 import { runsScript } from '../../../kv/wrappers/internal-codes.ts';
 import { SCRIPT_NAMES } from '../../../kv/commands/client-commands.ts';

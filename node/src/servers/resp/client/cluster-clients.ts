@@ -20,7 +20,7 @@ import {
 } from '../limits.ts';
 import { type ClientFilter, filterOfWords, filterWords } from './client-filter.ts';
 import { idInLine } from './client-line.ts';
-import { JobDeliveries } from './job-deliveries.ts';
+import { JobDeliveries } from './quirks/job-deliveries.ts';
 import { killAll, LocalClients, type Unblocking } from './local-clients.ts';
 
 type TextListener = (text: string) => void;

@@ -5,7 +5,7 @@
 import type { SubscriptionKind } from '../../../codec/pubsub-message.ts';
 import type { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Outcome } from '../../../replica/replica-api.ts';
-import type { PendingReply } from '../connection/reply-queue.ts';
+import type { PendingReply } from '../output/reply-queue.ts';
 
 export type ChannelKind = Exclude<SubscriptionKind, 'redirect' | 'gateway'>;
 

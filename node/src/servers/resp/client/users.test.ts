@@ -7,7 +7,7 @@ import { encodeAsUser } from '../../../kv/wrappers/as-user-command.ts';
 import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import { Failure } from '../../../replica/replica-api.ts';
 import { StoreReplica } from '../../../replica/testing/store-replica.ts';
-import type { RespServerOptions } from '../server.ts';
+import type { RespServerOptions } from '../../redis-port/server.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { COMMANDS } from '../../../kv/commands/client-commands.ts';

@@ -27,7 +27,7 @@ import { NOT_AN_INTEGER, quotable } from '../../../kv/error-replies.ts';
 import { parseInteger } from '../../../../lib/redis/integer.ts';
 import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import { ErrorReply, MapReply, OK, type Reply, SetReply } from '../../../../lib/redis/reply.ts';
-import type { CommandEntry } from '../dispatch/command-entry.ts';
+import type { CommandEntry } from './command-entry.ts';
 import { aclLog } from './acl-log.ts';
 import {
   type Caller,

@@ -4,15 +4,15 @@
  */
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
-import { type ClusterMap, clusterMap } from '../../sharding/cluster-map.ts';
+import { type ClusterMap, clusterMap } from '../cluster/cluster-map.ts';
 import {
   clusterInfo,
   clusterNodes,
   clusterReplicas,
   clusterShards,
   clusterSlots,
-} from '../../sharding/cluster-replies.ts';
-import { countKeysInSlot, getKeysInSlot } from '../../sharding/keys-in-slot.ts';
+} from '../cluster/cluster-replies.ts';
+import { countKeysInSlot, getKeysInSlot } from './keys-in-slot.ts';
 import { nodeId, sharedId } from '../topology.ts';
 import type { Caller, ConnectionCommand, Run } from './connection-command.ts';
 import { connectionCommand, containerCommand, subcommand } from './connection-command.ts';

@@ -11,8 +11,8 @@ import { PATTERN_BYTES_MAX } from '../../../kv/limits.ts';
 import { Confirmations } from '../wire/client-reply.ts';
 import { subscriberOf } from '../client/client-subscriber.ts';
 import type { ChannelKind } from '../client/push-modes.ts';
-import { CHANNEL_MOVED } from '../../sharding/port-refusals.ts';
-import { servesSlot } from '../../sharding/port-shards.ts';
+import { CHANNEL_MOVED } from '../cluster/port-refusals.ts';
+import { servesSlot } from '../cluster/port-shards.ts';
 import {
   type Caller,
   type ConnectionCommand,

@@ -6,7 +6,7 @@ import { eventually } from '../../../../lib/testing/eventually.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { ScriptedReplica } from '../testing/scripted-replica.ts';
-import type { RespServer } from '../server.ts';
+import type { RespServer } from '../../redis-port/server.ts';
 
 const NOT_DONE = new Failure('notDone', 'no leader is known');
 

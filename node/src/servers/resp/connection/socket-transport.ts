@@ -4,7 +4,7 @@ import { sendQueueBytes } from '../../../../lib/net/send-queues.ts';
 import { readWithSharedBuffer } from '../../../../lib/net/shared-read-buffer.ts';
 import { SocketProgress } from '../../../../lib/net/transfer-progress.ts';
 import { DISCARDED_INPUT_MS_MAX } from '../limits.ts';
-import type { ClientTransport, TransportListener } from './client-transport.ts';
+import type { ClientTransport, TransportListener } from '../output/client-transport.ts';
 
 export class SocketTransport extends SocketProgress implements ClientTransport {
   readonly #writer = new DirectWriter(this.socket);

@@ -3,9 +3,9 @@
  * `PING`, `INFO` and stale reads, never wait there, so they are answered even when the cluster is stalled.
  */
 import type { Caller } from '../commands/connection-command.ts';
-import type { ReplyQueue } from '../connection/reply-queue.ts';
-import type { CommandEntry } from './command-entry.ts';
-import type { Transaction } from './transaction.ts';
+import type { ReplyQueue } from '../output/reply-queue.ts';
+import type { CommandEntry } from '../commands/command-entry.ts';
+import type { Transaction } from '../commands/transaction/transaction.ts';
 
 export function admissionKind(
   entry: CommandEntry,

@@ -9,33 +9,33 @@ import { SUBSCRIBE_COMMANDS } from '../../../kv/acl/other-commands.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Failure } from '../../../replica/replica-api.ts';
 import type { Client, ClientHandle } from '../client/client.ts';
-import { ClientAccess } from '../client/client-access.ts';
+import { ClientAccess } from './client-access.ts';
 import { subscriberOf } from '../client/client-subscriber.ts';
 import { type Caller, fullName } from '../commands/connection-command.ts';
 import type { StreamSetup } from '../../gateway/resumable/session-holder.ts';
 import { ResumableConnection } from '../../gateway/resumable/resumable-connection.ts';
 import type { ServerContext } from '../server-context.ts';
-import type { PortShards } from '../../sharding/port-shards.ts';
-import { RefusalSurvey } from '../../sharding/refusal-survey.ts';
-import { ShardGate } from '../../sharding/shard-gate.ts';
+import type { PortShards } from '../cluster/port-shards.ts';
+import { RefusalSurvey } from '../../sharding/shard-readiness-counter.ts';
+import { ShardGate } from '../../sharding/direct-slot-check.ts';
 import { admissionKind, mayUseLog } from './admission-kind.ts';
-import type { CommandEntry } from './command-entry.ts';
+import type { CommandEntry } from '../commands/command-entry.ts';
 import {
   isHttp,
   refusalOf,
   refusalOfTooLarge,
   refuseLargeRequest,
   unknownCommand,
-} from './command-refusal.ts';
-import { commandEntry } from './command-table.ts';
+} from '../commands/command-refusal.ts';
+import { commandEntry } from '../commands/command-table.ts';
 import type { ConnectionParts } from './connection-parts.ts';
 import { DispatchWait } from './dispatch-wait.ts';
 import { isPausedBy } from './paused-requests.ts';
 import { mustWaitForEarlier } from './program-order.ts';
 import { RequestRouter } from './request-router.ts';
 import { Responder } from './responder.ts';
-import { refuseInClusterMode } from './select-command.ts';
-import { Transaction } from './transaction.ts';
+import { refuseInClusterMode } from '../commands/select-command.ts';
+import { Transaction } from '../commands/transaction/transaction.ts';
 
 export class Dispatcher implements Caller {
   readonly client: Client;

@@ -20,7 +20,7 @@ import { StoreReplica } from '../../../replica/testing/store-replica.ts';
 import { restored, snapshotOf } from '../../../storage/snapshot/format/testing/store-snapshots.ts';
 import { SEED } from '../../../../lib/testing/seed.ts';
 import { THOROUGH } from '../../../../lib/testing/thorough.ts';
-import { COMMAND_TABLE } from './command-table.ts';
+import { COMMAND_TABLE } from '../commands/command-table.ts';
 import { encodeReply } from '../wire/encoder.ts';
 import { HostileRequests, USAGES, type Words } from '../testing/hostile-requests.ts';
 import { RawClient, request } from '../testing/raw-client.ts';

@@ -1,9 +1,9 @@
 /** Decides which requests wait during CLIENT PAUSE. */
 import { categoriesOf, fullName } from '../../../kv/acl/catalog.ts';
 import type { PauseMode } from '../client/client-pause.ts';
-import type { CommandEntry } from './command-entry.ts';
-import { commandEntry } from './command-table.ts';
-import type { Transaction } from './transaction.ts';
+import type { CommandEntry } from '../commands/command-entry.ts';
+import { commandEntry } from '../commands/command-table.ts';
+import type { Transaction } from '../commands/transaction/transaction.ts';
 
 export function isPausedBy(
   mode: PauseMode,

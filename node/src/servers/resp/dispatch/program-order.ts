@@ -4,7 +4,7 @@
  * the log, and a write waits for earlier reads.
  */
 import { mayBeUploaded } from '../../../kv/wrappers/uploaded-request.ts';
-import type { CommandEntry } from './command-entry.ts';
+import type { CommandEntry } from '../commands/command-entry.ts';
 import type { ConnectionParts } from './connection-parts.ts';
 
 /** Whether a request must wait until the replica has answered earlier ones of its connection. */

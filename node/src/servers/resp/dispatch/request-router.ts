@@ -7,7 +7,7 @@ import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../../kv/wrappers/multi-exec.ts';
 import { encodedBytes, mayBeUploaded } from '../../../kv/wrappers/uploaded-request.ts';
 import { ErrorReply, NULL_ARRAY, OK } from '../../../../lib/redis/reply.ts';
-import type { ClientAccess } from '../client/client-access.ts';
+import type { ClientAccess } from './client-access.ts';
 import { withHashes } from '../commands/acl-command.ts';
 import { withoutShownPolicy } from '../commands/config-command.ts';
 import type { Caller, Run } from '../commands/connection-command.ts';
@@ -15,11 +15,11 @@ import { asSetUser, requirepassReply } from '../commands/requirepass.ts';
 import { isInPrimary } from '../replication-roles.ts';
 import type { ResumableConnection } from '../../gateway/resumable/resumable-connection.ts';
 import { type ClientReply, Confirmations, NO_REPLY } from '../wire/client-reply.ts';
-import type { CommandEntry, QueuedEntry, Submit, TransactionEntry } from './command-entry.ts';
-import { commandEntry } from './command-table.ts';
+import type { CommandEntry, QueuedEntry, Submit, TransactionEntry } from '../commands/command-entry.ts';
+import { commandEntry } from '../commands/command-table.ts';
 import type { ConnectionParts } from './connection-parts.ts';
 import type { Responder } from './responder.ts';
-import { queuedSelect, selectAtOnce } from './select-command.ts';
+import { queuedSelect, selectAtOnce } from '../commands/select-command.ts';
 
 interface RouterOwner extends Caller {
   readonly access: ClientAccess;

@@ -4,8 +4,8 @@
  */
 import { withLength } from '../../../kv/pages/entry-text.ts';
 import { sealPayload } from '../../../kv/dump/payload.ts';
-import { COMMAND_TABLE } from '../dispatch/command-table.ts';
-import { manualOf } from '../manual/manual.ts';
+import { COMMAND_TABLE } from '../commands/command-table.ts';
+import { manualOf } from '../commands/command-docs/command-page.ts';
 import { type Argument, parseSyntax } from '../../../kv/declaration/syntax.ts';
 
 export type Words = readonly string[];

@@ -2,8 +2,8 @@
 import type { TestContext } from 'node:test';
 import type { ReplicaApi } from '../../../replica/replica-api.ts';
 import { Saves } from '../saves.ts';
-import { RespServer } from '../server.ts';
-import type { RespServerOptions } from '../server.ts';
+import { RespServer } from '../../redis-port/server.ts';
+import type { RespServerOptions } from '../../redis-port/server.ts';
 import { Store } from '../../../kv/store.ts';
 import { RdbTransfers } from '../rdb-transfers.ts';
 import type { OpenView } from '../../../storage/snapshot/backup.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../../lib/sharding/ownership.ts';
 import type { OwnershipChange } from '../../../replica/replica-api.ts';
 import { STANDBY_STATUS } from '../../../replica/testing/standby-status.ts';
-import type { PortSharding } from '../port-shards.ts';
+import type { PortSharding } from '../../resp/cluster/port-shards.ts';
 
 export const UPPER_HALF = { first: 8192, last: 16_383 };
 const WHOLE: Ownership = { shard: 0, slots: ALL_SLOTS, shards: [], isSweeping: false, needsJoin: false };

@@ -13,8 +13,8 @@ import {
 } from '../../../../../lib/gateway-protocol/testing/recorder.ts';
 import { StoreReplica } from '../../../../replica/testing/store-replica.ts';
 import { ClientIds } from '../../../resp/client/client-ids.ts';
-import type { ClientTransport, TransportListener } from '../../../resp/connection/client-transport.ts';
-import { RespPort } from '../../../resp/port.ts';
+import type { ClientTransport, TransportListener } from '../../../resp/output/client-transport.ts';
+import { RespPort } from '../../../redis-port/port.ts';
 import { Saves } from '../../../resp/saves.ts';
 import { NOW_MS, transfersOf } from '../../../resp/testing/running-server.ts';
 

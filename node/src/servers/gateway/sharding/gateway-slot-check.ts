@@ -1,0 +1,179 @@
+/**
+ * Checks a gateway's choice of the shard for each request of one stream, and sends the connection elsewhere
+ * if it was wrong. See docs/internals/gateway.md.
+ */
+import { containsSlot, type Ownership } from '../../../../lib/sharding/ownership.ts';
+import { mergeOf, shardOfCursor } from '../../../../lib/gateway-protocol/shard-rules.ts';
+import { SUBSCRIBE_COMMANDS } from '../../../kv/acl/other-commands.ts';
+import { CROSS_SLOT, NotOwned, SPLIT_PENDING } from '../../../kv/sharding/refusals.ts';
+import { keySlot } from '../../../../lib/redis/key-slot.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
+import type { Outcome } from '../../../replica/replica-api.ts';
+import { isLogged, type PendingReply } from '../../resp/output/reply-queue.ts';
+import type { ConnectionParts } from '../../resp/dispatch/connection-parts.ts';
+import type { GatewayStream } from '../link/gateway-stream.ts';
+import { withClusterCursor, withOwnCursor } from './scan-cursors.ts';
+import { ScriptFetcher } from './script-fetcher.ts';
+
+/** The arguments with which a request runs, or its refusal. After `later`, it may be dispatched again. */
+export type Prepared = readonly string[] | ErrorReply | 'later';
+
+const SPLITTING = 'a split of this shard has not finished';
+const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
+const OTHER_SUBSCRIPTIONS = new ErrorReply(
+  'CROSSSLOT this connection has subscriptions at another shard: use a separate connection for this channel',
+);
+
+export class ShardGuard {
+  readonly #stream: GatewayStream;
+  readonly #parts: ConnectionParts;
+  readonly #progress: { readonly confirmedPosition: number };
+  readonly #scripts: ScriptFetcher;
+  /** The first request that belongs to another shard follows the position `after`. */
+  #redirection: { readonly after: number; readonly slot: number } | undefined;
+  #watchedSlot: number | undefined;
+
+  constructor(
+    stream: GatewayStream,
+    parts: ConnectionParts,
+    progress: { readonly confirmedPosition: number },
+  ) {
+    this.#stream = stream;
+    this.#parts = parts;
+    this.#progress = progress;
+    this.#scripts = new ScriptFetcher(parts);
+  }
+
+  /** Called before the request after the position `previous` runs for the first time. */
+  prepare(name: string, args: readonly string[], previous: number, ownership: Ownership): Prepared {
+    if (this.#redirection === undefined) {
+      const prepared = this.#check(name, args, previous, ownership);
+      if (!(prepared instanceof NotOwned)) return prepared;
+      // The transaction has come here for one of its keys, so going back for another would never end.
+      if (previous < this.#progress.confirmedPosition) return CROSS_SLOT;
+      this.#redirect(previous, prepared.slot);
+    }
+    this.#parts.wait.begin('shard');
+    return 'later';
+  }
+
+  /** Returns what the client gets instead of the outcome, or undefined if this stream must not answer. */
+  review(reply: PendingReply, outcome: Outcome, ownership: Ownership): Outcome | undefined {
+    const { command, database, route, previousPosition } = reply;
+    if (outcome === SPLIT_PENDING) this.#parts.connection.interrupt(SPLITTING);
+    else if (outcome instanceof NotOwned) this.#redirect(previousPosition, outcome.slot);
+    // A replica that was behind may have dispatched the read before it knew of any shards.
+    else if (!isLogged(route) && this.#lacksVisit(command, database, previousPosition))
+      this.#redirect(previousPosition, 0);
+    else if (command === 'scan' && database === 0 && Array.isArray(outcome))
+      return this.#awaitsSplit() ? undefined : withClusterCursor(outcome as readonly Reply[], ownership);
+    else return outcome;
+    return undefined;
+  }
+
+  /**
+   * Tells the gateway where a command for all shards continues. `executedThrough` was the last hash slot when
+   * a logged request ran: a shard that was split off since then has inherited its effect. Any other reply
+   * covers at least the present range.
+   */
+  endVisit({ slots }: Ownership, executedThrough: number | undefined): void {
+    if (!this.#awaitsSplit()) this.#stream.covered(executedThrough ?? slots.last);
+  }
+
+  /** A redirection waits until the gateway has all earlier replies, because only this shard keeps them. */
+  redirectIfDue(): void {
+    if (this.#redirection === undefined || this.#progress.confirmedPosition < this.#redirection.after) return;
+    this.#stream.redirect(this.#redirection.slot);
+    this.#parts.connection.kill();
+  }
+
+  #redirect(after: number, slot: number): void {
+    if (this.#redirection === undefined || after < this.#redirection.after)
+      this.#redirection = { after, slot };
+    this.redirectIfDue();
+  }
+
+  /** Has the gateway repeat the request if it is not yet known which shard gets a range. */
+  #awaitsSplit(): boolean {
+    const isPending = this.#parts.server.sharding?.replication.isSplitPending === true;
+    if (isPending) this.#parts.connection.interrupt(SPLITTING);
+    return isPending;
+  }
+
+  #lacksVisit(command: string, database: number, previous: number): boolean {
+    return mergeOf(command, database) !== undefined && this.#stream.visitAfter !== previous;
+  }
+
+  /** The state machine checks the keys, so this covers only what it cannot see. */
+  #check(name: string, args: readonly string[], previous: number, ownership: Ownership): Prepared {
+    const { transaction, connection } = this.#parts;
+    const isOnce = name === 'pxkv.once';
+    const command = isOnce ? (args[2] as string).toLowerCase() : name;
+    const own = isOnce ? args.slice(3) : args;
+    const database = transaction.selected ?? connection.client.database;
+    const isScan = command === 'scan' && database === 0;
+    if (
+      (isOnce || transaction.open) &&
+      (isScan || SUBSCRIBE_COMMANDS.has(command) || mergeOf(command, database) !== undefined)
+    )
+      return new ErrorReply(
+        `CROSSSLOT '${command}' may need other shards: send it outside of ${isOnce ? 'PXKV.ONCE' : 'MULTI'}`,
+      );
+    if (this.#lacksVisit(command, database, previous)) return new NotOwned(0);
+    if (previous === this.#stream.visitAfter && this.#awaitsSplit()) return 'later';
+    if (this.#scripts.holds(command, own)) return 'later';
+    if (isScan) return prepareScan(args, ownership);
+    return this.#refusalOf(command, own, ownership) ?? args;
+  }
+
+  #refusalOf(command: string, args: readonly string[], ownership: Ownership): ErrorReply | undefined {
+    switch (command) {
+      case 'subscribe':
+      case 'psubscribe':
+        return this.#refuseSubscription([0], ownership);
+      case 'ssubscribe':
+        return this.#refuseSubscription(args.map(keySlot), ownership);
+      case 'spublish': {
+        const slot = keySlot(args[0] ?? '');
+        return containsSlot(ownership.slots, slot) ? undefined : new NotOwned(slot);
+      }
+      case 'watch':
+        return this.#refuseWatch(keySlot(args[0] ?? ''));
+      case 'client|tracking':
+        return ownership.shard !== 0 && hasRedirect(args) ? new NotOwned(0) : undefined;
+      default:
+        return undefined;
+    }
+  }
+
+  #refuseSubscription(
+    [slot = 0, ...others]: readonly number[],
+    { slots }: Ownership,
+  ): ErrorReply | undefined {
+    if (others.some((other) => other !== slot)) return CROSS_SLOT;
+    if (containsSlot(slots, slot)) return undefined;
+    const isSubscribed = this.#parts.connection.client.subscriber?.isSubscribed === true;
+    return isSubscribed ? OTHER_SUBSCRIPTIONS : new NotOwned(slot);
+  }
+
+  /** A redirection would lose the earlier watches, and the client would repeat its transaction forever. */
+  #refuseWatch(slot: number): ErrorReply | undefined {
+    const { transaction, connection } = this.#parts;
+    if (transaction.watchedKeys === 0 && !transaction.awaitsWatch) this.#watchedSlot = undefined;
+    if (connection.client.database !== 0 || transaction.open) return undefined;
+    this.#watchedSlot ??= slot;
+    return slot === this.#watchedSlot ? undefined : CROSS_SLOT;
+  }
+}
+
+/** The target of a `REDIRECT` is a client of shard 0. */
+function hasRedirect(args: readonly string[]): boolean {
+  return args.some((word, at) => /^redirect$/i.test(word) && !/^prefix$/i.test(args[at - 1] ?? ''));
+}
+
+function prepareScan(args: readonly string[], ownership: Ownership): Prepared {
+  const wanted = shardOfCursor(args[0]);
+  if (wanted === ownership.shard) return withOwnCursor(args, ownership);
+  const known = ownership.shards.find(({ shard }) => shard === wanted);
+  return known === undefined ? INVALID_CURSOR : new NotOwned(known.firstSlot);
+}

@@ -1,0 +1,48 @@
+/**
+ * Delays the delivery of Celery's jobs while another replica closes its connections.
+ *
+ * A Celery worker pops a job on one connection and records it on a second one, which may lead to another
+ * replica. It reconnects if it finds the second connection closed, but drops the job if that connection
+ * closes during the request. A replica cannot know when a request is on its way, so it asks its peers to
+ * withhold the replies that cause one. Other programs are not delayed, because their reads may time out.
+ */
+import { type EventLoop, REAL_LOOP } from '../../../../flow/event-loop.ts';
+import { JOB_DELAY_MS, JOB_DELAY_MS_MAX } from '../../limits.ts';
+import type { ClientReply } from '../../wire/client-reply.ts';
+import { ClientPause } from '../client-pause.ts';
+
+/** The command with which Celery fetches a job. */
+export const JOB_COMMAND = 'brpop';
+
+/** Every message of Kombu, Celery's messaging library, has this property. */
+const JOB_MARKER = '"delivery_tag"';
+
+export class JobDeliveries {
+  readonly #loop: EventLoop;
+  readonly #pause: ClientPause;
+  #latestEndMs = 0;
+
+  constructor(loop = REAL_LOOP) {
+    this.#loop = loop;
+    this.#pause = new ClientPause(loop);
+  }
+
+  get areDelayed(): boolean {
+    return this.#pause.mode !== undefined;
+  }
+
+  delay(): void {
+    const nowMs = this.#loop.nowMs();
+    if (!this.areDelayed) this.#latestEndMs = nowMs + JOB_DELAY_MS_MAX;
+    this.#pause.begin('all', Math.min(JOB_DELAY_MS, this.#latestEndMs - nowMs));
+  }
+
+  /** Returns true if the reply must not be sent yet. In that case, `resume` is called when the delay ends. */
+  withholds(command: string, reply: ClientReply, resume: () => void): boolean {
+    if (!this.areDelayed || command !== JOB_COMMAND || !Array.isArray(reply)) return false;
+    const element: unknown = reply[1];
+    if (typeof element !== 'string' || !element.includes(JOB_MARKER)) return false;
+    this.#pause.hold(resume);
+    return true;
+  }
+}

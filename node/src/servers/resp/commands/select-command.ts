@@ -1,0 +1,70 @@
+/**
+ * `SELECT`. The connection remembers the number, and names it in each later request. It needs the cluster
+ * only for an index that this replica does not know, and inside a transaction.
+ */
+import { SELECT } from '../../../kv/commands/internal/databases.ts';
+import { databaseCountOf } from '../../../kv/state/settings.ts';
+import { parseInteger } from '../../../../lib/redis/integer.ts';
+import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
+import { type Caller, commandFacts } from './connection-command.ts';
+import type { ClientReply } from '../wire/client-reply.ts';
+import type { CommandEntry, QueuedEntry, TableCommand } from './command-entry.ts';
+import type { Transaction } from './transaction/transaction.ts';
+
+export const SELECT_COMMAND: TableCommand = {
+  ...commandFacts({
+    syntax: 'SELECT index',
+    summary: 'Choose a database',
+    group: 'connection',
+    since: 2,
+    flags: ['loading', 'stale', 'fast'],
+  }),
+  transaction: 'select',
+};
+
+const IN_CLUSTER_MODE = new ErrorReply('ERR SELECT is not allowed in cluster mode');
+
+/**
+ * Returns the reply, or undefined if the store must decide. The number of databases may have been raised, and
+ * a replica that is behind must not refuse an index: some clients ignore the error, and go on in database 0.
+ * For the same reason an index is accepted before version 4, and the writes that follow are refused instead.
+ */
+export function selectAtOnce(caller: Caller, text: string): ClientReply | undefined {
+  const refusal = refuseSelect(caller, text);
+  if (refusal !== undefined) return refusal;
+  const index = parseInteger(text);
+  if (typeof index !== 'number' || index < 0 || index >= databaseCountOf(caller.server.replica.definitions))
+    return undefined;
+  caller.client.database = index;
+  return OK;
+}
+
+/** Returns what a transaction queues. Choosing the same database again needs no command in the log. */
+export function queuedSelect(
+  caller: Caller,
+  transaction: Transaction,
+  entry: CommandEntry,
+  text: string,
+): QueuedEntry {
+  const refusal = refuseSelect(caller, text);
+  if (refusal !== undefined) return { ...entry, run: () => refusal };
+  const isSame = transaction.selected === undefined && text === String(caller.client.database);
+  return isSame ? entry : { ...entry, data: SELECT };
+}
+
+/** The cluster port has only database 0, so its clients must not move keys out of their own reach. */
+export function refuseInClusterMode(
+  { name, data }: CommandEntry,
+  args: readonly string[],
+): ErrorReply | undefined {
+  const usesOther =
+    name === 'swapdb' ? args.some((arg) => arg !== '0') : (data?.targetDatabase?.(args) ?? 0) > 0;
+  if (!usesOther) return undefined;
+  const what = name === 'copy' ? 'Copying to another database' : name.toUpperCase();
+  return new ErrorReply(`ERR ${what} is not allowed in cluster mode`);
+}
+
+function refuseSelect({ server }: Caller, text: string): ErrorReply | undefined {
+  const index = parseInteger(text);
+  return server.mode === 'cluster' && index !== undefined && index !== 0 ? IN_CLUSTER_MODE : undefined;
+}

@@ -1,0 +1,346 @@
+/**
+ * MULTI, EXEC and WATCH of one connection. Commands are queued here. EXEC sends them as one command, with the
+ * revisions of the watched keys: it has the same result on any leader.
+ */
+import type { Request } from '../../../../kv/acl/selector.ts';
+import { isPublish, messageOf } from '../../../../kv/commands/pubsub/publish.ts';
+import { VERSION_3_COMMAND_KEYS_MAX } from '../../../../kv/limits.ts';
+import { keysOfRequest } from '../../../../kv/declaration/command-keys.ts';
+import { qualifiedKey } from '../../../../kv/keyspace/qualified-key.ts';
+import { isRerouted, isShardRefusal } from '../../../../kv/sharding/refusals.ts';
+import { INTERNAL, runsScript } from '../../../../kv/wrappers/internal-codes.ts';
+import { encodeTransaction, type Watch } from '../../../../kv/wrappers/multi-exec.ts';
+import { keySlot } from '../../../../../lib/redis/key-slot.ts';
+import { ErrorReply, NULL_ARRAY, NullArray, OK } from '../../../../../lib/redis/reply.ts';
+import type { Reply } from '../../../../../lib/redis/reply.ts';
+import { Failure } from '../../../../replica/replica-api.ts';
+import type { ReplicaApi } from '../../../../replica/replica-api.ts';
+import { Confirmations, LaterReply, NoReply, Pushes, RawReply, Verbatim } from '../../wire/client-reply.ts';
+import type { ClientReply, CommandResult } from '../../wire/client-reply.ts';
+import { type Caller, fullName } from '../connection-command.ts';
+import { CommandQueue, type QueuedCommand } from './command-queue.ts';
+import {
+  countedKeysOf,
+  OLDER_REQUEST_BYTES_MAX,
+  refuseKeyCount,
+  requestLimitsOf,
+} from '../../../../replica/request-limits.ts';
+
+const EXEC_ABORT = new ErrorReply('EXECABORT Transaction discarded because of previous errors.');
+/** The memory of a watched key beyond its name. */
+const WATCH_BYTES = 64;
+
+/** What EXEC executes. */
+export interface Execution {
+  /** Arguments of the internal command; undefined when the replica has nothing to do. */
+  readonly args: string[] | undefined;
+  /**
+   * Whether the connection runs some commands itself, or changes its database. If so, later requests wait for
+   * the outcome.
+   */
+  readonly local: boolean;
+  /** See `Transaction.hasLostWatches`. */
+  readonly hasLostWatches: boolean;
+  /** Makes the client's reply from the outcome. */
+  readonly finish: (outcome: ClientReply) => CommandResult;
+}
+
+export class Transaction {
+  /** True between MULTI and EXEC. */
+  open = false;
+  /** The connection has moved since WATCH, so the next EXEC must act as if a key had changed. */
+  hasLostWatches = false;
+  readonly #replica: ReplicaApi;
+  #failed = false;
+  #queue = new CommandQueue();
+  #queueKeys = 0;
+  /** The watches by qualified key, each as it was when the key was first watched. */
+  #watches = new Map<string, Watch>();
+  #watchBytes = 0;
+  #unansweredWatches = 0;
+  /** The store's revision when a missing key was first watched. EXEC checks for deletions after it. */
+  #storeRevision = Number.MAX_SAFE_INTEGER;
+  /** A WATCH has failed: the next EXEC must fail, too. */
+  #watchFailed = false;
+  /** The key of a WATCH that was redirected, and has not been repeated here. See `missWatch`. */
+  #missedKey: string | undefined;
+
+  constructor(replica: ReplicaApi) {
+    this.#replica = replica;
+  }
+
+  get queuedCommands(): number {
+    return this.open ? this.#queue.length : -1;
+  }
+
+  /** The approximate memory that the queue and the watched keys use. */
+  get bytes(): number {
+    const watchBytes = this.#watchBytes + this.#watches.size * WATCH_BYTES + (this.#missedKey?.length ?? 0);
+    return this.#queue.memoryBytes + watchBytes;
+  }
+
+  /** Yields `first`, and then the queued commands that need a permission. They begin in `firstDatabase`. */
+  *requestsAfter(first: readonly Request[], firstDatabase = 0): Generator<Request> {
+    yield* first;
+    let database = firstDatabase;
+    for (const { entry, args } of this.#queue) {
+      if (!entry.open) yield { name: entry.name, args, database };
+      if (entry.data?.code === INTERNAL.select) database = Number(args[0]);
+    }
+  }
+
+  /** The database that the last queued `SELECT` names, unless that is the one of the connection anyway. */
+  get selected(): number | undefined {
+    return this.#queue.selected;
+  }
+
+  get watchedKeys(): number {
+    return this.#watches.size;
+  }
+
+  /** The replica has not answered a WATCH yet. */
+  get awaitsWatch(): boolean {
+    return this.#unansweredWatches > 0;
+  }
+
+  /** Whether a WATCH affects the next EXEC. */
+  get isWatching(): boolean {
+    return this.#watches.size > 0 || this.awaitsWatch || this.#watchFailed || this.hasLostWatches;
+  }
+
+  get isFailed(): boolean {
+    return this.#failed;
+  }
+
+  begin(): ClientReply {
+    if (this.open) return new ErrorReply('ERR MULTI calls can not be nested');
+    this.open = true;
+    return OK;
+  }
+
+  /** Makes EXEC fail because a command was refused. Has no effect outside a transaction. */
+  markFailed(): void {
+    if (this.open) this.#failed = true;
+  }
+
+  /** Queues the command, or returns an error if a limit would be exceeded. */
+  queue(entry: QueuedCommand, args: readonly string[], bytes: number): ErrorReply | undefined {
+    const keys = entry.data === undefined ? 0 : countedKeysOf(entry.data, args, this.#replica);
+    const refusal =
+      this.#refuseCommand() ??
+      refuseKeyCount('the transaction names', this.#queueKeys + keys, this.#replica) ??
+      this.#refuseBytes(bytes);
+    if (refusal !== undefined) return refusal;
+    this.#queue.add(entry, args, bytes);
+    this.#queueKeys += keys;
+    if (this.#missedKey !== undefined && mayUseSlot(entry, args, keySlot(this.#missedKey))) this.markFailed();
+    return undefined;
+  }
+
+  #refuseCommand(): ErrorReply | undefined {
+    if (this.#queue.length < VERSION_3_COMMAND_KEYS_MAX) return undefined;
+    const { max, text } = requestLimitsOf(this.#replica).transactionCommands;
+    if (this.#queue.length < max) return undefined;
+    return new ErrorReply(
+      `ERR the transaction has too many commands: the limit is ${text}, use several transactions`,
+    );
+  }
+
+  #refuseBytes(furtherBytes: number): ErrorReply | undefined {
+    const bytes = this.#queue.bytes + this.#watchBytes + furtherBytes;
+    if (bytes <= OLDER_REQUEST_BYTES_MAX) return undefined;
+    const { max, text } = requestLimitsOf(this.#replica).requestBytes;
+    if (bytes <= max) return undefined;
+    return new ErrorReply(
+      `ERR the transaction is too large: the limit is ${text} bytes with its watched keys, use several transactions`,
+    );
+  }
+
+  /** Returns an error if the keys may not be watched. */
+  refuseWatch(keys: number, bytes: number): ErrorReply | undefined {
+    if (this.open) return new ErrorReply('ERR WATCH inside MULTI is not allowed');
+    const refusal = refuseKeyCount('the connection watches', this.#watches.size + keys, this.#replica);
+    if (refusal !== undefined) return refusal;
+    return this.#refuseBytes(bytes);
+  }
+
+  /**
+   * Starts watching keys. The returned function takes the outcome of the internal watch command: the store's
+   * revision, followed by one revision per key.
+   */
+  watch(database: number, keys: readonly string[], bytes: number): (outcome: ClientReply) => ClientReply {
+    this.#unansweredWatches += 1;
+    return (outcome) => {
+      this.#unansweredWatches -= 1;
+      if (Array.isArray(outcome)) {
+        this.#noteRevisions(database, keys, outcome as readonly number[]);
+        this.#watchBytes += bytes;
+        return OK;
+      }
+      if (isRerouted(outcome)) this.missWatch(keys);
+      else this.#watchFailed = true;
+      return outcome;
+    };
+  }
+
+  /**
+   * Records a WATCH that was redirected. Its hash slot may be served here by the time of a pipelined EXEC,
+   * which must not run unwatched. Usually, the client takes its transaction elsewhere and reuses the
+   * connection, so a transaction in another hash slot is not affected.
+   */
+  missWatch([key = '']: readonly string[]): void {
+    if (this.#missedKey === undefined || keySlot(this.#missedKey) !== keySlot(key)) this.#missedKey = key;
+  }
+
+  /** Like `watch`, for a WATCH that had run before the connection moved. */
+  repeatWatch(): (outcome: ClientReply) => ClientReply {
+    this.hasLostWatches = true;
+    return (outcome) => (Array.isArray(outcome) ? OK : outcome);
+  }
+
+  #noteRevisions(database: number, keys: readonly string[], revisions: readonly number[]): void {
+    keys.forEach((key, index) => {
+      if (key === this.#missedKey) this.#missedKey = undefined;
+      // Keep the first revision: the client relies on everything it has read since the first WATCH.
+      const name = qualifiedKey(database, key);
+      if (this.#watches.has(name)) return;
+      const revision = revisions[index + 1] as number;
+      this.#watches.set(name, { key, revision, database });
+      if (revision === 0) this.#storeRevision = Math.min(this.#storeRevision, revisions[0] as number);
+    });
+  }
+
+  unwatch(): void {
+    this.#watches.clear();
+    this.#watchBytes = 0;
+    this.#storeRevision = Number.MAX_SAFE_INTEGER;
+    this.#watchFailed = false;
+    this.#missedKey = undefined;
+    this.hasLostWatches = false;
+  }
+
+  discard(): ClientReply {
+    if (!this.open) return new ErrorReply('ERR DISCARD without MULTI');
+    this.reset();
+    return OK;
+  }
+
+  /** Ends the transaction because EXEC itself is refused. */
+  abort(error: ErrorReply): ErrorReply {
+    this.reset();
+    return aborted(error);
+  }
+
+  reset(): void {
+    this.open = false;
+    this.#failed = false;
+    this.#queue = new CommandQueue();
+    this.#queueKeys = 0;
+    this.unwatch();
+  }
+
+  /** Ends the transaction and returns what to execute, or why EXEC fails. */
+  take(caller: Caller): Execution | ErrorReply {
+    if (!this.open) return new ErrorReply('ERR EXEC without MULTI');
+    const queue = this.#queue;
+    const refused = this.#failed || this.#watchFailed;
+    const watches = [...this.#watches.values()];
+    const { hasLostWatches } = this;
+    const storeRevision = this.#storeRevision;
+    this.reset();
+    if (refused) return EXEC_ABORT;
+    const commands = queue.logEntries();
+    const { database } = caller.client;
+    const nothing = commands.length === 0 && watches.length === 0 && !hasLostWatches;
+    return {
+      args: nothing ? undefined : encodeTransaction(watches, storeRevision, commands),
+      local: queue.hasLocal || queue.selected !== undefined,
+      hasLostWatches,
+      finish: (outcome) => combine(queue, outcome, caller, database),
+    };
+  }
+}
+
+/** A script that declares no keys may use any hash slot. */
+function mayUseSlot({ data }: QueuedCommand, args: readonly string[], slot: number): boolean {
+  if (data === undefined) return false;
+  const keys = keysOfRequest(data, args);
+  return keys.length === 0 ? runsScript(data.code) : keys.some(({ key }) => keySlot(key) === slot);
+}
+
+function aborted(error: ErrorReply): ErrorReply {
+  const reason = error.message.replace(/^ERR /, '');
+  return new ErrorReply(`EXECABORT Transaction discarded because of: ${reason}`);
+}
+
+/** Runs the connection's own commands, and puts their replies between those of the replica. */
+function combine(
+  queue: CommandQueue,
+  outcome: ClientReply,
+  caller: Caller,
+  firstDatabase: number,
+): CommandResult {
+  if (outcome === null) return NULL_ARRAY;
+  // As in Redis, the errors that concern hash slots keep their codes, by which clients recognize them.
+  if (outcome instanceof ErrorReply) return isShardRefusal(outcome) ? outcome : aborted(outcome);
+  if (!Array.isArray(outcome)) return outcome;
+  // The array is too short if a gateway has repeated another transaction than the one that ran.
+  const executed = outcome as readonly Reply[];
+  const replies: Reply[] = [];
+  const later = new Map<number, LaterReply>();
+  let next = 0;
+  let database = firstDatabase;
+  for (const { entry, args } of queue) {
+    if (entry.data === undefined) {
+      const result = entry.run === undefined ? OK : entry.run(caller, args);
+      if (result instanceof LaterReply) later.set(replies.length, result);
+      replies.push(result instanceof LaterReply ? OK : replyOf(result));
+    } else {
+      // The log does not know the subscribers, so the receivers of a message are counted here.
+      const { code } = entry.data;
+      const isCounted = isPublish(code) && executed[next] === 0;
+      replies.push(
+        isCounted
+          ? caller.server.replica.broker.subscriptions.receivers(messageOf(code, args))
+          : (executed[next] ?? null),
+      );
+      if (code === INTERNAL.select && !(executed[next] instanceof ErrorReply))
+        caller.client.database = database = Number(args[0]);
+      next += 1;
+    }
+    const call = { command: fullName(entry, args), spelling: entry.name, args, database };
+    caller.server.diagnostics.executedWithin(caller.client, call, replies.at(-1) as Reply);
+  }
+  const { tracking } = caller.client;
+  // The effect of a queued `CLIENT CACHING` ends with the transaction.
+  if (tracking !== undefined && next < queue.length) tracking.isException = false;
+  return later.size === 0 ? replies : completed(replies, later);
+}
+
+/** Replaces the placeholders in `replies` as the replies at these positions become known. */
+function completed(replies: Reply[], later: ReadonlyMap<number, LaterReply>): LaterReply {
+  return new LaterReply((resolve) => {
+    let missing = later.size;
+    for (const [position, each] of later) {
+      each.whenKnown((reply) => {
+        replies[position] = replyOf(reply);
+        missing -= 1;
+        if (missing === 0) resolve(replies);
+      });
+    }
+  });
+}
+
+/** Converts a reply into an element of EXEC's array, in which every command must have one. */
+function replyOf(reply: ClientReply): Reply {
+  if (
+    reply instanceof NoReply ||
+    reply instanceof NullArray ||
+    reply instanceof Failure ||
+    reply instanceof Pushes ||
+    reply instanceof RawReply
+  )
+    return OK;
+  if (reply instanceof Confirmations) return reply.pushes.flat();
+  return reply instanceof Verbatim ? reply.text : reply;
+}
