@@ -1,7 +1,10 @@
 /** Generates the tables of commands and of command codes from the declarations. */
 import { COMMAND_TABLE } from '../../node/src/servers/resp/commands/command-table.ts';
 import type { CommandGroup } from '../../node/src/kv/declaration/categories.ts';
-import { manualOf, type ManualPage } from '../../node/src/servers/resp/commands/command-docs/command-page.ts';
+import {
+  commandPagesOf,
+  type CommandPage,
+} from '../../node/src/servers/resp/commands/command-docs/command-page.ts';
 import { commandByCode } from '../../node/src/kv/execution/registry.ts';
 import type { Draft, GeneratedFile } from './draft.ts';
 import { withGeneratedParts } from './generated-parts.ts';
@@ -28,7 +31,7 @@ const HEADINGS: Readonly<Record<Exclude<CommandGroup, 'internal'>, string>> = {
   cluster: 'Cluster',
 };
 
-const manual = manualOf(COMMAND_TABLE);
+const manual = commandPagesOf(COMMAND_TABLE);
 
 export function commandTables(draft: Draft): GeneratedFile[] {
   const commands = Object.entries(HEADINGS).map(tableOf).join('').trim();
@@ -64,7 +67,7 @@ function tableOf([group, heading]: readonly [string, string]): string {
   return `\n### ${heading}\n\n${head}\n${rows.join('')}`;
 }
 
-function rowOf({ name, syntax, summary, difference, since, entry }: ManualPage): string {
+function rowOf({ name, syntax, summary, difference, since, entry }: CommandPage): string {
   const usage = `${name.toUpperCase().replace('|', ' ')} ${syntax}`.trim();
   const cells = [
     `\`${usage}\``,

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 const sources = path.join(import.meta.dirname, '../../node/src');
 
 /** The files that implement commands and requests. */
-const COMMAND_CODE = /^(?:kv|lua|resp|http|auth|sentinel|pubsub|watch)\//;
+const COMMAND_CODE = /^(?:kv|auth|pubsub|watch|servers\/(?!admin\/)[^/]+)\//;
 
 const VERSION_VALUE = String.raw`(?:SINCE\.\w+|\bVERSION(?:_OLDEST)?|\bsince)\b`;
 const OPERATOR = ' (?:[<>]=?|[=!]==) ';

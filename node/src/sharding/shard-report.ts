@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { shardOf, type ShardReport } from '../../lib/admin-api/shards.ts';
 import { replicaText } from '../paxos/ballot.ts';
 import type { ReplicaStatus } from '../replica/replica-api.ts';
-import { isHealthy } from '../servers/resp/topology.ts';
+import { isHealthy } from '../replica/status/peer-health.ts';
 
 /** An address may come to belong to another cluster, so each exchange names the shard that is meant. */
 export interface ShardIdentity {

@@ -140,7 +140,7 @@ export class RespServer extends RespPort {
    * were executed.
    */
   async #disconnectDirectClients(): Promise<void> {
-    const direct = [...this.clients.values()].filter(({ client }) => !client.isBehindGateway);
+    const direct = [...this.clients.values()].filter(({ client }) => !client.isResumable);
     await this.#disconnect(direct, CLOSING_SERVICE_MS_MAX);
     if (direct.length === 0) return;
     const text = `closed connections of Redis clients, because this cluster stopped being the primary: ${direct.length}`;
@@ -161,7 +161,7 @@ export class RespServer extends RespPort {
 
   /** See `JobDeliveries`. */
   #delayJobs(): void {
-    if (this.clients.values().every(({ client }) => client.isBehindGateway)) return;
+    if (this.clients.values().every(({ client }) => client.isResumable)) return;
     this.#unconfirmedDelays += 1;
     this.clusterClients.delayJobs(() => {
       this.#unconfirmedDelays -= 1;

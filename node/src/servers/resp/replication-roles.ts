@@ -69,17 +69,3 @@ export function rolesOf(
   }
   return { master: undefined, replicas: others.filter(({ connected }) => connected).map(listed) };
 }
-
-/**
- * With `ReadFrom.REPLICA`, Lettuce fails unless `INFO` lists replicas, and it never asks them for their role.
- * Its older releases send no library name, but unlike other clients of their time, they default to RESP3.
- */
-export function mayBeLettuce({
-  libraryName,
-  protocol,
-}: {
-  readonly libraryName: string;
-  readonly protocol: number;
-}): boolean {
-  return libraryName === '' ? protocol === 3 : /lettuce/i.test(libraryName);
-}

@@ -2,7 +2,7 @@
  * The members of the cluster as the Redis port and the cluster port describe them.
  *
  * The cluster port shows the leader as the master and the other members as its replicas, each at its
- * announced host and cluster port. `sharding/cluster-map.ts` adds the other shards. The roles on the Redis
+ * announced host and cluster port. `cluster/cluster-map.ts` adds the other shards. The roles on the Redis
  * port are chosen in `sentinel/master-agreement.ts`.
  */
 import { hash } from 'node:crypto';
@@ -35,12 +35,6 @@ export function leaderOf(status: ReplicaStatus): PeerStatus | undefined {
   return status.leader === undefined
     ? undefined
     : status.members.find((member) => member.id === status.leader);
-}
-
-/** Whether clients may be sent to this member, which is the case unless it is known to be down. */
-export function isHealthy(status: ReplicaStatus, member: PeerStatus): boolean {
-  // Only the leader's links count: a member that a follower cannot reach may still be serving clients.
-  return member.connected || member.id === status.id || status.role !== 'leader';
 }
 
 /** One address that leads to the cluster port of any replica. */

@@ -7,7 +7,8 @@ import { containsSlot, type SplitTarget } from '../../../lib/sharding/ownership.
 import { catchUp } from '../replica-as-user.ts';
 import { SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
-import type { Caller } from '../resp/commands/connection-command.ts';
+import { mistakesSelfRedirection } from '../resp/client/quirks/redis-py.ts';
+import type { Caller } from '../resp/client/caller.ts';
 import type { CommandEntry } from '../resp/commands/command-entry.ts';
 import type { ConnectionParts } from '../resp/dispatch/connection-parts.ts';
 import { innerRequestOf } from './inner-request.ts';
@@ -18,7 +19,7 @@ import {
   unknownOwner,
 } from '../resp/cluster/port-refusals.ts';
 import { HOLD_MS_MAX, type PortShards, servesSlot } from '../resp/cluster/port-shards.ts';
-import type { RefusalSurvey } from './shard-readiness-counter.ts';
+import type { ShardReadinessCounter } from './shard-readiness-counter.ts';
 import { currentDatabase, type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
 
 /** After `later`, the request is checked again. For `repeatable`, see `RequestRouter.route`. */
@@ -27,11 +28,11 @@ type Verdict = ErrorReply | 'later' | 'repeatable' | undefined;
 /** How often a held request looks for a new leader. This is a fraction of the time that an election takes. */
 const ELECTION_POLL_MS = 50;
 
-export class ShardGate {
+export class DirectSlotCheck {
   readonly #caller: Caller;
   readonly #parts: ConnectionParts;
   readonly #shards: PortShards;
-  readonly #survey: RefusalSurvey;
+  readonly #survey: ShardReadinessCounter;
   #isHolding = false;
   /** The requests that arrived together or behind a held one share one catch-up and one deadline. */
   #arrivedMs = -1;
@@ -39,7 +40,7 @@ export class ShardGate {
   #deadlineMs: number | undefined;
   #transactionUsesAllKeys = false;
 
-  constructor(caller: Caller, parts: ConnectionParts, shards: PortShards, survey: RefusalSurvey) {
+  constructor(caller: Caller, parts: ConnectionParts, shards: PortShards, survey: ShardReadinessCounter) {
     this.#caller = caller;
     this.#parts = parts;
     this.#shards = shards;
@@ -110,12 +111,9 @@ export class ShardGate {
     );
   }
 
-  /**
-   * Every cluster client repeats a request after `MOVED`, but only some do after `CLUSTERDOWN`. redis-py is
-   * one of these, and its older releases take a master that redirects to itself for a replica.
-   */
+  /** Makes the client send its request to this shard again. */
   #askAgain(slot: number): ErrorReply {
-    if (/^(?:redis|valkey)-py/.test(this.#caller.client.libraryName)) return NOT_TAKEN;
+    if (mistakesSelfRedirection(this.#caller.client)) return NOT_TAKEN;
     return this.#shards.redirectionHere(slot) ?? NOT_TAKEN;
   }
 

@@ -13,7 +13,7 @@ export function displaceClients(server: ServerContext, { from, to }: OwnershipCh
   if (!hasShrunk && !closesRedisPort) return;
   for (const connection of server.clients.values()) {
     if (hasShrunk) leaveRange(connection, to.slots);
-    if (closesRedisPort && !connection.client.isBehindGateway) leaveRedisPort(connection, server);
+    if (closesRedisPort && !connection.client.isResumable) leaveRedisPort(connection, server);
   }
 }
 

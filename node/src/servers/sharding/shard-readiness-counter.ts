@@ -12,7 +12,7 @@ import { innerRequestOf } from './inner-request.ts';
 import type { RefusalCount, RefusalCounts } from './refusal-counts.ts';
 import { currentDatabase, type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
 
-export class RefusalSurvey {
+export class ShardReadinessCounter {
   readonly #parts: ConnectionParts;
   readonly #client: Client;
   readonly #transaction: ConnectionParts['transaction'];
@@ -30,8 +30,7 @@ export class RefusalSurvey {
     this.#transaction = transaction;
     this.#counts = server.shardingRefusals;
     this.#isRedisPort = server.mode === 'plain';
-    this.#shardedData =
-      this.#isRedisPort && !this.#client.isBehindGateway ? this.#counts.redisPort : undefined;
+    this.#shardedData = this.#isRedisPort && !this.#client.isResumable ? this.#counts.redisPort : undefined;
   }
 
   /** Must be called once for each request, before it takes effect. */

@@ -12,7 +12,7 @@ import type { Client, ReplyMode } from '../../resp/client/client.ts';
 import type { TrackingMode } from '../../resp/client/push-modes.ts';
 import { isSyncOptions, type SyncOptions } from '../../resp/client/sync-options.ts';
 import { refuseName } from '../../resp/commands/client-name.ts';
-import type { Caller } from '../../resp/commands/connection-command.ts';
+import type { Caller } from '../../resp/client/caller.ts';
 import { commandEntry } from '../../resp/commands/command-table.ts';
 import { selectAtOnce } from '../../resp/commands/select-command.ts';
 import type { Transaction } from '../../resp/commands/transaction/transaction.ts';

@@ -12,7 +12,8 @@ import { SUBSCRIBE_COMMANDS } from '../../../kv/acl/other-commands.ts';
 import { SESSION_PATTERN } from '../../../kv/wrappers/session-command.ts';
 import { OK } from '../../../../lib/redis/reply.ts';
 import { Failure, type Outcome, type ReplySink } from '../../../replica/replica-api.ts';
-import { type Caller, fullName } from '../../resp/commands/connection-command.ts';
+import type { Caller } from '../../resp/client/caller.ts';
+import { fullName } from '../../resp/commands/connection-command.ts';
 import {
   type EncodingListener,
   isLogged,
@@ -35,7 +36,7 @@ import {
 } from './connection-state.ts';
 import { HARMLESS_COMMANDS, UNREPEATABLE_COMMANDS } from './repetition.ts';
 import { SessionHolder, type StreamSetup } from './session-holder.ts';
-import { type Prepared, ShardGuard } from '../sharding/gateway-slot-check.ts';
+import { type Prepared, GatewaySlotCheck } from '../sharding/gateway-slot-check.ts';
 
 /** What became of a request. One that is `skipped` has no reply, like an empty line or `CLIENT REPLY OFF`. */
 export type Handling = 'executed' | 'queued' | 'refused' | 'skipped';
@@ -54,7 +55,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   readonly #caller: Caller;
   readonly #parts: ConnectionParts;
   readonly #writer: CheckpointWriter;
-  #shardGuard: ShardGuard | undefined;
+  #shardGuard: GatewaySlotCheck | undefined;
   /** Where the stream began, or where it last continued after requests to other shards. */
   #start: Pick<Opening, 'answered' | 'blockedMs'>;
   /** The part of the connection's input that the parser has not seen. */
@@ -95,7 +96,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
       transactionStart: replayFrom < answered ? replayFrom : undefined,
     };
     this.#writer = new CheckpointWriter(stream, this, this.#latest);
-    caller.client.isBehindGateway = true;
+    caller.client.isResumable = true;
     if ((this.#ownership()?.shard ?? 0) !== 0)
       caller.client.forwardInvalidation = (keys) => stream.invalidate(keys);
     parts.replies.encodingListener = this;
@@ -205,7 +206,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     return this.#guard().prepare(fullName(entry, args), args, this.#previous, ownership);
   }
 
-  /** See `ShardGuard.review`. */
+  /** See `GatewaySlotCheck.review`. */
   review(reply: PendingReply, outcome: Outcome): Outcome | undefined {
     const ownership = this.#ownership();
     return ownership === null ? outcome : this.#guard().review(reply, outcome, ownership);
@@ -318,8 +319,8 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     return this.#parts.server.sharding?.replication.ownership ?? null;
   }
 
-  #guard(): ShardGuard {
-    return (this.#shardGuard ??= new ShardGuard(this.#stream, this.#parts, this.#writer));
+  #guard(): GatewaySlotCheck {
+    return (this.#shardGuard ??= new GatewaySlotCheck(this.#stream, this.#parts, this.#writer));
   }
 
   /**

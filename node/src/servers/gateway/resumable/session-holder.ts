@@ -17,7 +17,7 @@ import {
 } from '../../../replica/resumable/sessions-api.ts';
 import { isSpaceFailure } from '../../../replica/space-failures.ts';
 import type { ClientHandle } from '../../resp/client/client.ts';
-import type { Caller } from '../../resp/commands/connection-command.ts';
+import type { Caller } from '../../resp/client/caller.ts';
 import { logIn } from '../../resp/commands/handshake-commands.ts';
 import type { GatewayStream } from '../link/gateway-stream.ts';
 import type { SavedState } from './connection-state.ts';

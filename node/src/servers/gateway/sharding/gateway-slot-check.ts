@@ -24,7 +24,7 @@ const OTHER_SUBSCRIPTIONS = new ErrorReply(
   'CROSSSLOT this connection has subscriptions at another shard: use a separate connection for this channel',
 );
 
-export class ShardGuard {
+export class GatewaySlotCheck {
   readonly #stream: GatewayStream;
   readonly #parts: ConnectionParts;
   readonly #progress: { readonly confirmedPosition: number };

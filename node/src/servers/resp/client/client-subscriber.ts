@@ -9,7 +9,7 @@ import type { Subscriber } from '../../../pubsub/subscriptions.ts';
 import { Failure, type Outcome, type ReplicaApi } from '../../../replica/replica-api.ts';
 import type { Protocol } from '../wire/client-reply.ts';
 import type { ClientHandle } from './client.ts';
-import type { Caller } from '../commands/connection-command.ts';
+import type { Caller } from './caller.ts';
 import { encodePush } from '../wire/encoder.ts';
 import type { ChannelKind, SubscriberMode } from './push-modes.ts';
 import type { ServerContext } from '../server-context.ts';
@@ -105,7 +105,7 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     this.#replica = replica;
     this.#starting = startingSubscriptions;
     const { client } = connection;
-    if (client.isBehindGateway)
+    if (client.isResumable)
       client.resumableSubscriber ??= new ResumableSubscriber(replica.broker, bookmarkedOutput(connection));
   }
 
@@ -149,14 +149,14 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
       this.#catchUp = 'inFlight';
       this.#coveredMs = arrivedMs;
       const resumePublishers = this.#starting.begin(arrivedMs);
-      const { isBehindGateway } = this.#connection.client;
+      const { isResumable } = this.#connection.client;
       const settle = (_token: number, outcome: Outcome): void => {
-        if (isBehindGateway && outcome instanceof Failure) this.#connection.interrupt(outcome.reason);
+        if (isResumable && outcome instanceof Failure) this.#connection.interrupt(outcome.reason);
         this.#catchUp = 'done';
         resume();
         resumePublishers();
       };
-      if (isBehindGateway && !this.#replica.broker.logged.isOn)
+      if (isResumable && !this.#replica.broker.logged.isOn)
         this.#replica.write(INTERNAL.logMessages, ['1'], { settle }, 0);
       else this.#replica.read(INTERNAL.watch, [''], { settle }, 0);
     }

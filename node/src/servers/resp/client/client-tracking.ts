@@ -7,7 +7,7 @@ import type { Broker } from '../../../pubsub/broker.ts';
 import type { Cache } from '../../../pubsub/tracking-table.ts';
 import { Failure, type Outcome } from '../../../replica/replica-api.ts';
 import { pushInvalidation } from './client-subscriber.ts';
-import type { Caller } from '../commands/connection-command.ts';
+import type { Caller } from './caller.ts';
 import { encodePush } from '../wire/encoder.ts';
 import type { TrackingMode, TrackingOptions } from './push-modes.ts';
 import type { PendingReply } from '../output/reply-queue.ts';

@@ -42,7 +42,8 @@ export class Client {
   login: ClientLogin = ANONYMOUS;
   /** Kept only for a resumable connection, which authenticates again after each move. */
   password: string | undefined;
-  isBehindGateway = false;
+  /** Whether the connection can continue at another replica after a failure, which a gateway arranges. */
+  isResumable = false;
   /** Set if the target of a `REDIRECT` would be at another shard, which the client's gateway can reach. */
   forwardInvalidation: ((keys: readonly string[] | null) => void) | undefined;
   /** Unlike `subscriber`, it survives `RESET`, whose reply needs a bookmark too. */

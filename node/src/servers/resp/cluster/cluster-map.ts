@@ -12,7 +12,8 @@ import {
 import { SHARDS_MAX } from '../../../../lib/sharding/layout.ts';
 import { ALL_SLOTS, type SlotRange } from '../../../../lib/sharding/ownership.ts';
 import type { ReplicaStatus } from '../../../replica/replica-api.ts';
-import { balancedId, isHealthy, leaderOf, type LoadBalancer, nodeId, paddedId } from '../topology.ts';
+import { isHealthy } from '../../../replica/status/peer-health.ts';
+import { balancedId, leaderOf, type LoadBalancer, nodeId, paddedId } from '../topology.ts';
 
 export interface ClusterNode {
   readonly id: string;

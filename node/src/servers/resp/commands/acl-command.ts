@@ -29,8 +29,8 @@ import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import { ErrorReply, MapReply, OK, type Reply, SetReply } from '../../../../lib/redis/reply.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { aclLog } from './acl-log.ts';
+import type { Caller } from '../client/caller.ts';
 import {
-  type Caller,
   type ConnectionCommand,
   containerCommand,
   subcommand,

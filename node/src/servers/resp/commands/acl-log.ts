@@ -6,7 +6,7 @@ import { parseInteger } from '../../../../lib/redis/integer.ts';
 import { OK, type Reply } from '../../../../lib/redis/reply.ts';
 import { settingOf } from '../../../kv/state/settings.ts';
 import { clientLine } from '../client/client-line.ts';
-import type { Caller } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
 
 export function logDenial(
   { client, server }: Pick<Caller, 'client' | 'server'>,

@@ -13,7 +13,7 @@ import {
 import { killAll } from '../client/local-clients.ts';
 import { type ClientFilter, matches } from '../client/client-filter.ts';
 import { clientLine } from '../client/client-line.ts';
-import type { Caller } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
 import { containerCommand, subcommand } from './connection-command.ts';
 import { refuseName } from './client-name.ts';
 import { TRACKING_SUBCOMMANDS } from './tracking-subcommands.ts';

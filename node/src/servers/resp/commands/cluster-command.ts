@@ -14,7 +14,8 @@ import {
 } from '../cluster/cluster-replies.ts';
 import { countKeysInSlot, getKeysInSlot } from './keys-in-slot.ts';
 import { nodeId, sharedId } from '../topology.ts';
-import type { Caller, ConnectionCommand, Run } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
+import type { ConnectionCommand, Run } from './connection-command.ts';
 import { connectionCommand, containerCommand, subcommand } from './connection-command.ts';
 
 /** Redis's text. With any other reply, a client would mistake the plain port for a Redis Cluster node. */

@@ -7,7 +7,7 @@ import { type KeyUse } from '../../../kv/declaration/command-keys.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { docsReply, infoReply, statuses } from './command-docs/command-replies.ts';
-import { manualOf, type ManualPage } from './command-docs/command-page.ts';
+import { commandPagesOf, type CommandPage } from './command-docs/command-page.ts';
 import type { ConnectionCommand, Subcommand } from './connection-command.ts';
 import { containerCommand, subcommand } from './connection-command.ts';
 import { type Arguments } from '../../../kv/declaration/syntax.ts';
@@ -15,7 +15,7 @@ import { ArgumentReader } from '../../../kv/declaration/argument-reader.ts';
 import { fitsArity } from '../../../kv/declaration/command.ts';
 
 /** Commands and subcommands by name. */
-type Pages = ReadonlyMap<string, ManualPage>;
+type Pages = ReadonlyMap<string, CommandPage>;
 
 /** The number of names is limited because each adds up to a few kilobytes to the reply. */
 const NAMES_MAX = 1024;
@@ -25,7 +25,7 @@ export function commandCommand(table: () => ReadonlyMap<string, CommandEntry>): 
   let known: Pages | undefined;
   const pages = (): Pages =>
     (known ??= new Map(
-      manualOf(table())
+      commandPagesOf(table())
         .flatMap((page) => [page, ...page.subcommands])
         .map((page) => [page.name, page]),
     ));
@@ -90,7 +90,7 @@ function subcommandsOf(pages: () => Pages): Subcommand[] {
 function describe(
   pages: Pages,
   [, ...names]: readonly string[],
-  reply: (named: readonly (ManualPage | undefined)[]) => Reply,
+  reply: (named: readonly (CommandPage | undefined)[]) => Reply,
 ): Reply {
   if (names.length > NAMES_MAX)
     return new ErrorReply(`ERR too many names: ${names.length}, the limit is ${NAMES_MAX}`);

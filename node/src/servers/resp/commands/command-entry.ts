@@ -2,7 +2,8 @@
 import type { Command } from '../../../kv/declaration/command.ts';
 import type { ErrorReply, Status } from '../../../../lib/redis/reply.ts';
 import type { ClientReply, CommandResult } from '../wire/client-reply.ts';
-import type { Caller, CommandFacts, ConnectionCommand, Run } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
+import type { CommandFacts, ConnectionCommand, Run } from './connection-command.ts';
 import type { Reach } from './command-reach.ts';
 import type { QueuedCommand } from './transaction/command-queue.ts';
 import type { Transaction } from './transaction/transaction.ts';

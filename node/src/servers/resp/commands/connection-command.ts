@@ -2,30 +2,15 @@
  * Declares the commands that a connection answers itself, because they are not about keys. The declarations
  * have the same shape as those of the state machine in `kv/declaration/declaration.ts`.
  */
-import type { ClientLogin } from '../../../auth/passwords.ts';
 import { type Command, wrongArity, fitsArity } from '../../../kv/declaration/command.ts';
 import { unknownSubcommand } from '../../../kv/error-replies.ts';
 import { ErrorReply, Status } from '../../../../lib/redis/reply.ts';
 import type { CommandResult } from '../wire/client-reply.ts';
-import type { Client, ClientHandle } from '../client/client.ts';
-import type { ServerContext } from '../server-context.ts';
+import type { Caller } from '../client/caller.ts';
 import { type CommandFlag, type CommandGroup } from '../../../kv/declaration/categories.ts';
 import { type CommandTexts, HELP_TEXTS } from '../../../kv/declaration/declaration.ts';
 import { type ArgumentsOf, arityOf, splitSyntax } from '../../../kv/declaration/syntax.ts';
 import { catchRefusal } from '../../../kv/declaration/argument-reader.ts';
-
-/** The part of the receiving connection that a command may use. */
-export interface Caller {
-  readonly client: Client;
-  readonly connection: ClientHandle;
-  readonly server: ServerContext;
-  /** Closes the connection when all replies up to this command's own are sent. */
-  endAfterReplies(): void;
-  /** RESET: ends the transaction, and forgets the client's modes and its password. */
-  reset(): void;
-  /** The client has authenticated. */
-  admit(login: ClientLogin, password: string | undefined): void;
-}
 
 /** `args` do not include the command's name, and their number fits the arity. */
 export type Run<Args extends readonly string[] = readonly string[]> = (

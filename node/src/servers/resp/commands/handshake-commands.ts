@@ -8,7 +8,8 @@ import { ErrorReply, OK, Status } from '../../../../lib/redis/reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import { logDenial } from './acl-log.ts';
 import { HELLO_FIRST, helloReply, NO_PASSWORD_SET, readHello, WRONG_PASSWORD } from './handshake.ts';
-import type { Caller, ConnectionCommand } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
+import type { ConnectionCommand } from './connection-command.ts';
 import { connectionCommand } from './connection-command.ts';
 
 const MICROSECONDS_PER_MS = 1000;

@@ -9,12 +9,13 @@ import {
 import { ballotText, replicaText } from '../../../paxos/ballot.ts';
 import type { ReplicaDetails, ReplicaStatus } from '../../../replica/replica-api.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
-import { isInPrimary, type ListedServer, mayBeLettuce } from '../replication-roles.ts';
+import { mayBeLettuce } from '../client/quirks/lettuce.ts';
+import { isInPrimary, type ListedServer } from '../replication-roles.ts';
 import { sharedId } from '../topology.ts';
 import type { ServerContext } from '../server-context.ts';
 import { rangeText } from '../../../../lib/sharding/ownership.ts';
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../../lib/release.ts';
-import type { Caller } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
 import { connectionCommand } from './connection-command.ts';
 import { processMemory } from './process-memory.ts';
 

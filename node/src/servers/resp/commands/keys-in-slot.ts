@@ -10,7 +10,7 @@ import { parseInteger } from '../../../../lib/redis/integer.ts';
 import { keySlot, SLOT_COUNT } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Outcome } from '../../../replica/replica-api.ts';
-import type { Caller } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
 import { type CommandResult, LaterReply, memoryOf } from '../wire/client-reply.ts';
 import { servesSlot } from '../cluster/port-shards.ts';
 

@@ -4,7 +4,8 @@ import { parseInteger } from '../../../../lib/redis/integer.ts';
 import { ErrorReply, mapOf, MapReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import { settingOf } from '../../../kv/state/settings.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
-import { type Caller, type ConnectionCommand, containerCommand, subcommand } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
+import { type ConnectionCommand, containerCommand, subcommand } from './connection-command.ts';
 import { type Arguments } from '../../../kv/declaration/syntax.ts';
 
 export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [

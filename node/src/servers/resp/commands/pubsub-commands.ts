@@ -13,8 +13,8 @@ import { subscriberOf } from '../client/client-subscriber.ts';
 import type { ChannelKind } from '../client/push-modes.ts';
 import { CHANNEL_MOVED } from '../cluster/port-refusals.ts';
 import { servesSlot } from '../cluster/port-shards.ts';
+import type { Caller } from '../client/caller.ts';
 import {
-  type Caller,
   type ConnectionCommand,
   connectionCommand,
   containerCommand,

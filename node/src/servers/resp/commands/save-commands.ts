@@ -2,7 +2,8 @@
 import { ArgumentReader } from '../../../kv/declaration/argument-reader.ts';
 import { ErrorReply, OK, Status } from '../../../../lib/redis/reply.ts';
 import { type ClientReply, LaterReply } from '../wire/client-reply.ts';
-import { type Caller, type ConnectionCommand, connectionCommand } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
+import { type ConnectionCommand, connectionCommand } from './connection-command.ts';
 
 const STARTED = new Status('Background saving started');
 const SCHEDULED = new Status('Background saving scheduled');

@@ -8,7 +8,8 @@ import { Double, ErrorReply, MapReply, OK } from '../../../../lib/redis/reply.ts
 import type { Reply } from '../../../../lib/redis/reply.ts';
 import type { ReplicaStatus } from '../../../replica/replica-api.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
-import type { Caller, ConnectionCommand } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
+import type { ConnectionCommand } from './connection-command.ts';
 import { connectionCommand, containerCommand, subcommand } from './connection-command.ts';
 import { type Arguments } from '../../../kv/declaration/syntax.ts';
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../../lib/release.ts';

@@ -13,7 +13,8 @@ import { NO_REPLICATION_STREAM } from './missing-commands.ts';
 import { SYNC_OF_FOREIGN_KEYS, SYNC_OF_ONE_SHARD } from '../cluster/port-refusals.ts';
 import { type ClientReply, type CommandResult, LaterReply, RawReply } from '../wire/client-reply.ts';
 import { logDenial } from './acl-log.ts';
-import { type Caller, type ConnectionCommand, connectionCommand } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
+import { type ConnectionCommand, connectionCommand } from './connection-command.ts';
 
 const IN_TRANSACTION = new ErrorReply('ERR Command not allowed inside a transaction');
 const NOT_FOR_REPLICAS = new ErrorReply(`ERR SYNC requires REPLCONF rdb-only 1: ${NO_REPLICATION_STREAM}`);

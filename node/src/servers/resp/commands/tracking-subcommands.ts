@@ -6,7 +6,8 @@ import { PREFIXES_MAX } from '../../../pubsub/limits.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import { ClientTracking } from '../client/client-tracking.ts';
 import type { TrackingMode, TrackingOptions } from '../client/push-modes.ts';
-import type { Caller, Subcommand } from './connection-command.ts';
+import type { Caller } from '../client/caller.ts';
+import type { Subcommand } from './connection-command.ts';
 import { subcommand } from './connection-command.ts';
 import { ArgumentReader, flag, refuse, integerArgument } from '../../../kv/declaration/argument-reader.ts';
 

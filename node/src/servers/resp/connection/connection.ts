@@ -374,7 +374,7 @@ export class Connection implements DispatcherOwner, TransportListener {
 
   #withholdsJob(): boolean {
     const { jobs } = this.#server.clusterClients;
-    if (!jobs.areDelayed || this.#closing !== undefined || this.client.isBehindGateway) return false;
+    if (!jobs.areDelayed || this.#closing !== undefined || this.client.isResumable) return false;
     const next = this.#replies.ready();
     return next !== undefined && jobs.withholds(next.name, next.value, () => this.workLater());
   }

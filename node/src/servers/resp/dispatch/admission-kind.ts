@@ -2,7 +2,7 @@
  * Decides in which queue of the replica a request waits for admission. Requests that need no peer, such as
  * `PING`, `INFO` and stale reads, never wait there, so they are answered even when the cluster is stalled.
  */
-import type { Caller } from '../commands/connection-command.ts';
+import type { Caller } from '../client/caller.ts';
 import type { ReplyQueue } from '../output/reply-queue.ts';
 import type { CommandEntry } from '../commands/command-entry.ts';
 import type { Transaction } from '../commands/transaction/transaction.ts';

@@ -154,7 +154,7 @@ export class ClientAccess {
     this.#wait.begin('users');
     catchUp(this.#server.replica, this.#replies.writes > 0 ? 'write' : 'read', (failure) => {
       // A gateway can wait for a quorum, so its clients are not judged by outdated users.
-      if (failure !== undefined && this.#connection.client.isBehindGateway)
+      if (failure !== undefined && this.#connection.client.isResumable)
         return this.#connection.interrupt(failure.reason);
       this.#caughtUp = { arrivedMs, failure };
       this.#wait.resume('users');
@@ -181,7 +181,7 @@ export class ClientAccess {
       const user = usersOf(this.#server.replica).get(name);
       if (this.#changesOwnUser && outcome === OK && user?.accepts(login.proof) === false) {
         this.#setLogin({ ...login, proof: user.proofOfAuthor });
-        if (client.isBehindGateway)
+        if (client.isResumable)
           client.password = rules.findLast((rule) => rule.startsWith('>'))?.slice(1) ?? client.password;
       }
       this.#changesOwnUser = false;

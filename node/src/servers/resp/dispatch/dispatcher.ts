@@ -11,13 +11,14 @@ import type { Failure } from '../../../replica/replica-api.ts';
 import type { Client, ClientHandle } from '../client/client.ts';
 import { ClientAccess } from './client-access.ts';
 import { subscriberOf } from '../client/client-subscriber.ts';
-import { type Caller, fullName } from '../commands/connection-command.ts';
+import type { Caller } from '../client/caller.ts';
+import { fullName } from '../commands/connection-command.ts';
 import type { StreamSetup } from '../../gateway/resumable/session-holder.ts';
 import { ResumableConnection } from '../../gateway/resumable/resumable-connection.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { PortShards } from '../cluster/port-shards.ts';
-import { RefusalSurvey } from '../../sharding/shard-readiness-counter.ts';
-import { ShardGate } from '../../sharding/direct-slot-check.ts';
+import { ShardReadinessCounter } from '../../sharding/shard-readiness-counter.ts';
+import { DirectSlotCheck } from '../../sharding/direct-slot-check.ts';
 import { admissionKind, mayUseLog } from './admission-kind.ts';
 import type { CommandEntry } from '../commands/command-entry.ts';
 import {
@@ -46,9 +47,9 @@ export class Dispatcher implements Caller {
   readonly resumable: ResumableConnection | undefined;
   readonly #parts: ConnectionParts;
   readonly #router: RequestRouter;
-  readonly #survey: RefusalSurvey;
+  readonly #survey: ShardReadinessCounter;
   /** Undefined until the connection sends a request to a sharded cluster. */
-  #shardGate: ShardGate | undefined;
+  #shardGate: DirectSlotCheck | undefined;
   /** Set while CLIENT PAUSE holds the current request. It withdraws the client from the pause. */
   #leavePause: (() => void) | undefined;
   /** The last known command, as the client spelled it. Pipelines often repeat a command. */
@@ -68,7 +69,7 @@ export class Dispatcher implements Caller {
     this.resumable = setup && new ResumableConnection(setup, this, parts);
     if (this.resumable !== undefined) this.access.writeThrough(this.resumable.submit.bind(this.resumable));
     this.responder = new Responder(parts, this.resumable);
-    this.#survey = new RefusalSurvey(parts);
+    this.#survey = new ShardReadinessCounter(parts);
     this.#router = new RequestRouter(this, parts);
   }
 
@@ -149,7 +150,7 @@ export class Dispatcher implements Caller {
         ? this.#refuse(entry, prepared)
         : this.#run(entry, prepared, false);
     }
-    this.#shardGate ??= new ShardGate(this, this.#parts, shards, this.#survey);
+    this.#shardGate ??= new DirectSlotCheck(this, this.#parts, shards, this.#survey);
     const verdict = this.#shardGate.check(entry, args, this.responder.arrivedMs);
     if (verdict instanceof ErrorReply) return this.#turnAway(entry, args, verdict);
     return verdict !== 'later' && this.#run(entry, args, verdict === 'repeatable');

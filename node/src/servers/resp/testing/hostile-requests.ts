@@ -5,7 +5,7 @@
 import { withLength } from '../../../kv/pages/entry-text.ts';
 import { sealPayload } from '../../../kv/dump/payload.ts';
 import { COMMAND_TABLE } from '../commands/command-table.ts';
-import { manualOf } from '../commands/command-docs/command-page.ts';
+import { commandPagesOf } from '../commands/command-docs/command-page.ts';
 import { type Argument, parseSyntax } from '../../../kv/declaration/syntax.ts';
 
 export type Words = readonly string[];
@@ -115,7 +115,7 @@ export interface Usage {
 }
 
 /** Of every command and subcommand in the table. */
-export const USAGES: readonly Usage[] = manualOf(COMMAND_TABLE)
+export const USAGES: readonly Usage[] = commandPagesOf(COMMAND_TABLE)
   .flatMap((page) => (page.subcommands.length > 0 ? page.subcommands : [page]))
   .map(({ name, group, syntax }) => ({ name: name.split('|'), group, syntax: parseSyntax(syntax) }));
 

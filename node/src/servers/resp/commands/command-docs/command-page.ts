@@ -4,7 +4,7 @@ import type { Description } from '../connection-command.ts';
 import type { CommandEntry } from '../command-entry.ts';
 
 /** Describes a command or a subcommand. */
-export interface ManualPage {
+export interface CommandPage {
   /** In lower case, with a subcommand after a bar. */
   readonly name: string;
   readonly group: CommandGroup;
@@ -16,17 +16,17 @@ export interface ManualPage {
   readonly arity: number;
   readonly since: number;
   readonly entry: CommandEntry;
-  readonly subcommands: readonly ManualPage[];
+  readonly subcommands: readonly CommandPage[];
 }
 
 /** Returns the pages in the order of their groups. */
-export function manualOf(table: ReadonlyMap<string, CommandEntry>): ManualPage[] {
+export function commandPagesOf(table: ReadonlyMap<string, CommandEntry>): CommandPage[] {
   return [...table.values()]
     .map(pageOfCommand)
     .toSorted((left, right) => COMMAND_GROUPS.indexOf(left.group) - COMMAND_GROUPS.indexOf(right.group));
 }
 
-function pageOfCommand(entry: CommandEntry): ManualPage {
+function pageOfCommand(entry: CommandEntry): CommandPage {
   const page = pageOf(entry, entry.name, entry.facts);
   const subcommands = entry.facts.subcommands.map((each) =>
     pageOf(entry, `${entry.name}|${each.name.toLowerCase()}`, each),
@@ -34,7 +34,7 @@ function pageOfCommand(entry: CommandEntry): ManualPage {
   return subcommands.length === 0 ? page : { ...page, syntax: '', subcommands };
 }
 
-function pageOf(entry: CommandEntry, name: string, description: Description): ManualPage {
+function pageOf(entry: CommandEntry, name: string, description: Description): CommandPage {
   const { parameters: syntax, summary, difference, arity } = description;
   const since = Math.max(description.since, entry.facts.since);
   return {

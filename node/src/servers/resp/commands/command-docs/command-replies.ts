@@ -2,7 +2,7 @@
 import { categoriesOf, keySpecsOf } from '../../../../kv/acl/catalog.ts';
 import { type KeyPlace, type KeySpec } from '../../../../kv/declaration/key-specs.ts';
 import { mapOf, MapReply, type Reply, SetReply, Status } from '../../../../../lib/redis/reply.ts';
-import type { ManualPage } from './command-page.ts';
+import type { CommandPage } from './command-page.ts';
 import { LAST_SHARD_CHANNEL, tipsOf } from './routing.ts';
 import { type Argument, parseSyntax } from '../../../../kv/declaration/syntax.ts';
 
@@ -11,7 +11,7 @@ export function statuses(words: readonly string[]): SetReply {
 }
 
 /** Name, arity, flags, first key, last key, step, ACL categories, tips, key specifications, subcommands. */
-export function infoReply({ name, arity, entry, subcommands }: ManualPage, isSharded: boolean): Reply {
+export function infoReply({ name, arity, entry, subcommands }: CommandPage, isSharded: boolean): Reply {
   const specs = keySpecsOf(name);
   const flags = new Set(entry.flags);
   const categories = categoriesOf(name);
@@ -78,11 +78,11 @@ function searchOf(place: KeyPlace): [begin: Reply, find: Reply] {
   }
 }
 
-export function docsReply(pages: readonly ManualPage[]): MapReply {
+export function docsReply(pages: readonly CommandPage[]): MapReply {
   return new MapReply(pages.map((page) => [page.name, pageReply(page)]));
 }
 
-function pageReply({ name, group, syntax, summary, difference, subcommands }: ManualPage): Reply {
+function pageReply({ name, group, syntax, summary, difference, subcommands }: CommandPage): Reply {
   const lastSpec = keySpecsOf(name).length - 1;
   let keys = 0;
   const nextSpec = (): number | undefined => {

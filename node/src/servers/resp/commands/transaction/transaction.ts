@@ -17,7 +17,8 @@ import { Failure } from '../../../../replica/replica-api.ts';
 import type { ReplicaApi } from '../../../../replica/replica-api.ts';
 import { Confirmations, LaterReply, NoReply, Pushes, RawReply, Verbatim } from '../../wire/client-reply.ts';
 import type { ClientReply, CommandResult } from '../../wire/client-reply.ts';
-import { type Caller, fullName } from '../connection-command.ts';
+import type { Caller } from '../../client/caller.ts';
+import { fullName } from '../connection-command.ts';
 import { CommandQueue, type QueuedCommand } from './command-queue.ts';
 import {
   countedKeysOf,
