@@ -2,19 +2,11 @@
 import { globSync } from 'node:fs';
 import path from 'node:path';
 
-const OWN_SCRIPT =
-  /^test\/(?:api-servers|containers|crd|demo|ecosystem|lua-suite|e2e|memory|package|alerts|programs|simulation)\//;
-
 export function testFiles(): string[] {
   return globSync('{node,operator,test,bench,monitoring,scripts}/**/*.test.ts', {
     cwd: path.join(import.meta.dirname, '..'),
     exclude: (file) => path.basename(file) === 'node_modules',
   });
-}
-
-/** `npm test` does not run these files. Each folder has a script, such as `npm run test:crd`. */
-export function hasOwnScript(file: string): boolean {
-  return OWN_SCRIPT.test(file);
 }
 
 /**

@@ -1,33 +1,25 @@
 /**
  * The tests short of Kubernetes, through Node's own runner.
  *
- *     npm test                                     the quick ones: units, properties, some seeds of the simulator, documents
- *     npm run test:cluster                         those that start clusters, browsers and other programs
- *     npm test -- test/durability                  the tests of one area
- *     npm test -- paxos local/options              the files whose path holds one of these, quick or not
- *     npm test -- paxos --test-reporter=spec       lists every test with its output, not only the failures
- *     npm test -- paxos --fail-on-skip             fails if a test is skipped, for example for a missing program
- *     npm test -- paxos --test-name-pattern=quorum any other option goes to the process of each test file
+ *     npm test                                     the quick ones: units, properties, some seeds of the
+ * simulator, documents     npm run test:cluster                         those that start clusters, browsers
+ * and other programs     npm test -- test/durability                  the tests of one area     npm test --
+ * test/programs/scale              a long suite or a part of it, which only its path selects     npm test --
+ * paxos local/options              the files whose path holds one of these, quick or not     npm test --
+ * paxos --test-reporter=spec       lists every test with its output, not only the failures     npm test --
+ * paxos --fail-on-skip             fails if a test is skipped, for example for a missing program     npm test
+ * -- paxos --test-name-pattern=quorum any other option goes to the process of each test file
  */
-import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { run } from 'node:test';
 import { dot, junit, spec, tap } from 'node:test/reporters';
 import { bundledFile } from '../node/bin/program-file.mjs';
 import { shareCompileCache } from './compile-cache.ts';
-import { hasOwnScript, startsClusters, testFiles } from './test-files.ts';
+import { startsClusters, testFiles } from './test-files.ts';
 import { grouped } from './test-groups.ts';
 import { slowestFirst } from './test-order.ts';
 import summaryReporter from './test-reporter.ts';
-
-/**
- * The number of files that run at a time. One that starts clusters typically uses two thirds of a processor,
- * and the clusters would starve if there were many more. Quick ones often wait for timers and sockets, so it
- * takes more of them to keep the processors busy. A load test needs the machine to itself.
- */
-const CONCURRENCY = { load: 1, clusters: 3, quick: availableParallelism() + 2 } as const;
-/** A hung test must fail by name rather than hang the machine that runs it. */
-const TEST_TIMEOUT_MS = 600_000;
+import { defaultRunOf, selects, settingsFor, whyUnmatched } from './test-suites.ts';
 
 const REPORTERS = { summary: summaryReporter, spec: new spec(), tap, dot, junit };
 /** The options that concern the whole run rather than the process of a file. */
@@ -39,30 +31,24 @@ const given = process.argv.slice(wantsClusters ? 3 : 2);
 const filters = given.filter((argument) => !argument.startsWith('-'));
 const options = given.filter((argument) => argument.startsWith('-'));
 
-const candidates = testFiles().filter((file) => !hasOwnScript(file));
-const unmatched = filters.find((filter) => !candidates.some((file) => file.includes(filter)));
+const allFiles = testFiles();
+const unmatched = filters.find((filter) => !allFiles.some((file) => selects(filter, file)));
 if (unmatched !== undefined) {
-  console.error(
-    `No test file's path contains "${unmatched}". CONTRIBUTING.md lists the tests with their own script.`,
-  );
+  console.error(whyUnmatched(unmatched, allFiles));
   process.exit(1);
 }
-const files = candidates.filter((file) =>
+const files = allFiles.filter((file) =>
   filters.length === 0
-    ? startsClusters(file) === wantsClusters
-    : filters.some((filter) => file.includes(filter)),
+    ? defaultRunOf(file) === (wantsClusters ? 'clusters' : 'quick')
+    : filters.some((filter) => selects(filter, file)),
 );
-
-function defaultConcurrency(): number {
-  if (files.every((file) => file.startsWith('test/load/'))) return CONCURRENCY.load;
-  return files.some(startsClusters) ? CONCURRENCY.clusters : CONCURRENCY.quick;
-}
+const settings = settingsFor(files);
 
 function optionValue(name: string): string | undefined {
   return options.findLast((option) => option.startsWith(`${name}=`))?.slice(name.length + 1);
 }
 
-const reporterName = optionValue('--test-reporter') ?? 'summary';
+const reporterName = optionValue('--test-reporter') ?? (settings.isVerbose ? 'spec' : 'summary');
 const reporter = Object.entries(REPORTERS).find(([name]) => name === reporterName)?.[1];
 if (reporter === undefined) {
   console.error(
@@ -78,8 +64,8 @@ if (files.some(startsClusters)) bundledFile('src/main');
 // `node --test` would sort the files by name.
 const events = run({
   files: filters.length === 0 ? grouped(slowestFirst(files)) : slowestFirst(files),
-  concurrency: Number(optionValue('--test-concurrency') ?? defaultConcurrency()),
-  timeout: TEST_TIMEOUT_MS,
+  concurrency: Number(optionValue('--test-concurrency') ?? settings.concurrency),
+  ...(settings.timeoutMs === Infinity ? {} : { timeout: settings.timeoutMs }),
   execArgv: options.filter((option) => !RUNNER_OPTION.test(option)),
 });
 // A run that ends without its summary has failed, too.

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { ANSWERS_MIN } from './run.ts';
 import { cleanRuns } from './testing/clean-runs.ts';
 
-/** A seed takes about a second. `npm run test:simulation` runs this file with 50 seeds. */
+/** A seed takes about a second. `npm test -- test/simulation` runs this file with 50 seeds. */
 const SEEDS = Number(process.env['PAXOSKV_TEST_SEEDS'] ?? 3);
 const REPEATED = Math.min(3, Math.ceil(SEEDS / 3));
 

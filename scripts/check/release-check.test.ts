@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
-import { hasOwnScript, startsClusters, testFiles } from '../test-files.ts';
+import { testFiles } from '../test-files.ts';
+import { defaultRunOf, ownScriptOf, selects } from '../test-suites.ts';
 import { GATE } from './gate.ts';
 import { RELEASE_CHECK } from './release-check.ts';
 import type { Stage } from '../stages/stage.ts';
@@ -15,14 +16,14 @@ const filtersOf = (stages: readonly Stage[]) =>
   commandsOf(stages)
     .flatMap((command) => /npm test -- (.*)/.exec(command)?.[1]?.split(' ') ?? [])
     .filter((word) => !word.startsWith('-'));
-const testScripts = Object.entries(manifest.scripts).filter(([name]) => /^test:(?!cluster$)/.test(name));
+const testScripts = Object.keys(manifest.scripts).filter((name) => /^test:(?!cluster$)/.test(name));
 
-test('the release check runs the quick tests and every cluster test', () => {
+test('the release check runs the quick tests, every cluster test and every long suite', () => {
   assert.ok(commandsOf(RELEASE_CHECK).includes('npm test -- --fail-on-skip'));
   const filters = filtersOf(RELEASE_CHECK);
-  const clusterTests = files.filter((file) => startsClusters(file) && !hasOwnScript(file));
+  const others = files.filter((file) => defaultRunOf(file) !== 'quick' && ownScriptOf(file) === undefined);
   assert.deepEqual(
-    clusterTests.filter((file) => !filters.some((filter) => file.includes(filter))),
+    others.filter((file) => !filters.some((filter) => selects(filter, file))),
     [],
   );
 });
@@ -30,19 +31,19 @@ test('the release check runs the quick tests and every cluster test', () => {
 test('the release check runs every test script', () => {
   const words = commandsOf(RELEASE_CHECK).flatMap((command) => command.split(' '));
   assert.deepEqual(
-    testScripts.filter(([name]) => !words.includes(name)),
+    testScripts.filter((name) => !words.includes(name)),
     [],
   );
 });
 
-test('each test that npm test leaves out has a script', () => {
+test('each test that npm test cannot run is run by its own script', () => {
   // Another test checks that the list of stories is complete.
-  const patterns = ['test/e2e/*', ...testScripts.flatMap(([, command]) => command.split(' '))];
+  const patterns = ['test/e2e/*'];
   const runner = readFileSync(path.join(import.meta.dirname, '../../test/api-servers/main.ts'), 'utf8');
   patterns.push(...Array.from(runner.matchAll(/api-servers\/[\w-]+/g), ([name]) => `test/${name}.test.ts`));
   const isRun = (file: string) => patterns.some((pattern) => path.matchesGlob(file, pattern));
   assert.deepEqual(
-    files.filter((file) => hasOwnScript(file) && !isRun(file)),
+    files.filter((file) => ownScriptOf(file) !== undefined && !isRun(file)),
     [],
   );
 });
@@ -50,7 +51,7 @@ test('each test that npm test leaves out has a script', () => {
 test('each path in a stage matches a test', () => {
   const filters = filtersOf([...GATE, ...RELEASE_CHECK]);
   assert.deepEqual(
-    filters.filter((filter) => !files.some((file) => file.includes(filter))),
+    filters.filter((filter) => !files.some((file) => selects(filter, file))),
     [],
   );
 });

@@ -13,9 +13,19 @@ function area(name: string, ...needs: readonly Requirement[]): Stage {
   return { name, commands: [`${TEST} test/${name}/`], needs };
 }
 
-/** Runs the script `test:NAME`. */
-function script(name: string, ...needs: readonly Requirement[]): Stage {
-  return { name, commands: [`npm run test:${name}`], needs };
+/** Runs long suites or parts of them. They may skip tests on purpose, as the suite of Lua does. */
+function long(...paths: readonly string[]): string {
+  return `npm test -- ${paths.map((each) => `test/${each}`).join(' ')}`;
+}
+
+/** Runs the long suite in the folder of `test/` that has the name of the stage. */
+function suite(name: string, ...needs: readonly Requirement[]): Stage {
+  return { name, commands: [long(`${name}/`)], needs };
+}
+
+/** Runs some files of `test/programs`. */
+function programs(...names: readonly string[]): string {
+  return long(...names.map((name) => `programs/${name}.test.ts`));
 }
 
 export const RELEASE_CHECK: readonly Stage[] = [
@@ -55,9 +65,9 @@ export const RELEASE_CHECK: readonly Stage[] = [
     ],
     needs: ['openssl', 'redis', 'redis 8', 'valkey'],
   },
-  script('package'),
-  script('lua', 'go'),
-  script('ecosystem', 'go', 'helm'),
+  suite('package'),
+  { name: 'lua', commands: [long('lua-suite/')], needs: ['go'] },
+  suite('ecosystem', 'go', 'helm'),
   { name: 'redis-suite', commands: ['npm run test:redis'], needs: ['redis', 'tcl'] },
   {
     name: 'client-suites',
@@ -76,22 +86,33 @@ export const RELEASE_CHECK: readonly Stage[] = [
   },
   {
     name: 'programs',
-    commands: ['PAXOSKV_TEST_UNBROKEN=1 npm run test:programs', 'npm run test:programs'],
+    commands: [
+      `PAXOSKV_TEST_UNBROKEN=1 ${programs('programs', 'cluster-clients')}`,
+      programs('programs', 'cluster-clients'),
+    ],
     needs: LANGUAGES,
   },
-  script('restarts', 'python', 'sidekiq', 'valkey'),
-  script('exactly-once', 'go', 'python', 'sidekiq'),
-  script('sentinel', ...LANGUAGES, 'nchan'),
-  script('scale', ...LANGUAGES),
-  script('superset', 'python'),
+  { name: 'restarts', commands: [programs('restarts')], needs: ['python', 'sidekiq', 'valkey'] },
+  {
+    name: 'exactly-once',
+    commands: [programs('gateway', 'quorum-loss')],
+    needs: ['go', 'python', 'sidekiq'],
+  },
+  {
+    name: 'sentinel',
+    commands: [programs('sentinel', 'read-from-replicas', 'topology', 'timeouts')],
+    needs: [...LANGUAGES, 'nchan'],
+  },
+  { name: 'scale', commands: [programs('scale')], needs: LANGUAGES },
+  { name: 'superset', commands: [programs('superset')], needs: ['python'] },
   {
     name: 'alerts',
-    commands: [`${TEST} monitoring/alerts/`, 'npm run test:alerts'],
+    commands: [`${TEST} monitoring/alerts/`, long('alerts/')],
     needs: ['git history', 'openssl', 'prometheus', 'root'],
   },
-  script('memory', 'cgroups'),
-  script('containers', 'docker'),
-  script('demo', 'chromium', 'docker'),
+  suite('memory', 'cgroups'),
+  suite('containers', 'docker'),
+  suite('demo', 'chromium', 'docker'),
   {
     name: 'api-servers',
     commands: ['npm run test:api-servers -- --all'],
@@ -99,16 +120,14 @@ export const RELEASE_CHECK: readonly Stage[] = [
   },
   {
     name: 'kubernetes',
-    commands: [
-      `${TEST} test/kubernetes/`,
-      'npm run test:crd',
-      'npm run test:api-servers -- --all --test-cluster',
-    ],
+    commands: [`${TEST} test/kubernetes/`, long('crd/'), 'npm run test:api-servers -- --all --test-cluster'],
     needs: [...KUBERNETES, 'git history', 'kubectl 1.35', 'micromamba'],
     images: [],
   },
   {
-    ...script('e2e', ...KUBERNETES, 'bounded volumes', 'chromium', 'git history', 'prometheus', 'seaweedfs'),
+    name: 'e2e',
+    commands: ['npm run test:e2e'],
+    needs: [...KUBERNETES, 'bounded volumes', 'chromium', 'git history', 'prometheus', 'seaweedfs'],
     images: ['current', 'defaults', 'update', 'earlier releases'],
     workers: 3,
   },
@@ -125,7 +144,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     images: ['current', 'update', 'jobs'],
     workers: 3,
   },
-  { name: 'simulation', commands: [`${TEST} node/simulation/cluster/`, 'npm run test:simulation'] },
+  { name: 'simulation', commands: [`${TEST} node/simulation/cluster/`, long('simulation/')] },
   {
     name: 'standby-seeds',
     commands: ['npm run simulate -- --standby --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 20000'],

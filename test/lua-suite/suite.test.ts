@@ -1,6 +1,6 @@
 /**
- * `npm run test:lua`: the test suite of Lua 5.1, from a Go module that carries a copy of it. Each file runs
- * as it is and with resumable functions. Unlike a script, it may set global variables, and has no budget.
+ * The test suite of Lua 5.1, from a Go module that carries a copy of it. Each file runs as it is and with
+ * resumable functions. Unlike a script, it may set global variables, and has no budget.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -1,12 +1,13 @@
 /**
  * Proves that clients cannot get a replica OOM-killed, under real cgroup limits.
  *
- *     npm run test:memory                       at 256, 512 and 2048 MiB
- *     npm run test:memory -- 256 --seconds=5    at one limit, with shorter phases of load
+ *     npm test -- test/memory
+ *     PAXOSKV_TEST_LIMITS_MIB=256 PAXOSKV_TEST_LOAD_SECONDS=5 npm test -- test/memory
+ *
+ * The first command tests 256, 512 and 2048 MiB. The second tests one limit, with shorter phases of load.
  */
 import { rmSync } from 'node:fs';
 import { after, test, type TestContext } from 'node:test';
-import { parseArgs } from 'node:util';
 import { reasonToSkip } from './testing/cgroup.ts';
 import { GROWTH_CASES } from './testing/growth-cases.ts';
 import { buildProgram, LimitedCluster } from './testing/limited-cluster.ts';
@@ -14,16 +15,11 @@ import { Trial } from './testing/trial.ts';
 import { agreesOn, followsResizes } from './testing/resizes.ts';
 
 const MIB = 1024 * 1024;
-const LIMITS_MIB = [256, 512, 2048];
 
-const { values, positionals } = parseArgs({
-  options: { seconds: { type: 'string', default: '30' } },
-  allowPositionals: true,
-});
-const limits = positionals.length === 0 ? LIMITS_MIB : positionals.map(Number);
-const loadMs = Number(values.seconds) * 1000;
+const limits = (process.env['PAXOSKV_TEST_LIMITS_MIB'] ?? '256,512,2048').split(',').map(Number);
+const loadMs = Number(process.env['PAXOSKV_TEST_LOAD_SECONDS'] ?? 30) * 1000;
 if (![...limits, loadMs].every((number) => number > 0))
-  throw new Error('The limits, in MiB, and --seconds must be positive numbers.');
+  throw new Error('PAXOSKV_TEST_LIMITS_MIB and PAXOSKV_TEST_LOAD_SECONDS must be positive numbers.');
 
 const skip = reasonToSkip();
 let program: string | undefined;
