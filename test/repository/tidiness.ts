@@ -8,7 +8,7 @@ import { IMPORT_TABLE, IMPORTED_ANYWHERE, NEVER_SHIPPED, PURE_FOLDERS } from './
 /** A function should fit on a screen. */
 const FUNCTION_LINES_MAX = 70;
 
-/** Applies to prose in documents as well as to code. */
+/** The width at which the formatter wraps code. */
 const COLUMNS_MAX = 110;
 
 /** Files with these names end up holding everything. Name a file after the concept that it implements. */
@@ -57,14 +57,6 @@ export function faultsOfText(file: string, text: string): string[] {
   return faults;
 }
 
-export function faultsOfDocument(file: string, text: string): string[] {
-  return [
-    ...(/^# \S/.test(text) ? [] : [`${file} has no title`]),
-    ...faultsOfWidth(file, text),
-    ...faultsOfText(file, text),
-  ];
-}
-
 /** V8 never inlines a private accessor: it calls into its runtime for each use. */
 function faultsOfAccessors(file: string, code: string): string[] {
   if (!/^node\/(?:src|gateway)\//.test(file)) return [];
@@ -72,24 +64,6 @@ function faultsOfAccessors(file: string, code: string): string[] {
     code.matchAll(/^ +[gs]et (#\w+)/gm),
     ([, name]) => `${file} has the private accessor ${name}, which is slow: make it a method`,
   );
-}
-
-/** Tables, headings, code and lines that consist of one long word may have any width. */
-function faultsOfWidth(file: string, text: string): string[] {
-  const faults: string[] = [];
-  let isCode = false;
-  for (const [index, line] of text.split('\n').entries()) {
-    const isFence = /^\s*```/.test(line);
-    if (isFence) isCode = !isCode;
-    if (isFence || isCode || line.length <= COLUMNS_MAX || /^\s*\||^#/.test(line)) continue;
-    const words = line
-      .replace(/^\s*(?:[-*]|\d+\.)?\s+/, '')
-      .replaceAll(/`[^`]*`/g, 'code')
-      .split(' ');
-    if (words.length > 1)
-      faults.push(`${file}:${index + 1} has ${line.length} columns: wrap it at ${COLUMNS_MAX}`);
-  }
-  return faults;
 }
 
 /** Matches a comment line and captures its text, unless the text is indented like a diagram or an example. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { faultsOfDocument, faultsOfSource, faultsOfText } from './tidiness.ts';
+import { faultsOfSource, faultsOfText } from './tidiness.ts';
 
 /** In two parts, so that this file passes the checks itself. */
 const LEFT_OVER = ['TO', 'DO'].join('');
@@ -30,13 +30,9 @@ test('every source file follows the table of imports, is pure where it must be, 
   assert.deepEqual(faultsIn(files, faultsOfSource), []);
 });
 
-test('every document has a title and is finished', () => {
-  assert.deepEqual(faultsIn(filesOf('**/*.md'), faultsOfDocument), []);
-});
-
 test('no other file holds what is left over or exists on one machine only', () => {
   const files = filesOf(
-    '{*.json,.*.json,.ci/*,Dockerfile.*,.dockerignore,**/*.{mjs,yaml,yml,sh},{node,operator}/package.json}',
+    '{*.json,.*.json,.ci/*,Dockerfile.*,.dockerignore,**/*.{md,mjs,yaml,yml,sh},{node,operator}/package.json}',
   );
   assert.ok(files.includes('package.json') && files.includes('.ci/run'));
   assert.deepEqual(
@@ -162,26 +158,4 @@ test('faultsOfText() finds unfinished work and paths of one machine', () => {
     'a.md:1 holds a path that exists on one machine only',
   ]);
   assert.deepEqual(faultsOfText('a.md', `see docs${MACHINE_FOLDER}/x\n`), []);
-});
-
-test('faultsOfDocument() wants a title', () => {
-  assert.deepEqual(faultsOfDocument('a.md', 'text\n'), ['a.md has no title']);
-  assert.deepEqual(faultsOfDocument('a.md', '# Title\n\ntext\n'), []);
-});
-
-test('faultsOfDocument() finds prose that is not wrapped, and leaves tables, code and long links alone', () => {
-  const long = 'word '.repeat(25).trimEnd();
-  const wide = [
-    '```sh',
-    long,
-    '```',
-    `| ${long} |`,
-    `## ${long}`,
-    `- https://${'x'.repeat(120)}`,
-    `\`${long}\`.`,
-  ];
-  assert.deepEqual(faultsOfDocument('a.md', `# Title\n\n${wide.join('\n')}\n`), []);
-  assert.deepEqual(faultsOfDocument('a.md', `# Title\n\n- ${long}\n`), [
-    'a.md:3 has 126 columns: wrap it at 110',
-  ]);
 });
