@@ -1,5 +1,8 @@
 /**
- * Clients that read slowly or late, on a replica whose memory their replies exceed.
+ * Clients that read slowly or late, on a replica whose memory their replies exceed. The cases here need
+ * the kernel's flow control, or the path from a socket to the replica's queues. The rules themselves are
+ * tested in `node/src/flow/memory/slow-readers.test.ts`.
+ *
  * `PIPELINE_REQUESTS=1000000 npm run test:cluster -- slow-readers` sends longer pipelines.
  */
 import assert from 'node:assert/strict';
