@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
-import { eventually, inTime } from '../../node/lib/testing/eventually.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { tryDocument } from '../testing/console-document.ts';
 import { allOnDisk, paxosctl, paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
@@ -62,7 +62,7 @@ async function assertServes(cluster: RealCluster): Promise<void> {
 }
 
 async function assertStops(copy: SingleReplica): Promise<void> {
-  assert.equal(await inTime('the copy exits', copy.ended()), 5, copy.lines.join('\n'));
+  assert.equal(await copy.ended(), 'exit code 5', copy.lines.join('\n'));
   await eventually('the copy says what it is', () => copy.says(/is a copy of a replica.*paxosctl recover/));
   assert.ok(existsSync(path.join(copy.directory, 'copied')));
   copy.lines.length = 0;

@@ -1,42 +1,40 @@
 /** A single replica with arbitrary options, which may change when it is restarted. */
-import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { addressesOf } from '../../node/local/options.ts';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import type { Status } from './real-cluster.ts';
+import { replicaArguments, WatchedReplica } from './watched-replica.ts';
 
 export class SingleReplica {
   readonly directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-single-'));
-  /** The replica's output, across all restarts. */
-  readonly lines: string[] = [];
   addresses: Addresses;
-  #child: ChildProcess | undefined;
+  readonly #process = new WatchedReplica();
 
   /**
    * Creates `count` replicas with separate ports, without starting them. They are stopped when the test ends.
    */
   static async several(t: TestContext, count: number): Promise<SingleReplica[]> {
     const base = await freePortBase(count);
-    const replicas = Array.from({ length: count }, (_, index) => new SingleReplica(addressesOf(base, index)));
-    t.after(async () => {
-      for (const replica of replicas) {
-        await replica.kill();
-        rmSync(replica.directory, { recursive: true, force: true });
-      }
-    });
-    return replicas;
+    return Array.from({ length: count }, (_, index) => new SingleReplica(t, addressesOf(base, index)));
   }
 
-  private constructor(addresses: Addresses) {
+  /** Creates a replica without starting it. It is stopped when the test ends. */
+  constructor(t: TestContext, addresses: Addresses) {
     this.addresses = addresses;
+    t.after(async () => {
+      await this.kill();
+      rmSync(this.directory, { recursive: true, force: true });
+    });
+  }
+
+  /** The replica's output, across all restarts. */
+  get lines(): string[] {
+    return this.#process.lines;
   }
 
   get peerPort(): number {
@@ -44,48 +42,16 @@ export class SingleReplica {
   }
 
   start(...options: readonly string[]): void {
-    assert(this.#child === undefined, 'one process at a time');
-    const { peerPort, redisPort, clusterPort, httpPort, adminPort } = this.addresses;
-    const ports = {
-      peer: peerPort,
-      redis: redisPort,
-      cluster: clusterPort,
-      http: httpPort,
-      admin: adminPort,
-    };
-    const child = spawn(
-      process.execPath,
-      [
-        REPLICA_PROGRAM,
-        `--dir=${this.directory}`,
-        ...Object.entries(ports).map(([name, port]) => `--${name}-port=${port}`),
-        '--exit-with-parent',
-        '--log-format=text',
-        ...options,
-      ],
-      { stdio: ['pipe', 'pipe', 'pipe'] },
-    );
-    this.#child = child;
-    for (const stream of [child.stdout, child.stderr]) {
-      createInterface({ input: stream }).on('line', (line) => this.lines.push(line));
-    }
+    this.#process.start([REPLICA_PROGRAM, ...replicaArguments(this.directory, this.addresses), ...options]);
   }
 
   async kill(): Promise<void> {
-    const child = this.#child;
-    this.#child = undefined;
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    child.kill('SIGKILL');
-    await once(child, 'close');
+    await this.#process.kill();
   }
 
-  /** Resolves with its exit code. */
-  async ended(): Promise<number | null> {
-    const child = this.#child;
-    assert(child !== undefined, 'it was started');
-    if (child.exitCode === null && child.signalCode === null) await once(child, 'close');
-    this.#child = undefined;
-    return child.exitCode;
+  /** Resolves with how the process exited: a signal's name or `exit code n`. */
+  async ended(): Promise<string> {
+    return await this.#process.ended();
   }
 
   says(pattern: RegExp): string | undefined {

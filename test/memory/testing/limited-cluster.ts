@@ -1,18 +1,17 @@
 /** Three replicas, started as the image starts them, each in a memory cgroup of its own. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
 import { freePortBase } from '../../../node/local/free-ports.ts';
 import { addressesOf } from '../../../node/local/options.ts';
 import { REPLICA_PROGRAM } from '../../../node/local/supervisor.ts';
 import type { Addresses } from '../../../node/src/paxos/configuration.ts';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
+import { replicaArguments, WatchedReplica } from '../../testing/watched-replica.ts';
 import { MemoryCgroup } from './cgroup.ts';
 
 const ROOT = path.join(import.meta.dirname, '../../..');
+const LAUNCHER = path.join(import.meta.dirname, 'plain-launcher.ts');
 const REPLICAS = 3;
 const SAMPLE_MS = 20;
 
@@ -29,8 +28,7 @@ export function buildProgram(): string {
 export interface LimitedReplica {
   readonly addresses: Addresses;
   readonly group: MemoryCgroup;
-  readonly child: ChildProcess;
-  readonly lines: string[];
+  readonly child: WatchedReplica;
   peakBytes: number;
 }
 
@@ -49,50 +47,35 @@ export class LimitedCluster {
     for (const [index, addresses] of all.entries()) {
       const group = new MemoryCgroup(`paxoskv-${process.pid}-${index}`, limitBytes);
       if (reservedBytes !== undefined) group.reserve(reservedBytes);
-      const [shell = '', ...args] = group.enclose([
+      const command = group.enclose([
         process.execPath,
         path.join(program, 'node/bin/container.mjs'),
-        `--dir=${path.join(this.#directory, String(index))}`,
-        `--redis-port=${addresses.redisPort}`,
-        `--cluster-port=${addresses.clusterPort}`,
-        `--peer-port=${addresses.peerPort}`,
-        `--http-port=${addresses.httpPort}`,
-        `--admin-port=${addresses.adminPort}`,
+        ...replicaArguments(path.join(this.#directory, String(index)), addresses),
         `--peers=${all.map(({ host, peerPort }) => `${host}:${peerPort}`).join(',')}`,
         '--log-format=json',
-        '--exit-with-parent',
       ]);
-      const child = spawn(shell, args);
-      const lines: string[] = [];
-      for (const input of [child.stdout, child.stderr])
-        createInterface({ input }).on('line', (line) => lines.push(line));
-      this.replicas.push({ addresses, group, child, lines, peakBytes: 0 });
+      const child = new WatchedReplica();
+      child.start([LAUNCHER, ...command]);
+      this.replicas.push({ addresses, group, child, peakBytes: 0 });
     }
   }
 
   /** Throws if a replica has exited. */
   assertAlive(): void {
-    for (const [index, { child, group, lines }] of this.replicas.entries()) {
-      if (!hasEnded(child)) continue;
-      const how = group.kills > 0 ? 'was OOM-killed' : `ended with ${child.signalCode ?? child.exitCode}`;
-      throw new Error(`replica ${index} ${how}. Its last lines:\n${lines.slice(-6).join('\n')}`);
+    for (const [index, { child, group }] of this.replicas.entries()) {
+      if (child.end === undefined) continue;
+      const how = group.kills > 0 ? 'was OOM-killed' : `ended with ${child.end}`;
+      throw new Error(`replica ${index} ${how}. Its last lines:\n${child.lines.slice(-6).join('\n')}`);
     }
   }
 
   async end(): Promise<void> {
     clearInterval(this.#sampler);
     for (const { child, group } of this.replicas.splice(0)) {
-      if (!hasEnded(child)) {
-        child.kill('SIGKILL');
-        await once(child, 'exit');
-      }
+      await child.kill();
       await eventually('the children of the replica have exited', () => group.isEmpty);
       group.remove();
     }
     rmSync(this.#directory, { recursive: true, force: true });
   }
-}
-
-function hasEnded(child: ChildProcess): boolean {
-  return child.exitCode !== null || child.signalCode !== null;
 }

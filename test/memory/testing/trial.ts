@@ -110,9 +110,10 @@ export class Trial {
     const others = replicas.filter((replica) => replica !== frozen);
     this.#load.targets = others.map(({ addresses }) => addresses);
     this.#load.reconnect();
-    const installs = (): number => frozen.lines.filter((line) => line.includes('snapshot-installed')).length;
+    const installs = (): number =>
+      frozen.child.lines.filter((line) => line.includes('snapshot-installed')).length;
     const before = installs();
-    frozen.child.kill('SIGSTOP');
+    frozen.child.signal('SIGSTOP');
     // Deletes are never refused, so they make the log grow whatever the data size is.
     const absent = Array.from({ length: 16 }, (_, index) => String(index).padEnd(MIB / 16, 'k'));
     const connection = await RespConnection.open(leader.addresses.redisPort);
@@ -123,7 +124,7 @@ export class Trial {
     }
     connection.close();
     await Promise.all(others.map((replica) => this.#admin(replica, 'POST', '/v1/snapshot')));
-    frozen.child.kill('SIGCONT');
+    frozen.child.signal('SIGCONT');
     this.#load.targets = replicas.map(({ addresses }) => addresses);
     await this.#until('the follower has installed a snapshot', () => Promise.resolve(installs() > before));
     this.#load.reconnect();
