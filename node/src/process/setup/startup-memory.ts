@@ -1,8 +1,8 @@
 /** Manages memory while the snapshot is loaded and the log is replayed, before the replica's ticks start. */
 import { setFlagsFromString } from 'node:v8';
-import type { MemoryBudget } from '../../lib/memory/budget.ts';
-import type { MemoryGuard } from '../flow/guard/guard.ts';
-import { TICK_MS } from '../replica/limits.ts';
+import type { MemoryBudget } from '../../../lib/memory/budget.ts';
+import type { MemoryGuard } from '../../flow/guard/guard.ts';
+import { TICK_MS } from '../../replica/limits.ts';
 
 /** With this flag, V8 collects when buffers have grown by a factor, instead of after every 64 MiB. */
 const PROPORTIONAL_FLAG = 'external-memory-accounted-in-global-limit';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { WriteRefusal } from '../replica/replica-api.ts';
+import type { WriteRefusal } from '../../replica/replica-api.ts';
 import { capacityReport } from './capacity-report.ts';
 
 const MIB = 1024 * 1024;

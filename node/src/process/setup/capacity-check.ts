@@ -5,13 +5,13 @@
  * The memory budget is conservative, and it is normal for resident memory to approach the limit briefly. The
  * replica therefore stops only if it exceeds the budget and its resident memory leaves no room either.
  */
-import type { Store } from '../kv/store.ts';
-import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
-import type { MemoryBudget } from '../../lib/memory/budget.ts';
-import { KERNEL_BYTES } from '../flow/guard/guard.ts';
-import type { ProcessMemory } from '../flow/guard/process-memory.ts';
-import type { ApplyGate, ApplyStep } from '../replica/apply/apply-failure.ts';
-import { mebibytesText } from '../replica/members/memory-agreement.ts';
+import type { Store } from '../../kv/store.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import type { MemoryBudget } from '../../../lib/memory/budget.ts';
+import { KERNEL_BYTES } from '../../flow/guard/guard.ts';
+import type { ProcessMemory } from '../../flow/guard/process-memory.ts';
+import type { ApplyGate, ApplyStep } from '../../replica/apply/apply-failure.ts';
+import { mebibytesText } from '../../replica/members/memory-agreement.ts';
 
 /** Measuring after every command would slow the replay down. */
 const MEASURED_GROWTH_BYTES = 1024 * 1024;

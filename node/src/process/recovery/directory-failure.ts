@@ -1,8 +1,8 @@
 /** Explains why a replica can't use its data directory, and whether a restart may help. */
-import { NodeError } from '../../lib/errors.ts';
-import { stackText } from '../../lib/logging/process-logger.ts';
-import { DiskFailure } from '../storage/failures.ts';
-import { LockUnavailable } from '../storage/files/lock.ts';
+import { NodeError } from '../../../lib/errors.ts';
+import { stackText } from '../../../lib/logging/process-logger.ts';
+import { DiskFailure } from '../../storage/failures.ts';
+import { LockUnavailable } from '../../storage/files/lock.ts';
 
 export interface DirectoryFailure {
   /** The data is not known to be damaged, so the next start may succeed. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { descriptorsMax } from '../../lib/net/descriptor-limit.ts';
+import { descriptorsMax } from '../../../lib/net/descriptor-limit.ts';
 import { DESCRIPTORS_MIN, shareDescriptors } from './descriptors.ts';
-import { InvalidInput } from '../../lib/errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 
 test('clients get what the log, the other replicas and the admin port leave', () => {
   for (const limit of [DESCRIPTORS_MIN, 512, 1_024, 4_096, 20_000, 1_048_576]) {

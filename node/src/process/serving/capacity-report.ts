@@ -1,10 +1,10 @@
 /** Combines the status of the replica with measurements of its machine, for the admin port and the log. */
-import type { Capacity, WritesRefused } from '../../lib/admin-api/capacity.ts';
-import { memberName } from '../../lib/admin-api/member-name.ts';
-import { bytesText } from '../../lib/cli/output.ts';
-import { type ReplicaId, replicaText } from '../paxos/ballot.ts';
-import type { DataStatus, FullDatabase, ReplicaStatus } from '../replica/replica-api.ts';
-import type { SnapshotHistory } from '../storage/snapshot/taker.ts';
+import type { Capacity, WritesRefused } from '../../../lib/admin-api/capacity.ts';
+import { memberName } from '../../../lib/admin-api/member-name.ts';
+import { bytesText } from '../../../lib/cli/output.ts';
+import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
+import type { DataStatus, FullDatabase, ReplicaStatus } from '../../replica/replica-api.ts';
+import type { SnapshotHistory } from '../../storage/snapshot/taker.ts';
 
 export interface MachineUsage {
   readonly memoryBytes: number;

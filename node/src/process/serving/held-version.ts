@@ -1,7 +1,7 @@
 /**
  * Explains at startup what `--max-cluster-version` does, so that it is neither forgotten nor wrongly trusted.
  */
-import { VERSION } from '../paxos/cluster-version.ts';
+import { VERSION } from '../../paxos/cluster-version.ts';
 
 export function heldVersionText(
   versionMax: number | undefined,

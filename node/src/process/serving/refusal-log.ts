@@ -2,7 +2,7 @@
  * Logs when the replica starts and stops refusing writes. A queue at its quota does both many times a second,
  * so refusals that follow each other closely count as one episode. Its start is always logged at once.
  */
-import { REFUSAL_ADVICE, type RefusalCause, type WritesRefused } from '../../lib/admin-api/capacity.ts';
+import { REFUSAL_ADVICE, type RefusalCause, type WritesRefused } from '../../../lib/admin-api/capacity.ts';
 
 /**
  * If an episode starts within this time after the previous one, it ends only after this much time has passed

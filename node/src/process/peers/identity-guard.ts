@@ -2,17 +2,17 @@
  * Keeps two processes with one replica id apart. It passes the members to the links only after the search for
  * an original, and checks the hellos of peers. See `OriginalSearch` and `Incumbents` for the rules.
  */
-import { FaultTracker } from '../../lib/logging/fault-tracker.ts';
-import type { NoticeName } from '../events/replica-events.ts';
-import type { Ends, Hello, ObjectionKind, Refusal } from '../link/hello.ts';
-import type { WebSocketLinks } from '../link/websocket-links.ts';
-import { type PeerAddress, peerText } from '../../lib/net/peer-address.ts';
-import type { ReplicaId } from '../paxos/ballot.ts';
-import type { AssembledReplica } from '../replica/assemble.ts';
-import type { Contest, Verdict } from '../replica/peers/peer-registry.ts';
-import type { ReplicaStatus } from '../replica/replica-api.ts';
-import type { CopyCheck } from './copy-check.ts';
-import { OriginalSearch } from './original-search.ts';
+import { FaultTracker } from '../../../lib/logging/fault-tracker.ts';
+import type { NoticeName } from '../../events/replica-events.ts';
+import type { Ends, Hello, ObjectionKind, Refusal } from '../../link/hello.ts';
+import type { WebSocketLinks } from '../../link/websocket-links.ts';
+import { type PeerAddress, peerText } from '../../../lib/net/peer-address.ts';
+import type { ReplicaId } from '../../paxos/ballot.ts';
+import type { AssembledReplica } from '../../replica/assemble.ts';
+import type { Contest, Verdict } from '../../replica/peers/peer-registry.ts';
+import type { ReplicaStatus } from '../../replica/replica-api.ts';
+import type { CopyCheck } from '../recovery/copy-check.ts';
+import { OriginalSearch } from '../original-search.ts';
 
 export interface IdentityGuardOptions {
   readonly replica: Pick<AssembledReplica, 'core' | 'peerRegistry' | 'loop' | 'clients'>;

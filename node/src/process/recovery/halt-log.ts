@@ -1,10 +1,10 @@
 /** The log messages about entries that cannot be applied and reads that fail. */
-import { haltText, PROCESS_DIED, stepText } from '../../lib/admin-api/halt.ts';
-import { withSourcePositions } from '../../lib/source-positions.ts';
-import type { TrailRecord } from './apply-trail.ts';
-import type { ReplicaEvent } from '../events/replica-events.ts';
-import type { ApplyFailure, ErrorDetails } from '../replica/apply/apply-failure.ts';
-import { mebibytesText } from '../replica/members/memory-agreement.ts';
+import { haltText, PROCESS_DIED, stepText } from '../../../lib/admin-api/halt.ts';
+import { withSourcePositions } from '../../../lib/source-positions.ts';
+import type { TrailRecord } from '../apply-trail.ts';
+import type { ReplicaEvent } from '../../events/replica-events.ts';
+import type { ApplyFailure, ErrorDetails } from '../../replica/apply/apply-failure.ts';
+import { mebibytesText } from '../../replica/members/memory-agreement.ts';
 
 export function haltedEvent({ halt, details }: ApplyFailure): ReplicaEvent {
   const stack = halt.error === PROCESS_DIED ? '' : ` Stack: ${withSourcePositions(details.frames)}`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
-import { PlaintextConnections } from '../../lib/tls/plaintext-connections.ts';
+import { PlaintextConnections } from '../../../lib/tls/plaintext-connections.ts';
 import { logPlaintextConnections } from './plaintext-notices.ts';
 
 const from = (remoteAddress: string) => Object.assign(new PassThrough(), { remoteAddress });

@@ -1,6 +1,6 @@
 /** The log messages of `--tls-allow-plaintext`: a warning at startup, and who still uses plaintext. */
-import { LogThrottle, scheduleInBackground } from '../../lib/logging/log-throttle.ts';
-import type { PlaintextConnection, PlaintextConnections } from '../../lib/tls/plaintext-connections.ts';
+import { LogThrottle, scheduleInBackground } from '../../../lib/logging/log-throttle.ts';
+import type { PlaintextConnection, PlaintextConnections } from '../../../lib/tls/plaintext-connections.ts';
 
 /** Each address is named at most once in this time for each port. */
 const REPEAT_MS = 10 * 60_000;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RefusalCause } from '../../lib/admin-api/capacity.ts';
+import type { RefusalCause } from '../../../lib/admin-api/capacity.ts';
 import { RefusalLog } from './refusal-log.ts';
 
 /** Reviews once a second, and returns the lines with the second of each. */

@@ -1,8 +1,8 @@
 /** The log messages about the memory of a replica. */
-import { LogThrottle } from '../../lib/logging/log-throttle.ts';
-import type { MemoryGuardOptions } from '../flow/guard/guard.ts';
-import { mebibytesText } from '../replica/members/memory-agreement.ts';
-import type { MemoryBudget } from '../../lib/memory/budget.ts';
+import { LogThrottle } from '../../../lib/logging/log-throttle.ts';
+import type { MemoryGuardOptions } from '../../flow/guard/guard.ts';
+import { mebibytesText } from '../../replica/members/memory-agreement.ts';
+import type { MemoryBudget } from '../../../lib/memory/budget.ts';
 
 /** The level can change many times a second, so this is throttled. */
 export function memoryLowNotices(

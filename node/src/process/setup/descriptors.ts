@@ -2,8 +2,8 @@
  * Divides the open file limit. The log, the peers and the admin port each have their own share, so that
  * clients that leak connections can block only other clients.
  */
-import { InvalidInput } from '../../lib/errors.ts';
-import { PENDING_CONNECTIONS_MAX } from '../link/peer-server.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
+import { PENDING_CONNECTIONS_MAX } from '../../link/peer-server.ts';
 
 /** Descriptors for the runtime, the log, snapshots and ports. This is the measured 45 plus a margin. */
 const OWN_MIN = 64;

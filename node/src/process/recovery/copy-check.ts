@@ -2,8 +2,8 @@
  * Checks at startup whether the data directory is a copy, and keeps the marks that detect copies up to date.
  */
 import { join } from 'node:path';
-import type { NoticeName } from '../events/replica-events.ts';
-import type { CopiedDirectory } from '../replica/health/quarantine-monitor.ts';
+import type { NoticeName } from '../../events/replica-events.ts';
+import type { CopiedDirectory } from '../../replica/health/quarantine-monitor.ts';
 import {
   copyEvidence,
   DUPLICATE_NAME,
@@ -12,7 +12,7 @@ import {
   markAsDuplicate,
   markAsOriginal,
   renewStamp,
-} from '../storage/directory-mark.ts';
+} from '../../storage/directory-mark.ts';
 
 /**
  * A copy that is younger than this may not be recognized when it is written over a replica that has crashed.
