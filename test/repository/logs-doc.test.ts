@@ -76,7 +76,9 @@ test('docs/reference/logs.md lists the events of the operator', () => {
 const TOLD = /\b(?:log|write)\(\s*(?:'(\w+)'|level),\s*'([a-z-]+)'|\bend\(\s*(EXIT)_\w+,\s*'([a-z-]+)'/g;
 
 test('docs/reference/logs.md lists what programs tell by themselves, with its level', () => {
-  const files = globSync('{node/src/main.ts,operator/src/main.ts,node/lib/logging/*.ts}', { cwd: root });
+  const files = globSync('{node/src/process/**/*.ts,operator/src/main.ts,node/lib/logging/*.ts}', {
+    cwd: root,
+  });
   const told = files
     .filter((file) => !file.endsWith('.test.ts'))
     .flatMap((file) => [...readFileSync(path.join(root, file), 'utf8').matchAll(TOLD)])

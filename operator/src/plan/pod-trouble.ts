@@ -15,7 +15,7 @@ const STARTING = new Set(['ContainerCreating', 'PodInitializing']);
 const SCHEDULING = new Set(['Pending', 'Unschedulable']);
 const REPLICA_CONTAINER = 'node';
 
-/** Exit codes of a replica: see `node/src/main.ts`. */
+/** Exit codes of a replica: see `node/src/process/exit-codes.ts`. */
 const EXIT_MEANINGS: Readonly<Record<number, string>> = {
   1: 'the disk failed or cannot be used',
   2: 'the replica rejects its settings, or its data does not fit its memory limit',

@@ -30,7 +30,7 @@ export const RAISES_WITHOUT_ABSENT_MEMBERS: Edit = [
 
 /** A snapshot trims the log after a few megabytes. */
 export const SHORT_LOG: readonly Edit[] = [
-  ['main.ts', /(?<=const SEGMENT_BYTES = ).*;/, '1024 * 1024;'],
+  ['process/recovery/log-files.ts', /(?<=const SEGMENT_BYTES = ).*;/, '1024 * 1024;'],
   ['storage/snapshot/limits.ts', /(?<=const LOG_RETAINED_BYTES = ).*;/, '0;'],
 ];
 

@@ -13,6 +13,7 @@ import type { Contest, Verdict } from '../../replica/peers/peer-registry.ts';
 import type { ReplicaStatus } from '../../replica/replica-api.ts';
 import type { CopyCheck } from '../recovery/copy-check.ts';
 import { OriginalSearch } from '../original-search.ts';
+import { SYSTEM_CLOCK } from '../system-clock.ts';
 
 export interface IdentityGuardOptions {
   readonly replica: Pick<AssembledReplica, 'core' | 'peerRegistry' | 'loop' | 'clients'>;
@@ -26,7 +27,7 @@ export interface IdentityGuardOptions {
 export class IdentityGuard {
   readonly #options: IdentityGuardOptions;
   readonly #search: OriginalSearch;
-  readonly #faults = new FaultTracker({ nowMs: () => performance.now(), clockMs: Date.now });
+  readonly #faults = new FaultTracker(SYSTEM_CLOCK);
 
   constructor(options: IdentityGuardOptions) {
     this.#options = options;

@@ -1,0 +1,69 @@
+/** Loads the snapshot and replays the log, with the real disk, clocks and randomness. */
+import { randomInt } from 'node:crypto';
+import { BackgroundThrottle } from '../../flow/background-throttle.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
+import { TIMING } from '../../paxos/timing.ts';
+import { type Started, type StartOptions, startReplica } from '../../replica/start.ts';
+import type { Setup } from '../setup/setup.ts';
+import { SYSTEM_CLOCK } from '../system-clock.ts';
+import { type DataDirectory, refuseDirectory } from './data-directory.ts';
+import { readFailedEvent } from './halt-log.ts';
+import type { Halting } from './halting.ts';
+import { diskFiles, logOptions } from './log-files.ts';
+
+export interface ReplayParts extends DataDirectory {
+  readonly halting: Halting;
+  readonly makeLinks: StartOptions['makeLinks'];
+}
+
+/**
+ * Ends the process if the directory cannot be read. Otherwise it calls `serve` as soon as the replica is
+ * assembled, before anything else can run, and also if the replica has halted during the replay.
+ */
+export function replayLog(
+  setup: Omit<Setup, 'logger' | 'access'>,
+  { copyCheck, trail, halting, makeLinks }: ReplayParts,
+  serve: (started: Started) => void,
+): void {
+  const { options, hub, monitor, tracing, memory, liveness } = setup;
+  const { observe } = setup.events;
+  const { capacityCheck, guard } = memory;
+  startReplica(
+    {
+      files: diskFiles(setup),
+      logOptions: logOptions(setup),
+      copied: copyCheck.copied,
+      incarnation: randomInt(1, 2 ** 48 - 1),
+      addresses: options.addresses,
+      digests: monitor.digests,
+      hashSeed: randomInt(2 ** 32),
+      clock: SYSTEM_CLOCK,
+      random: Math.random,
+      defer: setImmediate,
+      after: (delayMs, callback) => REAL_LOOP.after(delayMs, callback),
+      throttle: new BackgroundThrottle().take,
+      observe,
+      timing: TIMING,
+      storeListener: hub,
+      makeGate: (through) => capacityCheck.around(trail.begin(through)),
+      onLoading: capacityCheck.reviewLoading,
+      halted: halting.halt,
+      noteLeader: liveness.noteLeader,
+      readFailed: (command, details) => observe(readFailedEvent(command, details)),
+      traceHook: tracing?.traceHook,
+      versionMax: options.versionMax,
+      lease: options.lease,
+      quorumLossTimeoutMs: options.quorumLossTimeoutMs,
+      verifyIntervalMs: options.verifyIntervalMs,
+      dataQuotaBytes: options.dataQuotaBytes,
+      memory: memory.budget.shares,
+      memoryPressure: guard,
+      reviewMemory: guard.review,
+      makeLinks,
+    },
+    (error, started) => {
+      if (error !== undefined) refuseDirectory(setup, error);
+      serve(started);
+    },
+  );
+}

@@ -1,0 +1,118 @@
+/** Builds the servers of the Sentinel, Redis, cluster and HTTP ports. */
+import type { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
+import { ClientMemory } from '../../flow/memory/client-memory.ts';
+import type { AssembledReplica } from '../../replica/assemble.ts';
+import type { ReplicaApi } from '../../replica/replica-api.ts';
+import { HttpApiServer } from '../../servers/http/server.ts';
+import { RespServer } from '../../servers/redis-port/server.ts';
+import { ClientPause } from '../../servers/resp/client/client-pause.ts';
+import { ClusterClients } from '../../servers/resp/client/cluster-clients.ts';
+import { Diagnostics } from '../../servers/resp/diagnostics/diagnostics.ts';
+import { RdbTransfers } from '../../servers/resp/rdb-transfers.ts';
+import { Saves } from '../../servers/resp/saves.ts';
+import { REVIEW_INTERVAL_MS } from '../../servers/sentinel/limits.ts';
+import { MasterAgreement } from '../../servers/sentinel/master-agreement.ts';
+import { SentinelServer } from '../../servers/sentinel/server.ts';
+import type { PollingDirectory } from '../../sharding/polling-directory.ts';
+import { DiskFiles } from '../../storage/files/disk-files.ts';
+import { LogPrinter } from '../../storage/log-printer.ts';
+import type { Options } from '../options/options.ts';
+import type { Setup } from '../setup/setup.ts';
+
+type Needs = Pick<Setup, 'options' | 'hub' | 'events' | 'tracing' | 'memory' | 'access'>;
+
+export interface ClientServerParts {
+  readonly replica: AssembledReplica;
+  /** Receives the requests of clients. */
+  readonly served: ReplicaApi;
+  readonly shards: PollingDirectory;
+  readonly limiter: ConnectionLimiter;
+}
+
+export function makeClientServers(
+  { options, hub, events, tracing, memory, access }: Needs,
+  { replica, served, shards, limiter }: ClientServerParts,
+): (RespServer | HttpApiServer | SentinelServer)[] {
+  const { budget } = memory;
+  const { listenHost, listenPorts, sentinel } = options;
+  const { availability } = replica.clients;
+  const shared = {
+    replica: served,
+    availability,
+    replication: replica.replication,
+    sharding: { replication: replica.replication, directory: shards },
+    listenHost,
+    observer: events.observe,
+    tls: access.tls,
+    limiter,
+  };
+  const diagnostics = new Diagnostics(served, Date.now);
+  events.attachDiagnostics(diagnostics);
+  const redis = {
+    ...shared,
+    diagnostics,
+    pause: new ClientPause(),
+    clusterClients: new ClusterClients(Date.now, replica.peerQueries),
+    rdbTransfers: new RdbTransfers(replica.backups, events.observe),
+    saves: new Saves(served, (done) => replica.snapshots.request(done), Date.now),
+    passwords: access.passwords,
+    memory: new ClientMemory(budget.shares.clientsBytes, REAL_LOOP),
+    loadBalancer: options.loadBalancer,
+    clock: Date.now,
+  };
+  const agreement = startMasterAgreement(options, served, replica);
+  const sentinelServer =
+    sentinel &&
+    new SentinelServer({
+      ...shared,
+      masterName: sentinel.masterName,
+      agreement,
+      portOffset: sentinel.announcedPort - options.addresses.redisPort,
+      sentinels: sentinel.addresses,
+      listenPort: sentinel.port,
+      passwords: access.sentinelPasswords,
+    });
+  const httpServer = new HttpApiServer({
+    ...shared,
+    hub,
+    memory: redis.memory,
+    traced: tracing !== undefined,
+    passwords: access.passwords,
+    listenPort: listenPorts.httpPort,
+    crashEnabled: options.crashRoute,
+    printLog: new LogPrinter(new DiskFiles(options.directory)),
+  });
+  budget.onResize(() => {
+    redis.memory.resize(budget.shares.clientsBytes);
+    httpServer.resize(budget.shares.clientsBytes);
+  });
+  return [
+    ...(sentinelServer === undefined ? [] : [sentinelServer]),
+    new RespServer({
+      ...redis,
+      mode: 'plain',
+      arrange: agreement.arrange,
+      gateways: { sessions: replica.sessions, routing: availability },
+      listenPort: listenPorts.redisPort,
+    }),
+    new RespServer({ ...redis, mode: 'cluster', listenPort: listenPorts.clusterPort }),
+    httpServer,
+  ];
+}
+
+function startMasterAgreement(
+  { sentinel }: Options,
+  served: ReplicaApi,
+  { clients, peerQueries }: AssembledReplica,
+): MasterAgreement {
+  const agreement = new MasterAgreement({
+    replica: served,
+    availability: clients.availability,
+    queries: peerQueries,
+    sentinel,
+    clock: () => performance.now(),
+  });
+  setInterval(() => agreement.review(), REVIEW_INTERVAL_MS).unref();
+  return agreement;
+}

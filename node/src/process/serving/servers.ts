@@ -1,0 +1,50 @@
+/** Opens the ports for clients and the admin port. */
+import { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
+import type { ReplicaApi, ReplicaStatus } from '../../replica/replica-api.ts';
+import type { Started } from '../../replica/start.ts';
+import type { PollingDirectory } from '../../sharding/polling-directory.ts';
+import { type Closable, ClosableGroup } from '../closable.ts';
+import type { LinkBinding } from '../peers/link-binding.ts';
+import type { Setup } from '../setup/setup.ts';
+import { makeAdminServer } from './admin-server.ts';
+import { makeClientServers } from './client-servers.ts';
+
+export interface ServerParts {
+  /** Receives the requests of clients. */
+  readonly served: ReplicaApi;
+  readonly shards: PollingDirectory;
+  /** Its guard adds to the status why the replica does not dial its peers yet. */
+  readonly binding: Pick<LinkBinding, 'guard'>;
+}
+
+export interface Servers {
+  /** May be closed more than once. */
+  readonly clients: Closable;
+  readonly admin: Closable;
+}
+
+/** A replica that has halted during the replay opens only its admin port. */
+export function openServers(
+  setup: Setup,
+  started: Started,
+  { served, shards, binding }: ServerParts,
+): Servers {
+  const { exit, events, access } = setup;
+  const { replica } = started;
+  const limiterFor = (connections: number): ConnectionLimiter =>
+    new ConnectionLimiter(connections, (text) => events.notice('accept-failed', text));
+  const clientServers =
+    started.failure === undefined
+      ? makeClientServers(setup, { replica, served, shards, limiter: limiterFor(access.descriptors.clients) })
+      : [];
+  const clients = new ClosableGroup(clientServers);
+  const admin = makeAdminServer(setup, {
+    started,
+    status: (): ReplicaStatus => (binding.guard ?? replica.clients).status(),
+    shards,
+    clientServers: clients,
+    limiter: limiterFor(access.descriptors.admin),
+  });
+  for (const server of [...clientServers, admin]) server.listen(exit.listeningOrEnd);
+  return { clients, admin };
+}
