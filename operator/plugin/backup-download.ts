@@ -1,4 +1,5 @@
 /** Downloads and verifies a backup from one of the replicas of a PaxosCluster. */
+import { BackupInterrupted, openBackup } from '../../node/lib/admin-api/backup-download.ts';
 import { checkOutputFile, openOutputFile, type OutputFile } from '../../node/lib/cli/output-file.ts';
 import type { SnapshotSummary } from '../../node/src/storage/snapshot/format/snapshot.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
@@ -28,16 +29,12 @@ export async function downloadBackup(
   if (!upToDate) output.note(`${name} has no leader: ${pod} may lack the last acknowledged writes`);
   const target = await openOutputFile(file);
   try {
-    const response = await admin.open(pod, '/v1/backup');
-    const { header, bytes } = await checkBackup(`the backup from ${pod}`, response, output, target).catch(
-      (error: unknown) => {
-        throw error === response.errored ? noAnswer(pod, error) : error;
-      },
-    );
+    const { chunks } = await openBackup(({ path }) => admin.open(pod, path));
+    const { header, bytes } = await checkBackup(`the backup from ${pod}`, chunks, output, target);
     return { file, pod, upToDate, target, header, bytes };
   } catch (error) {
     await target.discard();
-    throw error;
+    throw error instanceof BackupInterrupted ? noAnswer(pod, error.cause) : error;
   }
 }
 

@@ -1,5 +1,5 @@
 /** The archiver's requests to replicas. Failures are `CommandFailure`s. */
-import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { BackupStream } from '../../lib/admin-api/backup-download.ts';
 import type { HttpResponse } from '../../lib/admin-api/http-client.ts';
 import { DIGEST_HEADER } from '../../lib/admin-api/log-headers.ts';
 import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
@@ -12,7 +12,7 @@ import { type ContentAnswer, contentDigestAt } from '../cluster/content-check.ts
 import type { Endpoint } from '../client/endpoint.ts';
 import { type CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { problemOf, Refusal } from '../client/problem.ts';
-import { readBody } from '../../lib/admin-api/response-body.ts';
+import { requestBackup } from '../client/backup-request.ts';
 import type { LogPosition } from './catalog.ts';
 
 /** A replica streams a backup continuously, and its own timeout for a stalled reader is shorter than this. */
@@ -85,7 +85,7 @@ export class ReplicaReader {
 
   async status(): Promise<ReplicaStatus> {
     const status = await statusOf(this.#connections, this.endpoint, this.#signal);
-    if (status.cluster !== this.cluster) throw refused(`${this.endpoint} has left cluster ${this.cluster}`);
+    if (status.cluster !== this.cluster) throw leftCluster(this.endpoint, this.cluster);
     return status;
   }
 
@@ -96,25 +96,13 @@ export class ReplicaReader {
     return answer;
   }
 
-  /** Asks for a backup at the slot of a content check. The caller destroys the response. */
-  async openBackup(): Promise<IncomingMessage> {
-    const response = await this.#connections.open('admin', this.endpoint, {
-      path: '/v1/backup',
-      headers: { 'PaxosKV-Content-Check': 'true' },
-      signal: this.#signal,
-    });
-    response.setTimeout(SILENCE_MS, () =>
-      response.destroy(new Error(`no data received for ${SILENCE_MS} ms`)),
-    );
-    try {
-      if (response.statusCode !== 200)
-        throw new Refusal(this.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
-      requireCluster(this.endpoint, this.cluster, response.headers);
-      return response;
-    } catch (error) {
-      response.destroy();
-      throw error;
-    }
+  /** Asks for a backup at the slot of a content check. The caller closes it. */
+  async openBackup(): Promise<BackupStream> {
+    const options = { withContentCheck: true, silenceMs: SILENCE_MS };
+    const backup = await requestBackup(this.#connections, this.endpoint, this.#signal, options);
+    if (backup.cluster === this.cluster) return backup;
+    backup.close();
+    throw leftCluster(this.endpoint, this.cluster);
   }
 }
 
@@ -127,7 +115,7 @@ export function logPieceOf(
 ): LogPiece | undefined {
   if (status === 404) throw refused(`${endpoint} runs a release that does not send its log`, 'upgrade it');
   if (status !== 200 && status !== 410) throw new Refusal(endpoint, problemOf(status, body));
-  requireCluster(endpoint, cluster, headers);
+  if (headers['paxoskv-cluster'] !== cluster) throw leftCluster(endpoint, cluster);
   if (status === 410) return undefined;
   const time = headers['paxoskv-time'];
   if (time === undefined && body.length === 0) throw withoutQuorum(endpoint);
@@ -141,8 +129,8 @@ export function logPieceOf(
   };
 }
 
-function requireCluster(endpoint: Endpoint, cluster: string, headers: IncomingHttpHeaders): void {
-  if (headers['paxoskv-cluster'] !== cluster) throw refused(`${endpoint} has left cluster ${cluster}`);
+function leftCluster(endpoint: Endpoint, cluster: string): CommandFailure {
+  return refused(`${endpoint} has left cluster ${cluster}`);
 }
 
 function withoutQuorum(endpoint: Endpoint): CommandFailure {

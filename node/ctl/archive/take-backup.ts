@@ -77,19 +77,18 @@ async function copy(
   progress: (bytes: number, totalBytes: number) => void,
 ): Promise<SentBackup> {
   const end = await replica.end();
-  const response = await replica.openBackup();
-  const header = (name: string): number => Number(response.headers[`paxoskv-${name}`]);
+  const backup = await replica.openBackup();
   const verifier = new SnapshotVerifier();
   const digest = new ContentDigest();
   const pace = new WritePace();
   async function* checked(): AsyncIterable<Buffer> {
     let bytes = 0;
     try {
-      for await (const chunk of response as AsyncIterable<Buffer>) {
+      for await (const chunk of backup.chunks) {
         verifier.push(chunk);
         for (let each = verifier.next(); each !== undefined; each = verifier.next()) digest.add(each);
         bytes += chunk.length;
-        progress(bytes, Math.max(bytes, header('estimated-bytes')));
+        progress(bytes, Math.max(bytes, backup.estimatedBytes));
         const beganMs = performance.now();
         yield chunk;
         pace.wrote(chunk.length, performance.now() - beganMs);
@@ -106,13 +105,13 @@ async function copy(
     }
   }
   try {
-    const timeMs = Math.max(end.timeMs, header('time'));
-    const name = backupName(timeMs, header('slot'));
-    await archive.writeBackup(name, checked(), header('estimated-bytes'));
+    const timeMs = Math.max(end.timeMs, backup.timeMs);
+    const name = backupName(timeMs, backup.slot);
+    await archive.writeBackup(name, checked(), backup.estimatedBytes);
     const sent = { ...verifier.finish(), contentDigest: digest.finish() };
-    return { name, timeMs, sent, isChecked: response.headers['paxoskv-content-check'] === 'true' };
+    return { name, timeMs, sent, isChecked: backup.isChecked };
   } finally {
-    response.destroy();
+    backup.close();
   }
 }
 

@@ -1,5 +1,5 @@
 /** Writes the whole state of one replica to a file, verifying it as it arrives. */
-import type { IncomingMessage } from 'node:http';
+import type { BackupStream } from '../../lib/admin-api/backup-download.ts';
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
 import { Corruption, NewerData } from '../../lib/errors.ts';
 import { ReplicaReader } from '../archive/replica-reader.ts';
@@ -9,12 +9,10 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { openOutputFile, type OutputFile } from '../../lib/cli/output-file.ts';
 import { bytesText } from '../../lib/cli/output.ts';
-import { problemOf, Refusal } from '../client/problem.ts';
 import { Progress } from '../../lib/cli/progress.ts';
-import { readBody } from '../../lib/admin-api/response-body.ts';
 import { stalenessNotes } from '../offline/replicated-data.ts';
 import { type Reached, type Survey, survey } from '../client/cluster-status.ts';
-import { chunksUntilSilence } from './backup-stream.ts';
+import { requestBackup } from '../client/backup-request.ts';
 
 export interface Download extends SnapshotSummary {
   readonly file: string;
@@ -25,20 +23,21 @@ export interface Download extends SnapshotSummary {
 
 /** `found` describes the replicas at the endpoints of the invocation. */
 export async function downloadBackup(invocation: Invocation, found: Survey, file: string): Promise<Download> {
-  const { output } = invocation;
+  const { output, connections, signal } = invocation;
   const { source, hasLeader } = await sourceOf(invocation, found);
   const doubt = hasLeader ? await whyUnconfirmed(invocation, source) : 'no leader responds';
   if (doubt !== undefined)
     output.warn(`${doubt}, so the backup from ${source.status.id} may lack acknowledged writes`);
   const target = await openOutputFile(file);
-  const response = await open(invocation, source, target);
-  if (response.statusCode !== 200) {
+  try {
+    const backup = await requestBackup(connections, source.endpoint, signal);
+    const summary = await receive(backup, target, source, invocation);
+    for (const note of stalenessNotes(summary.header.applier.replication)) output.warn(note);
+    return { ...summary, file, replica: source.status.id, target };
+  } catch (error) {
     await target.discard();
-    throw new Refusal(source.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
+    throw error;
   }
-  const summary = await receive(response, target, source, invocation);
-  for (const note of stalenessNotes(summary.header.applier.replication)) output.warn(note);
-  return { ...summary, file, replica: source.status.id, target };
 }
 
 /** Gives the files their final names. */
@@ -108,32 +107,18 @@ async function whyUnconfirmed(
   }
 }
 
-async function open(
-  { connections, signal }: Invocation,
-  { endpoint }: Reached,
-  target: OutputFile,
-): Promise<IncomingMessage> {
-  try {
-    return await connections.open('admin', endpoint, { path: '/v1/backup', signal });
-  } catch (error) {
-    await target.discard();
-    throw error;
-  }
-}
-
 async function receive(
-  response: IncomingMessage,
+  { chunks, estimatedBytes }: BackupStream,
   target: OutputFile,
   { endpoint }: Reached,
-  { output, connections }: Invocation,
+  { output }: Invocation,
 ): Promise<SnapshotSummary> {
-  const estimatedBytes = Number(response.headers['paxoskv-estimated-bytes'] ?? 0);
   const progress = new Progress(output.streams, 'backup');
   const verifier = new SnapshotVerifier();
   const pace = new WritePace();
   let bytes = 0;
   try {
-    for await (const chunk of chunksUntilSilence(response, connections.transferSilenceMs)) {
+    for await (const chunk of chunks) {
       verifier.verify(chunk);
       bytes += chunk.length;
       const beganMs = performance.now();
@@ -146,7 +131,6 @@ async function receive(
     }
     return verifier.finish();
   } catch (error) {
-    await target.discard();
     throw failureOf(error as NodeJS.ErrnoException, endpoint, bytes, pace);
   } finally {
     progress.end();

@@ -1,9 +1,8 @@
 /** Seeds a standby from a backup of a running primary, which retains the log from that backup on. */
-import type { IncomingMessage } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
+import { BackupInterrupted } from '../../lib/admin-api/backup-download.ts';
 import { RETAIN_HEADER, STANDBY_HEADER } from '../../lib/admin-api/log-headers.ts';
 import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
-import { readBody } from '../../lib/admin-api/response-body.ts';
 import {
   PACE_PERCENT_MIN,
   PACE_RENEWAL_MS,
@@ -16,7 +15,7 @@ import { bytesText } from '../../lib/cli/output.ts';
 import { Corruption } from '../../lib/errors.ts';
 import { memoryBudget } from '../../lib/memory/budget.ts';
 import { backoffMs, type BackoffPolicy } from '../../lib/retry/backoff.ts';
-import { chunksUntilSilence } from '../backup/backup-stream.ts';
+import { requestBackup } from '../client/backup-request.ts';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { isRefusal, problemOf, Refusal } from '../client/problem.ts';
@@ -121,11 +120,8 @@ async function copy(primary: Primary, endpoint: Endpoint, target: SeedTarget): P
   // Without a quorum, this replica may not know of the split yet.
   if (target.shard !== undefined && end.headers['paxoskv-slot'] === undefined)
     throw unreachable(endpoint, 'it has no quorum', 'check the source with paxosctl status');
-  const headers = { [RETAIN_HEADER]: '1', [STANDBY_HEADER]: target.cluster };
-  const response = await connections.open('admin', endpoint, { path: '/v1/backup', headers, signal });
-  if (response.statusCode !== 200)
-    throw new Refusal(endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
-  const slot = Number(response.headers['paxoskv-slot']);
+  const backup = await requestBackup(connections, endpoint, signal, { retainFor: target.cluster });
+  const { slot } = backup;
   const retain = (): void => void retainLog(primary, slot, { ...target, signal });
   const timer = setInterval(retain, RETAIN_INTERVAL_MS);
   retain();
@@ -133,32 +129,22 @@ async function copy(primary: Primary, endpoint: Endpoint, target: SeedTarget): P
   const isCurrent = slot >= Number(end.headers['paxoskv-slot']);
   const source = {
     name: endpoint,
-    chunks: chunksOf(response, endpoint, connections.transferSilenceMs),
-    estimatedBytes: Number(response.headers['paxoskv-estimated-bytes']),
-    completeThroughMs: Math.floor(Number((isCurrent ? end : response).headers['paxoskv-time'])),
+    chunks: backup.chunks,
+    estimatedBytes: backup.estimatedBytes,
+    completeThroughMs: Math.floor(isCurrent ? Number(end.headers['paxoskv-time']) : backup.timeMs),
     clockMs: isCurrent ? clockMs : undefined,
     peerEndpoints: primary.endpoints,
   };
   try {
     return await writeStandby(source, target);
   } catch (error) {
-    throw error instanceof Corruption ? aborted(endpoint, error) : error;
+    throw error instanceof BackupInterrupted || error instanceof Corruption
+      ? aborted(endpoint, error)
+      : error;
   } finally {
     clearInterval(timer);
-    response.destroy();
+    backup.close();
     ended.abort();
-  }
-}
-
-async function* chunksOf(
-  response: IncomingMessage,
-  endpoint: Endpoint,
-  silenceMs: number,
-): AsyncGenerator<Buffer> {
-  try {
-    yield* chunksUntilSilence(response, silenceMs);
-  } catch (cause) {
-    throw aborted(endpoint, cause as Error);
   }
 }
 

@@ -8,6 +8,7 @@
  * possible. With `PaxosKV-Retain`, the replica keeps its log from that slot on, for a standby that is seeded.
  */
 import type { Express, Response } from 'express';
+import { CONTENT_CHECK_HEADER } from '../../../lib/admin-api/backup-download.ts';
 import { BACKUP_BYTES_PER_SECOND_MIN, BACKUP_WINDOW_MS } from '../../../lib/admin-api/backup-pace.ts';
 import { RETAIN_HEADER } from '../../../lib/admin-api/log-headers.ts';
 import { busy, sendProblem } from '../http/transport/problem.ts';
@@ -68,7 +69,7 @@ export function addBackupRoute(
     .head(onlyMethods('GET'))
     .get((request, response) => {
       const standby = standbyOf(request);
-      if (request.headers['paxoskv-content-check'] !== 'true' || underWay === BACKUPS_MAX)
+      if (request.headers[CONTENT_CHECK_HEADER] !== 'true' || underWay === BACKUPS_MAX)
         begin(response, standby, false);
       // A cluster that cannot write the check to its log still needs its backup.
       else checks.request((outcome) => begin(response, standby, !(outcome instanceof Failure)));
