@@ -28,7 +28,10 @@ export async function clusterStatus(
   );
 }
 
-/** The index of the leader, if a majority recognizes it. */
+/**
+ * The index of the leader, if it is ready and a majority of the processes recognizes it. Unlike
+ * `isConfirmedLeader`, this also counts processes that are not voters yet.
+ */
 export function leaderOf(status: ClusterStatus): number | undefined {
   const index = status.findIndex((each) => each?.role === 'leader' && each.ready);
   const id = status[index]?.id;

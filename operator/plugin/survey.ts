@@ -1,11 +1,7 @@
 /** Derives the state of a cluster from the responses of its replicas. */
 import { type CommandFailure, refused } from '../../node/lib/cli/failure.ts';
-import {
-  compareBallotTexts,
-  type MemberStatus,
-  type ReplicaStatus,
-} from '../../node/lib/admin-api/replica-status.ts';
-import { quorumOf } from '../src/plan/cluster-view.ts';
+import { isConfirmedLeader } from '../../node/lib/admin-api/leader.ts';
+import type { MemberStatus, ReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
 import type { Pod } from './pods.ts';
 
 /** A replica that is not running has neither a status nor a failure. */
@@ -32,16 +28,8 @@ export function joined(replicas: readonly Replica[]): Answering[] {
  */
 export function leaderOf(replicas: readonly Replica[]): Answering | undefined {
   const all = joined(replicas);
-  return all.find(({ status: claim }) => {
-    const voters = claim.members.filter(({ voter }) => voter).map(({ id }) => id);
-    const following = all.filter(
-      ({ status }) =>
-        voters.includes(status.id) &&
-        status.leader === claim.id &&
-        compareBallotTexts(status.promised, claim.ballot) <= 0,
-    );
-    return claim.role === 'leader' && following.length >= quorumOf(voters.length);
-  });
+  const statuses = all.map(({ status }) => status);
+  return all.find(({ status }) => isConfirmedLeader(status, statuses));
 }
 
 export function podOf({ addresses }: MemberStatus): string {

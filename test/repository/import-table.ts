@@ -630,6 +630,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/lib/admin-api/capacity.ts',
     'node/lib/admin-api/replication.ts',
     'node/lib/admin-api/halt.ts',
+    'node/lib/admin-api/leader.ts',
     'node/lib/memory/budget.ts',
     'operator/src/resource/',
   ],

@@ -1,7 +1,7 @@
 /** Collects the status of a whole cluster from the given endpoints, and from all members that they name. */
+import { newestLeader } from '../../lib/admin-api/leader.ts';
 import { MalformedResponse } from '../../lib/admin-api/response-fields.ts';
 import {
-  compareBallotTexts,
   type MemberStatus,
   parseReplicaStatus,
   type ReplicaStatus,
@@ -167,9 +167,6 @@ function buildSurvey(
       isSameEndpoint(endpointOf(endpoint, addresses, addresses.adminPort), endpoint),
     ),
   }));
-  const leaders = reached
-    .filter(({ status }) => status.role === 'leader')
-    .toSorted((a, b) => compareBallotTexts(b.status.ballot, a.status.ballot));
   return {
     reached,
     answers,
@@ -180,7 +177,7 @@ function buildSurvey(
       ),
       ...lostMembers(newest, reached, answers),
     ],
-    leader: leaders[0],
+    leader: newestLeader(reached, ({ status }) => status),
     members,
   };
 }

@@ -3,6 +3,7 @@
  * in the same observation: they follow it, and have promised no higher ballot. A process that was frozen may
  * still claim to lead, and report former members.
  */
+import { isConfirmedLeader, newestLeader } from '../../../node/lib/admin-api/leader.ts';
 import {
   type Observed,
   type ObservedPod,
@@ -87,10 +88,11 @@ export function reportsOf(observed: Observed, clusterId: string | undefined): [s
 export function viewOf(observed: Observed, clusterId: string | undefined): ClusterView | undefined {
   if (clusterId === undefined) return undefined;
   const reports = reportsOf(observed, clusterId);
-  const claim = highestClaim(reports);
+  const claim = newestLeader(reports, ([, report]) => report);
   if (claim === undefined) return undefined;
   const [leaderPod, leading] = claim;
-  if (!isConfirmed(leading, reports)) return undefined;
+  const statuses = reports.map(([, report]) => report);
+  if (!isConfirmedLeader(leading, statuses)) return undefined;
   const members = leading.members.map((member) => memberOf(member, observed, clusterId, leading.id));
   const leader = members.find(({ leads }) => leads);
   if (leader === undefined) return undefined;
@@ -105,33 +107,6 @@ export function viewOf(observed: Observed, clusterId: string | undefined): Clust
     changeUnderWay: leading.changeUnderWay === true,
     settled: leading.changeUnderWay === false,
   };
-}
-
-function highestClaim(
-  reports: readonly (readonly [string, ReplicaReport])[],
-): readonly [string, ReplicaReport] | undefined {
-  return reports
-    .filter(([, { role }]) => role === 'leader')
-    .reduce<readonly [string, ReplicaReport] | undefined>(
-      (best, each) =>
-        best === undefined || compareBallots(each[1].ballot, best[1].ballot) > 0 ? each : best,
-      undefined,
-    );
-}
-
-function isConfirmed(
-  leading: ReplicaReport,
-  reports: readonly (readonly [string, ReplicaReport])[],
-): boolean {
-  const voters = leading.members.filter(({ voter }) => voter).map(({ id }) => id);
-  const confirming = new Set(
-    reports
-      .map(([, report]) => report)
-      .filter(({ id, leader }) => leader === leading.id && voters.includes(id))
-      .filter(({ promised }) => compareBallots(promised, leading.ballot) <= 0)
-      .map(({ id }) => id),
-  );
-  return confirming.size >= quorumOf(voters.length);
 }
 
 function memberOf(
@@ -160,12 +135,4 @@ function memberOf(
     // The operator cannot query a member that is not one of this cluster's pods, so it relies on the leader.
     caughtUp: isNearLeader && (ordinal === undefined || (report?.ready === true && pod?.deleting === false)),
   };
-}
-
-/** Negative if `left` is lower. Ballots look like `7.3f9a00c1d2e4`. */
-export function compareBallots(left: string, right: string): number {
-  const [leftRound = '', leftReplica = ''] = left.split('.');
-  const [rightRound = '', rightReplica = ''] = right.split('.');
-  if (leftRound !== rightRound) return Number(leftRound) - Number(rightRound);
-  return leftReplica < rightReplica ? -1 : leftReplica > rightReplica ? 1 : 0;
 }

@@ -20,7 +20,7 @@ import { NO_STATUS } from '../../testing/world.ts';
 import { decide } from './decide.ts';
 import type { Observed, RecordedMember } from './observed.ts';
 import { findQuorum } from './quorum.ts';
-import { compareBallots, mayRemove, viewOf } from './cluster-view.ts';
+import { mayRemove, viewOf } from './cluster-view.ts';
 
 const OLD = { revision: 'old' };
 const CANDIDATE = { role: 'candidate', leader: undefined } as const;
@@ -222,10 +222,6 @@ suite('findQuorum()', () => {
 
 suite('viewOf()', () => {
   test('takes the leader with the highest ballot', () => {
-    assert.ok(compareBallots('10.a', '9.b') > 0);
-    assert.ok(compareBallots('9.a', '9.b') < 0);
-    assert.ok(compareBallots('9.b', '9.a') > 0);
-    assert.equal(compareBallots('9.a', '9.a'), 0);
     const two = answering(healthy(), {
       1: { role: 'leader', leader: idOf(1), ballot: `10.${idOf(1)}`, promised: `10.${idOf(1)}`, members: [] },
     });

@@ -1,6 +1,7 @@
 /** A view of the whole cluster, built from the statuses of the serving replica and the other members. */
+import { newestLeader } from '../../../../lib/admin-api/leader.ts';
 import { adminAddressText, memberName } from '../../../../lib/admin-api/member-name.ts';
-import { compareBallotTexts, type MemberStatus } from '../../../../lib/admin-api/replica-status.ts';
+import type { MemberStatus } from '../../../../lib/admin-api/replica-status.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { ReplicaView } from './replica-view.ts';
 import type { ShownShard } from './shard-meter.ts';
@@ -65,8 +66,9 @@ export function viewOf(
 ): Omit<ClusterView, keyof OutageDurations> {
   const statuses = memberStatuses(here, asked);
   const members = newestMembers(statuses);
-  const leading = leaderOf(
+  const leading = newestLeader(
     statuses.filter(({ id }) => id === here.id || members.some((each) => each.id === id)),
+    (status) => status,
   );
   const replicas = members.map((member) => replicaView(member, here, asked, leading));
   const voters = replicas.filter(({ voter }) => voter);
@@ -79,13 +81,6 @@ export function viewOf(
     voters: voters.length,
     quorum: Math.floor(voters.length / 2) + 1,
   };
-}
-
-/** The leader in the highest ballot: a deposed leader may not know yet that it is deposed. */
-export function leaderOf(statuses: readonly ConsoleStatus[]): ConsoleStatus | undefined {
-  return statuses
-    .filter(({ role }) => role === 'leader')
-    .toSorted((a, b) => compareBallotTexts(b.ballot, a.ballot))[0];
 }
 
 /** A member that responds reports its own role, so this applies only to one that does not respond. */

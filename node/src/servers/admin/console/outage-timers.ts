@@ -2,7 +2,8 @@
  * How long a cluster has had no leader, and how long its writes have been blocked. Both end within seconds in
  * a healthy cluster.
  */
-import { leaderOf, type OutageDurations } from './cluster-view.ts';
+import { newestLeader } from '../../../../lib/admin-api/leader.ts';
+import type { OutageDurations } from './cluster-view.ts';
 import type { ConsoleStatus } from './console-status.ts';
 
 export class OutageTimers {
@@ -21,7 +22,7 @@ export class OutageTimers {
    * respond.
    */
   note(statuses: readonly ConsoleStatus[], hasLeader: boolean, nowMs: number): OutageDurations {
-    const leader = leaderOf(statuses);
+    const leader = newestLeader(statuses, (status) => status);
     if (hasLeader) this.#ledAtMs = nowMs;
     if (leader === undefined || leader.chosen !== this.#chosen || leader.durable <= leader.chosen) {
       this.#chosen = leader?.chosen ?? -1;
