@@ -1,7 +1,7 @@
 /** The names and bytes of an archive's files: see docs/operate/backups.md. */
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { ResponseFields, MalformedResponse } from '../../lib/admin-api/response-fields.ts';
-import { type ArchivedBackup, parseArchivedBackup } from '../../lib/admin-api/archive-status.ts';
+import { MalformedResponse, parseResponse } from '../../lib/admin-api/response-fields.ts';
+import { ARCHIVED_BACKUP, type ArchivedBackup } from '../../lib/admin-api/archive-status.ts';
 import { decodeEntries } from '../../src/codec/entry-records.ts';
 import { Corruption } from '../../lib/errors.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
@@ -69,7 +69,7 @@ export function encodeManifest(cluster: string, backup: ArchivedBackup): Buffer 
 /** Throws `Corruption`. */
 export function decodeManifest(cluster: string, name: string, bytes: Buffer): ArchivedBackup {
   try {
-    const backup = parseArchivedBackup(new ResponseFields(checkedHeader(cluster, name, bytes)));
+    const backup = parseResponse(ARCHIVED_BACKUP, checkedHeader(cluster, name, bytes));
     const timeMs = Date.parse(backup.time);
     if (Number.isNaN(timeMs) || backupName(timeMs, backup.slot) !== name)
       throw new Corruption('its time or slot does not match its file name');

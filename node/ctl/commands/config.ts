@@ -1,6 +1,6 @@
 /** `paxosctl config get`, `set` and `unset`: the settings of the cluster. */
 import type { HttpRequest } from '../../lib/admin-api/http-client.ts';
-import { ResponseFields } from '../../lib/admin-api/response-fields.ts';
+import { listOf, object, type Parsed, parseResponse, text } from '../../lib/admin-api/response-fields.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { OptionSpec } from '../../lib/cli/command-line.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
@@ -13,7 +13,9 @@ import { sendToLeader } from '../client/admin-call.ts';
 import { replicationOf, visitShards } from '../cluster/cluster-shards.ts';
 import { survey } from '../client/cluster-status.ts';
 
-type SettingRow = Readonly<Record<'name' | 'value' | 'source', string>>;
+const SETTING_ROW = object({ name: text, value: text, source: text });
+type SettingRow = Parsed<typeof SETTING_ROW>;
+const SETTINGS = object({ settings: listOf(SETTING_ROW) });
 
 const COLUMNS = [{ field: 'name' }, { field: 'value' }, { field: 'source' }];
 const FORCE: OptionSpec = {
@@ -96,11 +98,14 @@ async function change(
 }
 
 /** In a sharded cluster, it asks every shard and returns the settings of shard 0. */
-async function ask(invocation: Invocation, request: Omit<HttpRequest, 'path'>): Promise<SettingRow[]> {
+async function ask(
+  invocation: Invocation,
+  request: Omit<HttpRequest, 'path'>,
+): Promise<readonly SettingRow[]> {
   const { connections, signal, output } = invocation;
   if (shardOf(replicationOf(await survey(connections, signal))) === undefined)
     return await askGroup(invocation, request);
-  const answers = new Map<number, SettingRow[]>();
+  const answers = new Map<number, readonly SettingRow[]>();
   await visitShards(connections, signal, async (each) => {
     answers.set(each.shard, await askGroup({ ...invocation, connections: each.connections }, request));
   }).catch((cause: unknown) => {
@@ -123,9 +128,7 @@ async function ask(invocation: Invocation, request: Omit<HttpRequest, 'path'>): 
 async function askGroup(
   { connections, signal }: Invocation,
   request: Omit<HttpRequest, 'path'>,
-): Promise<SettingRow[]> {
+): Promise<readonly SettingRow[]> {
   const { body } = await sendToLeader(connections, { ...request, path: '/v1/settings', signal });
-  return new ResponseFields(body)
-    .objects('settings')
-    .map((each) => ({ name: each.text('name'), value: each.text('value'), source: each.text('source') }));
+  return parseResponse(SETTINGS, body).settings;
 }

@@ -7,7 +7,8 @@ import {
   WAITED_HEADER,
 } from '../../lib/admin-api/log-headers.ts';
 import type { FollowingStatus } from '../../lib/admin-api/replication.ts';
-import { ResponseFields } from '../../lib/admin-api/response-fields.ts';
+import { DIGEST } from '../../lib/admin-api/replica-status.ts';
+import { listOf, object, parseResponse } from '../../lib/admin-api/response-fields.ts';
 import { entryChecksum } from '../../src/codec/wal-record.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import { type LogPiece, logPieceOf } from '../archive/replica-reader.ts';
@@ -15,6 +16,9 @@ import { CannotFollow, otherHistory, RESEED } from './cannot-follow.ts';
 import { type Answer, type ClusterLink, jsonOf } from './cluster-link.ts';
 import { NEVER } from './current-at.ts';
 import type { TimedExcerpt } from './log-source.ts';
+
+/** The response to `GET /v1/digests`. */
+const DIGESTS = object({ digests: listOf(DIGEST) });
 
 /** How often the standby of an idle primary learns that it is still current. */
 const HEARTBEAT_MS = 250;
@@ -158,10 +162,7 @@ export class PrimaryLog {
   /** Asks the replica that sent the piece, because this response does not name its cluster. */
   async #digestAt(slot: Slot, { endpoint }: Piece, signal: AbortSignal): Promise<string | undefined> {
     const find = (json: unknown): string | undefined =>
-      new ResponseFields(json)
-        .objects('digests')
-        .find((each) => each.number('slot') === slot)
-        ?.text('value');
+      parseResponse(DIGESTS, json).digests.find((each) => each.slot === slot)?.value;
     const { results, failures } = await this.#link.askAll(
       { path: '/v1/digests', signal, parse: (answer) => jsonOf(answer, find) },
       [endpoint],

@@ -1,46 +1,66 @@
 /** The part of a replica's status that tells how full it is, and whether it refuses writes. */
-import type { ResponseFields } from './response-fields.ts';
+import {
+  boolean,
+  number,
+  object,
+  type ObjectOf,
+  oneOf,
+  optional,
+  type Parsed,
+  type Place,
+  text,
+} from './response-fields.ts';
 
-export interface Usage {
+const USAGE = object({
   /** The size of the data, as the quota counts it. */
-  readonly dataBytes: number;
+  dataBytes: number,
   /**
    * The largest data size since the newest snapshot, which the replica must hold when it restarts. After the
    * replica starts, this field may be absent until the next snapshot.
    */
-  readonly peakDataBytes?: number;
+  peakDataBytes: optional(number),
   /** The data size that the smallest member can hold, or 0 until the cluster has agreed on it. */
-  readonly safeQuotaBytes: number;
+  safeQuotaBytes: number,
   /** The setting `maxmemory` or the leader's `--data-quota`, or 0 if there is neither. */
-  readonly configuredQuotaBytes: number;
+  configuredQuotaBytes: number,
   /** False in an upgraded cluster that is exempt from the safe quota. */
-  readonly budgetEnforced: boolean;
+  budgetEnforced: boolean,
   /** The resident memory of the process, without the page cache. */
-  readonly memoryBytes: number;
-  readonly memoryLimitBytes: number;
+  memoryBytes: number,
+  memoryLimitBytes: number,
   /** All space in the file system of the data directory that is not available to the replica. */
-  readonly diskUsedBytes: number;
+  diskUsedBytes: number,
   /** The size of that file system, or 0 if it has not reported one. */
-  readonly diskTotalBytes: number;
-}
+  diskTotalBytes: number,
+});
+export type Usage = Parsed<typeof USAGE>;
 
-export type RefusalCause = 'quota' | 'disk' | 'memory';
+const REFUSAL_CAUSES = ['quota', 'disk', 'memory'] as const;
+export type RefusalCause = (typeof REFUSAL_CAUSES)[number];
 
-export interface WritesRefused {
-  readonly cause: RefusalCause;
+const WRITES_REFUSED = object({
+  cause: oneOf(REFUSAL_CAUSES),
   /** A complete sentence with the figures. */
-  readonly message: string;
+  message: text,
+});
+export type WritesRefused = Parsed<typeof WRITES_REFUSED>;
+
+/** A cause that a newer release has added is ignored, like a new field. It must not invalidate the status. */
+function knownRefusal(value: unknown, place: Place): WritesRefused | undefined {
+  const { cause } = object({ cause: text })(value, place);
+  return REFUSAL_CAUSES.some((known) => known === cause) ? WRITES_REFUSED(value, place) : undefined;
 }
 
-export interface Capacity {
+export const CAPACITY_FIELDS = {
   /** Releases before 0.3.0 do not report this. */
-  readonly usage?: Usage;
+  usage: optional(USAGE),
   /**
    * Present while the replica refuses writes that add data, to any database. Releases before 0.3.0 do not
    * report this.
    */
-  readonly writesRefused?: WritesRefused;
-}
+  writesRefused: optional(knownRefusal),
+};
+export type Capacity = ObjectOf<typeof CAPACITY_FIELDS>;
 
 /** What to do about each cause of refused writes. */
 export const REFUSAL_ADVICE: Readonly<Record<RefusalCause, string>> = {
@@ -49,38 +69,3 @@ export const REFUSAL_ADVICE: Readonly<Record<RefusalCause, string>> = {
   disk: 'Enlarge the volume, remove other files from it, or delete keys. Writes then resume without a restart.',
   memory: 'Writes resume when the replica uses less memory. If this recurs, raise its memory limit.',
 };
-
-/** @throws {MalformedResponse} */
-export function parseCapacity(status: ResponseFields): Capacity {
-  const writesRefused = status.has('writesRefused')
-    ? parseRefusal(status.object('writesRefused'))
-    : undefined;
-  return {
-    ...(status.has('usage') ? { usage: parseUsage(status.object('usage')) } : {}),
-    ...(writesRefused === undefined ? {} : { writesRefused }),
-  };
-}
-
-function parseUsage(fields: ResponseFields): Usage {
-  return {
-    dataBytes: fields.number('dataBytes'),
-    ...(fields.has('peakDataBytes') ? { peakDataBytes: fields.number('peakDataBytes') } : {}),
-    safeQuotaBytes: fields.number('safeQuotaBytes'),
-    configuredQuotaBytes: fields.number('configuredQuotaBytes'),
-    budgetEnforced: fields.boolean('budgetEnforced'),
-    memoryBytes: fields.number('memoryBytes'),
-    memoryLimitBytes: fields.number('memoryLimitBytes'),
-    diskUsedBytes: fields.number('diskUsedBytes'),
-    diskTotalBytes: fields.number('diskTotalBytes'),
-  };
-}
-
-/** A cause that a newer release has added is ignored, like a new field. It must not invalidate the status. */
-function parseRefusal(fields: ResponseFields): WritesRefused | undefined {
-  const cause = fields.text('cause');
-  return isKnownCause(cause) ? { cause, message: fields.text('message') } : undefined;
-}
-
-function isKnownCause(cause: string): cause is RefusalCause {
-  return Object.hasOwn(REFUSAL_ADVICE, cause);
-}

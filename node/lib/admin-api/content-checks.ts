@@ -1,39 +1,36 @@
 /** The response to `GET /v1/content-checks`. */
-import { ResponseFields } from './response-fields.ts';
+import {
+  listOf,
+  nullable,
+  number,
+  object,
+  optional,
+  type Parsed,
+  parseResponse,
+  text,
+} from './response-fields.ts';
 
-export interface ContentCheckStatus {
-  readonly slot: number;
+const CONTENT_CHECK = object({
+  slot: number,
   /** The digest is null while the check is running or waiting for an earlier one. */
-  readonly digest: string | null;
+  digest: nullable(text),
   /** The number of bytes hashed so far. */
-  readonly bytes: number;
-  readonly estimatedBytes: number;
-}
+  bytes: number,
+  estimatedBytes: number,
+});
+export type ContentCheckStatus = Parsed<typeof CONTENT_CHECK>;
 
-export interface ContentChecksStatus {
+const CONTENT_CHECKS = object({
   /** A check at or below this slot that is not listed was skipped, or is too old. */
-  readonly applied: number;
+  applied: number,
   /** The checks, oldest first. */
-  readonly checks: readonly ContentCheckStatus[];
+  checks: listOf(CONTENT_CHECK),
   /** The checks that a standby has replayed, with the slots of its primary. */
-  readonly replayed?: readonly ContentCheckStatus[];
-}
+  replayed: optional(listOf(CONTENT_CHECK)),
+});
+export type ContentChecksStatus = Parsed<typeof CONTENT_CHECKS>;
 
 /** @throws {MalformedResponse} */
 export function parseContentChecks(response: unknown): ContentChecksStatus {
-  const fields = new ResponseFields(response);
-  return {
-    applied: fields.number('applied'),
-    checks: fields.objects('checks').map(parseCheck),
-    ...(fields.has('replayed') ? { replayed: fields.objects('replayed').map(parseCheck) } : {}),
-  };
-}
-
-function parseCheck(check: ResponseFields): ContentCheckStatus {
-  return {
-    slot: check.number('slot'),
-    digest: check.textOrNull('digest') ?? null,
-    bytes: check.number('bytes'),
-    estimatedBytes: check.number('estimatedBytes'),
-  };
+  return parseResponse(CONTENT_CHECKS, response);
 }

@@ -1,38 +1,28 @@
 /** A replica halts if it cannot apply an entry of the log. This file describes where, and what to do. */
-import type { ResponseFields } from './response-fields.ts';
+import { number, object, type Parsed, text } from './response-fields.ts';
 
-/** One step of applying the log. */
-export interface CommandPosition {
-  readonly slot: number;
+export const HALT = object({
+  slot: number,
   /**
    * The commands of a slot are numbered from 1. Position 0 is the deletion of expired keys that precedes
    * them.
    */
-  readonly position: number;
-}
-
-export interface Halt extends CommandPosition {
+  position: number,
   /** This contains only command names, never arguments. */
-  readonly command: string;
+  command: text,
   /** The class of the exception, or `ProcessDied`. The message is only in the replica's log. */
-  readonly error: string;
-}
+  error: text,
+});
+export type Halt = Parsed<typeof HALT>;
+
+/** One step of applying the log. */
+export type CommandPosition = Pick<Halt, 'slot' | 'position'>;
 
 export const EXPIRY_POSITION = 0;
 /** The error of a step that ends the process without an exception, for example by exhausting the heap. */
 export const PROCESS_DIED = 'ProcessDied';
 
 const RUNBOOK = 'See the runbook PaxosKVReplicaHalted';
-
-/** @throws {MalformedResponse} */
-export function parseHalt(fields: ResponseFields): Halt {
-  return {
-    slot: fields.number('slot'),
-    position: fields.number('position'),
-    command: fields.text('command'),
-    error: fields.text('error'),
-  };
-}
 
 /** The result is negative if `left` comes first in the log. */
 export function comparePositions(left: CommandPosition, right: CommandPosition): number {

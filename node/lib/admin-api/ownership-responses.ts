@@ -1,40 +1,33 @@
-/** Reads the parts of a replication status that describe shards. */
-import type { KnownShard, Ownership, SlotRange, Split, SplitTarget } from '../sharding/ownership.ts';
-import type { ResponseFields } from './response-fields.ts';
+/**
+ * The parts of a replication status that describe shards. Their types define stored data, so they are not
+ * derived from these shapes.
+ */
+import type { Ownership, SlotRange, Split, SplitTarget } from '../sharding/ownership.ts';
+import {
+  boolean,
+  flag,
+  listOf,
+  number,
+  object,
+  optional,
+  type Shape,
+  text,
+  texts,
+} from './response-fields.ts';
 
-export function readOwnership(fields: ResponseFields): Ownership {
-  return {
-    shard: fields.number('shard'),
-    slots: readSlotRange(fields.object('slots')),
-    shards: fields.objects('shards').map(readKnownShard),
-    isSweeping: fields.boolean('isSweeping'),
-    needsJoin: fields.boolean('needsJoin'),
-    ...(fields.has('isFenced') && fields.boolean('isFenced') ? { isFenced: true } : {}),
-    ...(fields.has('fences') ? { fences: fields.number('fences') } : {}),
-    ...(fields.has('origin') ? { origin: fields.text('origin') } : {}),
-  };
-}
+export const SLOT_RANGE: Shape<SlotRange> = object({ first: number, last: number });
 
-export function readSplit(fields: ResponseFields): Split {
-  return {
-    shard: fields.number('shard'),
-    slots: readSlotRange(fields.object('slots')),
-    endpoints: fields.texts('endpoints'),
-  };
-}
+export const OWNERSHIP: Shape<Ownership> = object({
+  shard: number,
+  slots: SLOT_RANGE,
+  shards: listOf(object({ shard: number, firstSlot: number, endpoints: texts })),
+  isSweeping: boolean,
+  needsJoin: boolean,
+  isFenced: flag,
+  fences: optional(number),
+  origin: optional(text),
+});
 
-export function readSplitTarget(fields: ResponseFields): SplitTarget {
-  return { ...readSplit(fields), number: fields.number('number') };
-}
-
-export function readSlotRange(fields: ResponseFields): SlotRange {
-  return { first: fields.number('first'), last: fields.number('last') };
-}
-
-function readKnownShard(fields: ResponseFields): KnownShard {
-  return {
-    shard: fields.number('shard'),
-    firstSlot: fields.number('firstSlot'),
-    endpoints: fields.texts('endpoints'),
-  };
-}
+const SPLIT_FIELDS = { shard: number, slots: SLOT_RANGE, endpoints: texts };
+export const SPLIT: Shape<Split> = object(SPLIT_FIELDS);
+export const SPLIT_TARGET: Shape<SplitTarget> = object({ ...SPLIT_FIELDS, number });

@@ -2,184 +2,142 @@
  * The response to `GET /v1/status` on the admin port. paxosctl, the console, `npm start` and the operator all
  * use this parser. The replica may run an older or a newer release than they do.
  */
-import { ResponseFields } from './response-fields.ts';
-import { type Capacity, parseCapacity } from './capacity.ts';
-import { type Halt, parseHalt } from './halt.ts';
-import type { ReplicationStatus } from './replication.ts';
-import { CLUSTER_ID, readReplicationStatus } from './replication-responses.ts';
+import {
+  boolean,
+  listOf,
+  nullAsUndefined,
+  number,
+  object,
+  type ObjectOf,
+  oneOf,
+  optional,
+  type Parsed,
+  parseResponse,
+  type Place,
+  text,
+  textMatching,
+  texts,
+  textsMatching,
+} from './response-fields.ts';
+import { CAPACITY_FIELDS } from './capacity.ts';
+import { HALT } from './halt.ts';
+import { CLUSTER_ID, REPLICATION_STATUS } from './replication.ts';
+
+const REPLICA_ID = /^[0-9a-f]{12}$/;
+const BALLOT = textMatching(/^\d+\.[0-9a-f]{12}$/);
 
 /** A `stranger` has not joined a cluster yet. */
 const ROLES = ['stranger', 'follower', 'candidate', 'leader'] as const;
 export type Role = (typeof ROLES)[number];
 
-export interface MemberAddresses {
-  readonly host: string;
-  readonly peerPort: number;
-  readonly redisPort: number;
-  readonly clusterPort: number;
-  readonly httpPort: number;
-  readonly adminPort: number;
-}
+export const ADDRESS_FIELDS = {
+  host: text,
+  peerPort: number,
+  redisPort: number,
+  clusterPort: number,
+  httpPort: number,
+  adminPort: number,
+};
+export type MemberAddresses = ObjectOf<typeof ADDRESS_FIELDS>;
+
+const MEMBER = object({
+  /** A replica ID has twelve hexadecimal digits. */
+  id: textMatching(REPLICA_ID),
+  /** This is false for a learner. */
+  voter: boolean,
+  addresses: object(ADDRESS_FIELDS),
+  connected: boolean,
+  /** How many slots the member is behind the leader. Only the leader reports this. */
+  lagSlots: nullAsUndefined(number),
+  /** Whether the member responds and its disk keeps up. Only a leader after release 0.3.0 reports this. */
+  caughtUp: optional(boolean),
+  roundTripMs: nullAsUndefined(number),
+});
 
 /** A member of the cluster, as the responding replica sees it. */
-export interface MemberStatus {
-  /** A replica ID has twelve hexadecimal digits. */
-  readonly id: string;
-  /** This is false for a learner. */
-  readonly voter: boolean;
-  readonly addresses: MemberAddresses;
-  readonly connected: boolean;
-  /** How many slots the member is behind the leader. Only the leader reports this. */
-  readonly lagSlots: number | undefined;
-  /** Whether the member responds and its disk keeps up. Only a leader after release 0.3.0 reports this. */
-  readonly caughtUp?: boolean;
-  readonly roundTripMs: number | undefined;
-}
+export type MemberStatus = Parsed<typeof MEMBER>;
 
-export interface DatabaseSize {
-  readonly db: number;
-  readonly keys: number;
+const DATABASE_SIZE = object({
+  db: number,
+  keys: number,
   /** The size of its keys and values, as the quota counts it. */
-  readonly bytes: number;
+  bytes: number,
+});
+export type DatabaseSize = Parsed<typeof DATABASE_SIZE>;
+
+export const DIGEST = object({ slot: number, value: text });
+const SETTINGS = listOf(object({ name: text, value: text }));
+
+function settingsByName(list: unknown, place: Place): Readonly<Record<string, string>> {
+  return Object.fromEntries(SETTINGS(list, place).map(({ name, value }) => [name, value]));
 }
 
-export interface ReplicaStatus extends Capacity {
-  readonly release: string;
+const REPLICA_STATUS = object({
+  release: text,
   /** The feature level that the cluster has agreed on, or undefined until the replica has a configuration. */
-  readonly version: number | undefined;
-  readonly id: string;
+  version: nullAsUndefined(number),
+  id: textMatching(REPLICA_ID),
   /** The cluster ID, or undefined while the replica belongs to no cluster. */
-  readonly cluster: string | undefined;
-  readonly role: Role;
+  cluster: nullAsUndefined(textMatching(CLUSTER_ID)),
+  role: oneOf(ROLES),
   /** The ID of the leader, if the replica knows one. */
-  readonly leader: string | undefined;
+  leader: nullAsUndefined(textMatching(REPLICA_ID)),
   /** The ballot in which the replica leads or follows, as round and replica ID: `7.3f9a00c1d2e4`. */
-  readonly ballot: string;
+  ballot: BALLOT,
   /** The highest ballot that the replica has promised. */
-  readonly promised: string;
-  readonly chosen: number;
-  readonly applied: number;
+  promised: BALLOT,
+  chosen: number,
+  applied: number,
   /**
    * The highest slot that the replica either knows to be chosen, or has accepted in the current ballot and
    * written to disk.
    */
-  readonly durable: number;
-  readonly revision: number;
-  readonly keys: number;
+  durable: number,
+  revision: number,
+  keys: number,
   /** The databases that have keys, in ascending order. Releases before 0.3.0 do not report this. */
-  readonly databases?: readonly DatabaseSize[];
+  databases: optional(listOf(DATABASE_SIZE)),
   /** The data quota in effect, or 0 if there is none. Releases before 0.3.0 do not report this. */
-  readonly dataQuotaBytes?: number;
+  dataQuotaBytes: optional(number),
+  ...CAPACITY_FIELDS,
   /** The settings that the operator manages, by name. They are absent before cluster version 4. */
-  readonly managedSettings?: Readonly<Record<string, string>>;
-  readonly digest: { readonly slot: number; readonly value: string };
+  managedSettings: optional(settingsByName),
   /**
    * True if the replica's votes are limited because its data directory is a copy. Releases before 0.3.0 do
    * not report this.
    */
-  readonly quarantined?: boolean;
+  quarantined: optional(boolean),
+  digest: DIGEST,
   /**
    * The digest of the newest content check. It is absent before the first check, and before release 0.3.0.
    */
-  readonly contents?: ReplicaStatus['digest'];
+  contents: optional(DIGEST),
   /** Set if the replica has stopped because it cannot apply an entry. */
-  readonly halt?: Halt;
+  halt: optional(HALT),
   /**
    * The role of the cluster, as far as this replica has applied the log. It is absent while the replica
    * belongs to no cluster, and up to release 0.3.0.
    */
-  readonly replication?: ReplicationStatus;
-  readonly ready: boolean;
-  readonly unreadyReasons: readonly string[];
-  readonly uptimeMs: number;
+  replication: optional(REPLICATION_STATUS),
+  ready: boolean,
+  unreadyReasons: texts,
+  uptimeMs: number,
   /** The members in the newest configuration that the replica knows. */
-  readonly members: readonly MemberStatus[];
+  members: listOf(MEMBER),
   /** The IDs of the members that were removed. */
-  readonly removed: readonly string[];
+  removed: textsMatching(REPLICA_ID),
   /** Whether a membership change is in progress. Only the leader reports this. */
-  readonly changeUnderWay: boolean | undefined;
-}
-
-const REPLICA_ID = /^[0-9a-f]{12}$/;
-const BALLOT = /^\d+\.[0-9a-f]{12}$/;
+  changeUnderWay: nullAsUndefined(boolean),
+});
+export type ReplicaStatus = Parsed<typeof REPLICA_STATUS>;
 
 /**
- * Requires all fields that release 0.1.0 sends, because the operator must not act on a partial response. A
- * field that was added later must be read only if the response `has` it.
+ * Requires all fields that release 0.1.0 sends, because the operator must not act on a partial response.
  *
  * @throws {MalformedResponse}
  */
 export function parseReplicaStatus(response: unknown): ReplicaStatus {
-  const fields = new ResponseFields(response);
-  return {
-    release: fields.text('release'),
-    version: fields.numberOrNull('version'),
-    id: fields.text('id', REPLICA_ID),
-    cluster: fields.textOrNull('cluster', CLUSTER_ID),
-    role: fields.oneOf('role', ROLES),
-    leader: fields.textOrNull('leader', REPLICA_ID),
-    ballot: fields.text('ballot', BALLOT),
-    promised: fields.text('promised', BALLOT),
-    chosen: fields.number('chosen'),
-    applied: fields.number('applied'),
-    durable: fields.number('durable'),
-    revision: fields.number('revision'),
-    keys: fields.number('keys'),
-    ...(fields.has('databases') ? { databases: fields.objects('databases').map(parseDatabase) } : {}),
-    ...(fields.has('dataQuotaBytes') ? { dataQuotaBytes: fields.number('dataQuotaBytes') } : {}),
-    ...parseCapacity(fields),
-    ...(fields.has('managedSettings')
-      ? { managedSettings: parseSettings(fields.objects('managedSettings')) }
-      : {}),
-    ...(fields.has('quarantined') ? { quarantined: fields.boolean('quarantined') } : {}),
-    digest: parseDigest(fields.object('digest')),
-    ...(fields.has('contents') ? { contents: parseDigest(fields.object('contents')) } : {}),
-    ...(fields.has('halt') ? { halt: parseHalt(fields.object('halt')) } : {}),
-    ...(fields.has('replication')
-      ? { replication: readReplicationStatus(fields.object('replication')) }
-      : {}),
-    ready: fields.boolean('ready'),
-    unreadyReasons: fields.texts('unreadyReasons'),
-    uptimeMs: fields.number('uptimeMs'),
-    members: fields.objects('members').map(parseMember),
-    removed: fields.texts('removed', REPLICA_ID),
-    changeUnderWay: fields.booleanOrNull('changeUnderWay'),
-  };
-}
-
-function parseSettings(settings: readonly ResponseFields[]): Record<string, string> {
-  return Object.fromEntries(settings.map((each) => [each.text('name'), each.text('value')]));
-}
-
-function parseDatabase(fields: ResponseFields): DatabaseSize {
-  return { db: fields.number('db'), keys: fields.number('keys'), bytes: fields.number('bytes') };
-}
-
-function parseDigest(fields: ResponseFields): ReplicaStatus['digest'] {
-  return { slot: fields.number('slot'), value: fields.text('value') };
-}
-
-function parseMember(fields: ResponseFields): MemberStatus {
-  return {
-    id: fields.text('id', REPLICA_ID),
-    voter: fields.boolean('voter'),
-    addresses: readMemberAddresses(fields.object('addresses')),
-    connected: fields.boolean('connected'),
-    lagSlots: fields.numberOrNull('lagSlots'),
-    ...(fields.has('caughtUp') ? { caughtUp: fields.boolean('caughtUp') } : {}),
-    roundTripMs: fields.numberOrNull('roundTripMs'),
-  };
-}
-
-export function readMemberAddresses(fields: ResponseFields, hostPattern?: RegExp): MemberAddresses {
-  return {
-    host: fields.text('host', hostPattern),
-    peerPort: fields.number('peerPort'),
-    redisPort: fields.number('redisPort'),
-    clusterPort: fields.number('clusterPort'),
-    httpPort: fields.number('httpPort'),
-    adminPort: fields.number('adminPort'),
-  };
+  return parseResponse(REPLICA_STATUS, response);
 }
 
 /** The result is negative if `left` is the lower ballot. */

@@ -1,5 +1,25 @@
 /** The requests and responses of `/v1/replication`, through which a standby follows its primary. */
-import type { KnownShard, Ownership, SlotRange, Split, SplitTarget } from '../sharding/ownership.ts';
+import type { KnownShard, SlotRange } from '../sharding/ownership.ts';
+import { OWNERSHIP, SPLIT, SPLIT_TARGET } from './ownership-responses.ts';
+import {
+  boolean,
+  flag,
+  isPresent,
+  nullable,
+  number,
+  object,
+  oneOf,
+  optional,
+  type Parsed,
+  type Place,
+  text,
+  textMatching,
+  texts,
+  textsMatching,
+} from './response-fields.ts';
+
+export const CLUSTER_ID = /^[0-9a-f]{32}$/;
+const CLUSTER = textMatching(CLUSTER_ID);
 
 /**
  * Only a `primary` accepts writes. A `giving` cluster has frozen its data for a switchover. A `fenced`
@@ -22,18 +42,21 @@ export const PROBLEM_CAUSES = [
 ] as const;
 export type ProblemCause = (typeof PROBLEM_CAUSES)[number];
 
-export interface ReplicationProblem {
-  readonly cause: ProblemCause;
+const PROBLEM = object({
+  cause: oneOf(PROBLEM_CAUSES),
   /** Says what failed, why, and what to do. */
-  readonly detail: string;
-}
+  detail: text,
+});
+export type ReplicationProblem = Parsed<typeof PROBLEM>;
+
+const TERM = object({
+  promotions: number,
+  /** The number of the last handover that was taken, or 0. */
+  handover: number,
+});
 
 /** Orders the primaries of a lineage, first by `promotions` and then by `handover`. */
-export interface Term {
-  readonly promotions: number;
-  /** The number of the last handover that was taken, or 0. */
-  readonly handover: number;
-}
+export type Term = Parsed<typeof TERM>;
 
 export function compareTerms(left: Term, right: Term): number {
   return left.promotions - right.promotions || left.handover - right.handover;
@@ -48,19 +71,26 @@ export function termText({ promotions, handover }: Term): string {
   return `${promotions}.${handover}`;
 }
 
-/** The newest handover in the history of the data. A standby shows it as far as it has replayed it. */
-export interface Handover {
-  readonly number: number;
-  /** Cluster IDs. In a split, `to` is empty until the range is given. */
-  readonly from: string;
-  readonly to: string;
-  readonly phase: 'open' | 'given' | 'completed' | 'aborted' | 'reclaimed';
-  readonly openedAtMs: number;
-  /** Why it was aborted or reclaimed. */
-  readonly reason: string | null;
-  /** Null for a switchover, which hands over the whole store. */
-  readonly split: Split | null;
+/** Only a split may lack a recipient. */
+function recipient(value: unknown, place: Place): string {
+  return value === '' && isPresent(place.parent['split']) ? value : CLUSTER(value, place);
 }
+
+const HANDOVER = object({
+  number,
+  /** Cluster IDs. In a split, `to` is empty until the range is given. */
+  from: CLUSTER,
+  to: recipient,
+  phase: oneOf(['open', 'given', 'completed', 'aborted', 'reclaimed']),
+  /** Null for a switchover, which hands over the whole store. */
+  split: nullable(SPLIT),
+  openedAtMs: number,
+  /** Why it was aborted or reclaimed. */
+  reason: nullable(text),
+});
+
+/** The newest handover in the history of the data. A standby shows it as far as it has replayed it. */
+export type Handover = Parsed<typeof HANDOVER>;
 
 export function isInProgress(
   handover: Handover | null,
@@ -83,62 +113,65 @@ export function isFenced(status: Pick<ReplicationStatus, 'ownership' | 'isSuspen
   return status?.isSuspended === true || status?.ownership?.isFenced === true;
 }
 
-/** How far a standby has followed. Slots are those of the primary's log. */
-export interface FollowingStatus {
+const FOLLOWING = object({
   /** The primary's cluster ID. */
-  readonly primary: string;
-  readonly slot: number;
+  primary: CLUSTER,
+  slot: number,
   /** The checksum of the entry at `slot`, unless no entry has been replayed yet. */
-  readonly checksum: number | null;
+  checksum: nullable(number),
   /** The rolling digest at `slot`. */
-  readonly digest: string;
+  digest: text,
   /** The newest slot at which both clusters were found to have the same rolling digest, or 0. */
-  readonly verifiedSlot: number;
+  verifiedSlot: number,
   /** The newest slot that the primary is known to have. */
-  readonly primarySlot: number;
+  primarySlot: number,
   /** The standby has every write that was acknowledged before this time. */
-  readonly completeThroughMs: number;
+  completeThroughMs: number,
   /** The time that has passed since that moment. */
-  readonly lagMs: number;
-}
+  lagMs: number,
+});
 
-export interface ReplicationStatus {
-  readonly cluster: string;
-  readonly role: ClusterRole;
+/** How far a standby has followed. Slots are those of the primary's log. */
+export type FollowingStatus = Parsed<typeof FOLLOWING>;
+
+export const REPLICATION_STATUS = object({
+  cluster: CLUSTER,
+  role: oneOf(CLUSTER_ROLES),
   /** The ID of the cluster in which the data originated. A primary and its standbys share it. */
-  readonly lineage: string;
-  readonly term: Term;
+  lineage: CLUSTER,
+  term: TERM,
   /** The cluster version of this cluster's own members. */
-  readonly version: number;
+  version: number,
   /** The log time at which this status was read. */
-  readonly timeMs: number;
+  timeMs: number,
   /** The admin addresses of the other cluster, as they were given to the seed or to the last `open`. */
-  readonly peerEndpoints: readonly string[];
+  peerEndpoints: texts,
   /** Null unless the role is `standby`. */
-  readonly following: FollowingStatus | null;
-  readonly problem: ReplicationProblem | null;
-  readonly handover: Handover | null;
-  /** The highest number of a handover that this cluster has declined, or 0. */
-  readonly declined: number;
-  /** The last handover that this cluster has taken. The former primary needs the receipt for `drop`. */
-  readonly taken: { readonly number: number; readonly receipt: string } | null;
-  /** The last forced promotion of this cluster. */
-  readonly promotion: { readonly atMs: number; readonly completeThroughMs: number } | null;
+  following: nullable(FOLLOWING),
+  problem: nullable(PROBLEM),
+  handover: nullable(HANDOVER),
   /** Null unless the cluster is sharded. The target of a split shows that of its source until `take`. */
-  readonly ownership: Ownership | null;
+  ownership: nullable(OWNERSHIP),
   /** Null unless this cluster was seeded for a split and has not taken it. */
-  readonly target: SplitTarget | null;
+  target: nullable(SPLIT_TARGET),
   /** The cluster IDs of the standbys that this primary has recorded. It is absent until the first one. */
-  readonly standbys?: readonly string[];
+  standbys: optional(textsMatching(CLUSTER_ID)),
   /** Present while this replica holds writes after a restart, with the standbys of which it has no news. */
-  readonly awaitedStandbys?: readonly string[];
-  /** Whether any key or hash field has an expiry time. Releases up to 0.4.0 do not report it. */
-  readonly hasTtls?: boolean;
-  /** On a standby, the age of a handover in progress, whose `openedAtMs` is a log time of the primary. */
-  readonly handoverAgeMs?: number;
+  awaitedStandbys: optional(textsMatching(CLUSTER_ID)),
   /** Present while this replica refuses its clients, because another group serves the shard's hash slots. */
-  readonly isSuspended?: true;
-}
+  isSuspended: flag,
+  /** The highest number of a handover that this cluster has declined, or 0. */
+  declined: number,
+  /** Whether any key or hash field has an expiry time. Releases up to 0.4.0 do not report it. */
+  hasTtls: optional(boolean),
+  /** On a standby, the age of a handover in progress, whose `openedAtMs` is a log time of the primary. */
+  handoverAgeMs: optional(number),
+  /** The last handover that this cluster has taken. The former primary needs the receipt for `drop`. */
+  taken: nullable(object({ number, receipt: text })),
+  /** The last forced promotion of this cluster. */
+  promotion: nullable(object({ atMs: number, completeThroughMs: number })),
+});
+export type ReplicationStatus = Parsed<typeof REPLICATION_STATUS>;
 
 /** Adds a standby to those that a primary has recorded, or removes it. Neither changes a role. */
 export type RosterStep =
@@ -234,9 +267,10 @@ export interface FollowedRun {
   readonly primarySlot: number;
 }
 
-export interface StepOutcome {
+export const STEP_OUTCOME = object({
   /** Why the step or the run had no effect, or null if it had. */
-  readonly refusal: string | null;
+  refusal: nullable(text),
   /** The status after its slot was applied. */
-  readonly status: ReplicationStatus;
-}
+  status: REPLICATION_STATUS,
+});
+export type StepOutcome = Parsed<typeof STEP_OUTCOME>;

@@ -1,6 +1,6 @@
 /** Validates the fields of admin requests. All functions throw `InvalidInput`. */
 import { InvalidInput } from '../errors.ts';
-import { CLUSTER_ID } from './replication-responses.ts';
+import { CLUSTER_ID } from './replication.ts';
 
 export function parseClusterId(value: unknown, field: string): string {
   if (typeof value === 'string' && CLUSTER_ID.test(value)) return value;

@@ -1,94 +1,170 @@
-/** Reads and validates the fields of a JSON object that another program sent. Unknown fields are ignored. */
+/**
+ * Describes the JSON that another program sends. A shape validates a value, and also gives it its type:
+ *
+ *     const DATABASE = object({ db: number, name: optional(text) });
+ *     type Database = Parsed<typeof DATABASE>;
+ *     const database = parseResponse(DATABASE, json);
+ *
+ * The sender may run another release. Unknown fields are therefore ignored, and a field that is added to a
+ * released response must be `optional`. The plugin and the gateway load no package, which rules out a
+ * library.
+ */
 
 /** No release sends a response of this form. The message names the field and the rule that it breaks. */
 export class MalformedResponse extends Error {
   override readonly name = 'MalformedResponse';
 }
 
-const ANY_TEXT = /^/;
+type JsonObject = Readonly<Record<string, unknown>>;
 
-export class ResponseFields {
-  readonly #record: Readonly<Record<string, unknown>>;
-  /** The path of this object in the response, such as `members.2.`. It is empty at the top level. */
-  readonly #path: string;
+export interface Place {
+  /** The path of the value in the response, such as `members.2.id`. It is empty at the top level. */
+  readonly path: string;
+  /** The nearest object that contains the value. */
+  readonly parent: JsonObject;
+}
 
-  /** @throws {MalformedResponse} */
-  constructor(value: unknown, path = '') {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-      throw new MalformedResponse(`${path === '' ? 'the response' : path.slice(0, -1)} is not a JSON object`);
+/** Returns the parsed value, or throws `MalformedResponse`. A missing field has the value undefined. */
+export type Shape<Value> = (value: unknown, place: Place) => Value;
+
+export type Parsed<Of> = Of extends Shape<infer Value> ? Value : never;
+
+/** A field that is left out of its object if the shape returns undefined. */
+interface Optional<Value> {
+  readonly optional: Shape<Value | undefined>;
+}
+
+type Fields = Readonly<Record<string, Shape<unknown> | Optional<unknown>>>;
+
+/** Merges an intersection, so that editors and compiler messages show one object. */
+type Merged<Parts> = { [Name in keyof Parts]: Parts[Name] };
+
+export type ObjectOf<Of extends Fields> = Merged<
+  { readonly [Name in keyof Of as Of[Name] extends Optional<unknown> ? never : Name]: Parsed<Of[Name]> } & {
+    readonly [
+      Name in keyof Of as Of[Name] extends Optional<unknown> ? Name : never
+    ]?: Of[Name] extends Optional<infer Value> ? Value : never;
+  }
+>;
+
+/** An error message quotes only the beginning of a long value. */
+const QUOTED_CHARACTERS_MAX = 100;
+
+/** @throws {MalformedResponse} */
+export function parseResponse<Value>(shape: Shape<Value>, response: unknown): Value {
+  return shape(response, { path: '', parent: {} });
+}
+
+export const text = satisfying('a string', (value) => typeof value === 'string');
+export const number = satisfying('a number', (value) => typeof value === 'number');
+export const boolean = satisfying('true or false', (value) => typeof value === 'boolean');
+export const texts = everyElement('a list of strings', (value) => typeof value === 'string');
+
+/** A field that is either true or absent. False counts as absent. */
+export const flag: Optional<true> = optional((value, place) => boolean(value, place) || undefined);
+
+export function textMatching(pattern: RegExp): Shape<string> {
+  return satisfying(`a string that matches ${pattern}`, (value) => matches(pattern, value));
+}
+
+export function textsMatching(pattern: RegExp): Shape<readonly string[]> {
+  return everyElement(`a list of strings that match ${pattern}`, (value) => matches(pattern, value));
+}
+
+export function oneOf<const Choice extends string>(choices: readonly Choice[]): Shape<Choice> {
+  const isChoice = (value: unknown): value is Choice => choices.some((choice) => choice === value);
+  return satisfying(`one of ${choices.join(', ')}`, isChoice);
+}
+
+export function listOf<Value>(shape: Shape<Value>): Shape<readonly Value[]> {
+  return (value, place) =>
+    elementsOf(value, place).map((each, index) => shape(each, placeIn(place, index, place.parent)));
+}
+
+export function object<Of extends Fields>(fields: Of): Shape<ObjectOf<Of>> {
+  const entries = Object.entries(fields);
+  return (value, place) => {
+    if (!isJsonObject(value))
+      throw new MalformedResponse(`${place.path === '' ? 'the response' : place.path} is not a JSON object`);
+    const result: Record<string, unknown> = {};
+    for (const [name, field] of entries) {
+      const isRequired = typeof field === 'function';
+      const parsed = (isRequired ? field : field.optional)(value[name], placeIn(place, name, value));
+      if (isRequired || parsed !== undefined) result[name] = parsed;
     }
-    this.#record = value as Readonly<Record<string, unknown>>;
-    this.#path = path;
-  }
+    return result as ObjectOf<Of>;
+  };
+}
 
-  /** Returns whether the field is present and not null. */
-  has(name: string): boolean {
-    return (this.#record[name] ?? null) !== null;
-  }
+/** Null means that the field does not apply. A missing field is an error. */
+export function nullable<Value>(shape: Shape<Value>): Shape<Value | null> {
+  return (value, place) => (value === null ? null : shape(value, place));
+}
 
-  text(name: string, pattern = ANY_TEXT): string {
-    const value = this.#record[name];
-    if (typeof value === 'string' && pattern.test(value)) return value;
-    throw this.#malformed(name, pattern === ANY_TEXT ? 'a string' : `a string that matches ${pattern}`);
-  }
+/** Like `nullable`, but the result is undefined instead of null. */
+export function nullAsUndefined<Value>(shape: Shape<Value>): Shape<Value | undefined> {
+  return (value, place) => (value === null ? undefined : shape(value, place));
+}
 
-  oneOf<Choice extends string>(name: string, choices: readonly Choice[]): Choice {
-    const choice = choices.find((each) => each === this.#record[name]);
-    if (choice !== undefined) return choice;
-    throw this.#malformed(name, `one of ${choices.join(', ')}`);
-  }
+/** A missing or null field gets the value `fallback`. */
+export function withDefault<Value, Fallback>(
+  shape: Shape<Value>,
+  fallback: Fallback,
+): Shape<Value | Fallback> {
+  return (value, place) => (isPresent(value) ? shape(value, place) : fallback);
+}
 
-  number(name: string): number {
-    const value = this.#record[name];
-    if (typeof value === 'number') return value;
-    throw this.#malformed(name, 'a number');
-  }
+/** A missing or null field is left out. */
+export function optional<Value>(shape: Shape<Value | undefined>): Optional<Value> {
+  return { optional: withDefault(shape, undefined) };
+}
 
-  boolean(name: string): boolean {
-    const value = this.#record[name];
-    if (typeof value === 'boolean') return value;
-    throw this.#malformed(name, 'true or false');
-  }
+/** The field is required if its object has the field `sibling`, and is left out otherwise. */
+export function alongWith<Value>(sibling: string, shape: Shape<Value>): Optional<Value> {
+  return { optional: (value, place) => (isPresent(place.parent[sibling]) ? shape(value, place) : undefined) };
+}
 
-  /** Null means that the field does not apply. A missing field is an error. */
-  textOrNull(name: string, pattern = ANY_TEXT): string | undefined {
-    return this.#record[name] === null ? undefined : this.text(name, pattern);
-  }
+export function isPresent(value: unknown): boolean {
+  return value !== undefined && value !== null;
+}
 
-  numberOrNull(name: string): number | undefined {
-    return this.#record[name] === null ? undefined : this.number(name);
-  }
+function isJsonObject(value: unknown): value is JsonObject {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
 
-  booleanOrNull(name: string): boolean | undefined {
-    return this.#record[name] === null ? undefined : this.boolean(name);
-  }
+function matches(pattern: RegExp, value: unknown): value is string {
+  return typeof value === 'string' && pattern.test(value);
+}
 
-  texts(name: string, pattern = ANY_TEXT): readonly string[] {
-    const values = this.#list(name);
-    if (values.every((each): each is string => typeof each === 'string' && pattern.test(each))) return values;
-    throw this.#malformed(name, `a list of strings${pattern === ANY_TEXT ? '' : ` that match ${pattern}`}`);
-  }
+function satisfying<Value>(rule: string, isValid: (value: unknown) => value is Value): Shape<Value> {
+  return (value, place) => {
+    if (isValid(value)) return value;
+    throw malformed(place, rule, value);
+  };
+}
 
-  object(name: string): ResponseFields {
-    return new ResponseFields(this.#record[name], `${this.#path}${name}.`);
-  }
+/** The error quotes the whole list. */
+function everyElement<Value>(
+  rule: string,
+  isValid: (value: unknown) => value is Value,
+): Shape<readonly Value[]> {
+  return (value, place) => {
+    const elements = elementsOf(value, place);
+    if (elements.every(isValid)) return elements;
+    throw malformed(place, rule, value);
+  };
+}
 
-  objectOrNull<Value>(name: string, read: (fields: ResponseFields) => Value): Value | null {
-    return this.#record[name] === null ? null : read(this.object(name));
-  }
+function elementsOf(value: unknown, place: Place): readonly unknown[] {
+  if (Array.isArray(value)) return value;
+  throw malformed(place, 'a list', value);
+}
 
-  objects(name: string): readonly ResponseFields[] {
-    return this.#list(name).map((each, index) => new ResponseFields(each, `${this.#path}${name}.${index}.`));
-  }
+function placeIn({ path }: Place, step: string | number, parent: JsonObject): Place {
+  return { path: path === '' ? String(step) : `${path}.${step}`, parent };
+}
 
-  #list(name: string): readonly unknown[] {
-    const value = this.#record[name];
-    if (Array.isArray(value)) return value;
-    throw this.#malformed(name, 'a list');
-  }
-
-  #malformed(name: string, rule: string): MalformedResponse {
-    const value = name in this.#record ? JSON.stringify(this.#record[name]).slice(0, 100) : 'missing';
-    return new MalformedResponse(`field "${this.#path}${name}" must be ${rule}: it is ${value}`);
-  }
+function malformed({ path }: Place, rule: string, value: unknown): MalformedResponse {
+  const quoted = value === undefined ? 'missing' : JSON.stringify(value).slice(0, QUOTED_CHARACTERS_MAX);
+  return new MalformedResponse(`field "${path}" must be ${rule}: it is ${quoted}`);
 }

@@ -3,7 +3,16 @@
  * a split in a forced recovery thus still hears from its target, which `paxosctl shards join` checks.
  */
 import { isFenced, type ReplicationStatus } from './replication.ts';
-import { ResponseFields } from './response-fields.ts';
+import {
+  boolean,
+  listOf,
+  number,
+  object,
+  type Parsed,
+  parseResponse,
+  text,
+  withDefault,
+} from './response-fields.ts';
 import { shardOf } from './shards.ts';
 
 export const CALLERS_ROUTE = '/v1/shard/callers';
@@ -13,21 +22,23 @@ export const FENCED_HEADER = 'paxoskv-fenced';
 /** A running group polls again within this time, even if it first tries two replicas that do not respond. */
 export const CALL_INTERVAL_MS_MAX = 6_000;
 
-export interface ShardCaller {
-  readonly lineage: string;
-  readonly cluster: string;
-  readonly shard: number;
+const SHARD_CALLER = object({
+  lineage: text,
+  cluster: text,
+  shard: number,
   /** The address from which it has called. */
-  readonly host: string;
-  readonly isFenced: boolean;
-}
+  host: text,
+  isFenced: withDefault(boolean, false),
+});
+export type ShardCaller = Parsed<typeof SHARD_CALLER>;
 
-export interface ShardCallers {
+const SHARD_CALLERS = object({
   /** The groups that have polled this replica within the last interval. */
-  readonly callers: readonly ShardCaller[];
+  callers: listOf(SHARD_CALLER),
   /** False until the replica has been listening for a whole interval. */
-  readonly isComplete: boolean;
-}
+  isComplete: boolean,
+});
+export type ShardCallers = Parsed<typeof SHARD_CALLERS>;
 
 export function callerHeaders(status: ReplicationStatus): Record<string, string> {
   const caller = { [CALLER_HEADER]: `${status.lineage} ${status.cluster} ${shardOf(status) ?? 0}` };
@@ -42,15 +53,7 @@ export function parseCaller(header: string, host: string, saysFenced: boolean): 
     : { lineage, cluster, shard: Number(shard), host, isFenced: saysFenced };
 }
 
-/** Throws `MalformedResponse`. */
-export function parseShardCallers(json: unknown): ShardCallers {
-  const fields = new ResponseFields(json);
-  const callers = fields.objects('callers').map((each) => ({
-    lineage: each.text('lineage'),
-    cluster: each.text('cluster'),
-    shard: each.number('shard'),
-    host: each.text('host'),
-    isFenced: each.has('isFenced') && each.boolean('isFenced'),
-  }));
-  return { callers, isComplete: fields.boolean('isComplete') };
+/** @throws {MalformedResponse} */
+export function parseShardCallers(response: unknown): ShardCallers {
+  return parseResponse(SHARD_CALLERS, response);
 }

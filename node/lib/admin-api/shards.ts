@@ -1,49 +1,70 @@
 /** The responses of `/v1/shard` and `/v1/shards`, through which the shards of a cluster find each other. */
-import type { SlotRange } from '../sharding/ownership.ts';
-import type { MemberAddresses } from './replica-status.ts';
-import type { ReplicationStatus } from './replication.ts';
+import { SLOT_RANGE } from './ownership-responses.ts';
+import { ADDRESS_FIELDS } from './replica-status.ts';
+import { REPLICATION_STATUS, type ReplicationStatus } from './replication.ts';
+import {
+  boolean,
+  listOf,
+  nullable,
+  number,
+  object,
+  type Parsed,
+  text,
+  textMatching,
+  texts,
+} from './response-fields.ts';
 
-export interface ShardMember extends MemberAddresses {
-  readonly id: string;
-  readonly isVoter: boolean;
+/** Hosts are copied into redirections, which a space or a line break would corrupt. */
+const HOST = textMatching(/^[!-~]+$/);
+
+const SHARD_MEMBER = object({
+  id: text,
+  isVoter: boolean,
   /** False if the member is known to be down. */
-  readonly isHealthy: boolean;
-}
+  isHealthy: boolean,
+  ...ADDRESS_FIELDS,
+  host: HOST,
+});
+export type ShardMember = Parsed<typeof SHARD_MEMBER>;
+
+export const SHARD_REPORT = object({
+  replication: REPLICATION_STATUS,
+  /** The last applied slot of the log, which orders the reports of one cluster ID. */
+  applied: number,
+  leader: nullable(text),
+  /** It rises with each election. */
+  ballotRound: number,
+  hasQuorum: boolean,
+  members: listOf(SHARD_MEMBER),
+  /** The one address that cluster clients must use, if the shard is behind a load balancer. */
+  loadBalancer: nullable(object({ host: HOST, clusterPort: number })),
+  keys: number,
+  dataBytes: number,
+  /** The quota for `dataBytes`, or 0 if there is none. */
+  quotaBytes: number,
+  /** The number of changes so far. Its rate shows how busy the shard is. */
+  revision: number,
+});
 
 /** What one replica knows about its own shard. It needs no quorum, and so it may be outdated. */
-export interface ShardReport {
-  readonly replication: ReplicationStatus;
-  /** The last applied slot of the log, which orders the reports of one cluster ID. */
-  readonly applied: number;
-  readonly leader: string | null;
-  /** It rises with each election. */
-  readonly ballotRound: number;
-  readonly hasQuorum: boolean;
-  readonly members: readonly ShardMember[];
-  /** The one address that cluster clients must use, if the shard is behind a load balancer. */
-  readonly loadBalancer: { readonly host: string; readonly clusterPort: number } | null;
-  readonly keys: number;
-  readonly dataBytes: number;
-  /** The quota for `dataBytes`, or 0 if there is none. */
-  readonly quotaBytes: number;
-  /** The number of changes so far. Its rate shows how busy the shard is. */
-  readonly revision: number;
-}
+export type ShardReport = Parsed<typeof SHARD_REPORT>;
 
-export interface ShardView {
-  readonly shard: number;
-  readonly slots: SlotRange;
+const SHARD_VIEW = object({
+  shard: number,
+  slots: SLOT_RANGE,
   /** The admin addresses of its replicas. */
-  readonly endpoints: readonly string[];
+  endpoints: texts,
   /** The newest report, or null if none of its replicas has responded yet. */
-  readonly report: ShardReport | null;
-  readonly isReachable: boolean;
-}
+  report: nullable(SHARD_REPORT),
+  isReachable: boolean,
+});
+export type ShardView = Parsed<typeof SHARD_VIEW>;
 
-export interface ShardsOverview {
+export const SHARDS_OVERVIEW = object({
   /** In the order of their hash slots, which they cover exactly. Empty if the cluster is not sharded. */
-  readonly shards: readonly ShardView[];
-}
+  shards: listOf(SHARD_VIEW),
+});
+export type ShardsOverview = Parsed<typeof SHARDS_OVERVIEW>;
 
 /** Returns the shard that a group is or will become, or undefined if the cluster is not sharded. */
 export function shardOf(

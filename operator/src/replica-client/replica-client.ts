@@ -1,7 +1,16 @@
 /** The operator's requests to the admin ports of replicas and archivers. */
 import { parseReplicationStatus } from '../../../node/lib/admin-api/replication-responses.ts';
 import type { ReplicationStatus, ReplicationStep } from '../../../node/lib/admin-api/replication.ts';
-import { ResponseFields, MalformedResponse } from '../../../node/lib/admin-api/response-fields.ts';
+import {
+  listOf,
+  MalformedResponse,
+  nullable,
+  nullAsUndefined,
+  number,
+  object,
+  parseResponse,
+  text,
+} from '../../../node/lib/admin-api/response-fields.ts';
 import { parseArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
 import { BUSY_HEADER } from '../../../node/lib/admin-api/busy-header.ts';
 import {
@@ -31,6 +40,10 @@ const BUSY_MS_MAX = 60_000;
 const BODY_BYTES_MAX = 1024 * 1024;
 /** This is enough for a hundred clusters of five replicas, each polled every few seconds. */
 const IDLE_SOCKETS_MAX = 1_024;
+
+const SEED_PROGRESS = object({ percent: nullAsUndefined(number) });
+const STEP_REFUSAL = object({ refusal: nullable(text) });
+const REFUSED_USERS = object({ refused: listOf(object({ name: text, detail: text })) });
 
 export interface ReplicaTimeouts {
   readonly statusMs: number;
@@ -185,14 +198,14 @@ export class ReplicaClient {
   /** Returns undefined unless `paxosctl seed` is copying data. */
   async seedPercent(endpoint: ReplicaEndpoint): Promise<number | undefined> {
     const limit = { timeoutMs: this.#timeouts.statusMs };
-    return await this.#status(endpoint, (body) => new ResponseFields(body).numberOrNull('percent'), limit);
+    return await this.#status(endpoint, (body) => parseResponse(SEED_PROGRESS, body).percent, limit);
   }
 
   /** @throws {ReplicaFailure | MayNotAct} */
   async logStep(endpoint: ReplicaEndpoint, cluster: string, step: ReplicationStep): Promise<void> {
     const answer = await this.#change(endpoint, 'POST', '/v1/replication/steps', { cluster, ...step });
-    const refusal = new ResponseFields(answer).textOrNull('refusal');
-    if (refusal !== undefined) throw new ReplicaFailure('step-refused', `${endpoint.host}: ${refusal}`);
+    const { refusal } = parseResponse(STEP_REFUSAL, answer);
+    if (refusal !== null) throw new ReplicaFailure('step-refused', `${endpoint.host}: ${refusal}`);
   }
 
   /** A linearizable read. Returns undefined if the replica or its quorum does not respond. */
@@ -293,8 +306,8 @@ export class ReplicaClient {
    * @throws {ReplicaFailure | MayNotAct}
    */
   async setUsers(endpoint: ReplicaEndpoint, users: readonly ManagedUser[]): Promise<Map<string, string>> {
-    const answer = new ResponseFields(await this.#change(endpoint, 'PUT', '/v1/users', { users }));
-    return new Map(answer.objects('refused').map((user) => [user.text('name'), user.text('detail')]));
+    const answer = await this.#change(endpoint, 'PUT', '/v1/users', { users });
+    return new Map(parseResponse(REFUSED_USERS, answer).refused.map(({ name, detail }) => [name, detail]));
   }
 
   /**

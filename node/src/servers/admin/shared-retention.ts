@@ -2,7 +2,7 @@
  * Passes a standby's request to keep the log on to the other replicas. The standby may have to continue at
  * any of them, but behind a load balancer it cannot ask each one.
  */
-import { CLUSTER_ID } from '../../../lib/admin-api/replication-responses.ts';
+import { CLUSTER_ID } from '../../../lib/admin-api/replication.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { PeerQueryApi } from '../../replica/replica-api.ts';
 import type { LogRetention } from '../../storage/snapshot/log-retention.ts';

@@ -2,22 +2,59 @@
  * The response of `/console/self`: a replica's status plus the data that only the console shows. The replica
  * that serves the page polls this route on the other members.
  */
-import { ResponseFields } from '../../../../lib/admin-api/response-fields.ts';
+import {
+  boolean,
+  listOf,
+  number,
+  object,
+  optional,
+  type Parsed,
+  parseResponse,
+  text,
+  withDefault,
+} from '../../../../lib/admin-api/response-fields.ts';
 import { parseReplicaStatus, type ReplicaStatus } from '../../../../lib/admin-api/replica-status.ts';
-import type { DataStatus, ReplicaStatus as OwnStatus } from '../../../replica/replica-api.ts';
+import type { ReplicaStatus as OwnStatus } from '../../../replica/replica-api.ts';
 import { type ProcessFacts, statusRecord } from '../status.ts';
-import type { Latencies, Latency } from './latency-meter.ts';
 import type { RecentEvent } from './recent-events.ts';
 
-export interface ConsoleStatus extends ReplicaStatus {
-  readonly data: Pick<DataStatus, 'bytes' | 'quotaBytes' | 'diskFull'> & {
+const LATENCY = object({
+  /** Per second. */
+  rate: number,
+  /** Undefined when nothing was measured in the window. */
+  meanMs: withDefault(number, undefined),
+  /** Interpolated linearly within its bucket. */
+  p99Ms: withDefault(number, undefined),
+});
+export type Latency = Parsed<typeof LATENCY>;
+
+const LATENCIES = object({
+  /** The time from proposing a slot until it is chosen. Only the leader measures it. */
+  round: LATENCY,
+  /** The time to write and sync a batch. */
+  fsync: LATENCY,
+  /** The time from receiving a command to sending its reply. */
+  command: LATENCY,
+});
+export type Latencies = Parsed<typeof LATENCIES>;
+
+/** The fields that the console adds to the status. */
+const ADDITIONS = object({
+  data: object({
+    bytes: number,
+    quotaBytes: number,
+    diskFull: boolean,
     /** Older releases do not report it. */
-    readonly evictableBytes?: number;
-  };
+    evictableBytes: optional(number),
+  }),
   /** Undefined until the replica has measured for a second or two. */
-  readonly latencies: Latencies | undefined;
+  latencies: withDefault(LATENCIES, undefined),
   /** The elapsed time of the log write in progress, or 0 if there is none. */
-  readonly writeUnderWayMs: number;
+  writeUnderWayMs: number,
+  happenings: listOf(object({ atMs: number, text })),
+});
+
+export interface ConsoleStatus extends ReplicaStatus, Omit<Parsed<typeof ADDITIONS>, 'happenings'> {
   /** Named `happenings` in JSON. */
   readonly recentEvents: readonly RecentEvent[];
 }
@@ -38,36 +75,6 @@ export function consoleStatusRecord(status: OwnStatus, figures: ConsoleFigures):
 
 /** @throws {MalformedResponse} */
 export function parseConsoleStatus(answer: unknown): ConsoleStatus {
-  const fields = new ResponseFields(answer);
-  const data = fields.object('data');
-  return {
-    ...parseReplicaStatus(answer),
-    data: {
-      bytes: data.number('bytes'),
-      quotaBytes: data.number('quotaBytes'),
-      diskFull: data.boolean('diskFull'),
-      ...(data.has('evictableBytes') ? { evictableBytes: data.number('evictableBytes') } : {}),
-    },
-    latencies: fields.has('latencies') ? parseLatencies(fields.object('latencies')) : undefined,
-    writeUnderWayMs: fields.number('writeUnderWayMs'),
-    recentEvents: fields
-      .objects('happenings')
-      .map((event) => ({ atMs: event.number('atMs'), text: event.text('text') })),
-  };
-}
-
-function parseLatencies(fields: ResponseFields): Latencies {
-  return {
-    round: parseLatency(fields.object('round')),
-    fsync: parseLatency(fields.object('fsync')),
-    command: parseLatency(fields.object('command')),
-  };
-}
-
-function parseLatency(fields: ResponseFields): Latency {
-  return {
-    rate: fields.number('rate'),
-    meanMs: fields.has('meanMs') ? fields.number('meanMs') : undefined,
-    p99Ms: fields.has('p99Ms') ? fields.number('p99Ms') : undefined,
-  };
+  const { happenings, ...additions } = parseResponse(ADDITIONS, answer);
+  return { ...parseReplicaStatus(answer), ...additions, recentEvents: happenings };
 }

@@ -3,29 +3,12 @@
  * adds no instrumentation, and nothing is read unless a console is open.
  */
 import type { BucketCounts, LatencyCounts } from '../../../observe/histogram.ts';
+import type { Latencies, Latency } from './console-status.ts';
 
 /** The minimum keeps two consoles that poll at nearly the same time from splitting a window. */
 const WINDOW_MS_MIN = 900;
 /** After a longer pause, the mean would say little about the present. */
 const WINDOW_MS_MAX = 5_000;
-
-export interface Latency {
-  /** Per second. */
-  readonly rate: number;
-  /** Undefined when nothing was measured in the window. */
-  readonly meanMs: number | undefined;
-  /** Interpolated linearly within its bucket. */
-  readonly p99Ms: number | undefined;
-}
-
-export interface Latencies {
-  /** The time from proposing a slot until it is chosen. Only the leader measures it. */
-  readonly round: Latency;
-  /** The time to write and sync a batch. */
-  readonly fsync: Latency;
-  /** The time from receiving a command to sending its reply. */
-  readonly command: Latency;
-}
 
 export class LatencyMeter {
   readonly #read: () => LatencyCounts;
