@@ -18,6 +18,10 @@ export const GENERATORS: readonly FileGenerator[] = [
     generate: async (draft) => (await import('./release-number.ts')).renumberedFiles(draft),
   },
   {
+    name: 'the routes of the gateway',
+    generate: async () => [(await import('./gateway-routes.ts')).routeTableFile()],
+  },
+  {
     name: 'the command tables',
     generate: async (draft) => (await import('./command-tables.ts')).commandTables(draft),
   },

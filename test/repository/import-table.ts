@@ -128,6 +128,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/kv/wrappers': ['node/lib/redis/', 'node/src/kv/limits.ts'],
   'node/src/kv/declaration': [
     ...KV_BASICS,
+    'type node/lib/gateway-protocol/command-route.ts',
     'node/src/kv/keyspace/',
     'node/src/kv/work/',
     'node/src/kv/wrappers/',

@@ -1,35 +1,10 @@
 /** What a gateway and a replica must agree on to present the shards of a cluster as one server. */
-
-/** How the replies of all shards become one. */
-export type Merge = 'last' | 'sum' | 'concatenation' | 'conjunction' | 'any';
-
-/** They cover all shards only in database 0. */
-const KEYSPACE_MERGES: ReadonlyMap<string, Merge> = new Map([
-  ['dbsize', 'sum'],
-  ['keys', 'concatenation'],
-  ['randomkey', 'any'],
-  ['flushdb', 'last'],
-]);
-
-const CLUSTER_MERGES: ReadonlyMap<string, Merge> = new Map([
-  ['flushall', 'last'],
-  ['script|load', 'last'],
-  ['script|flush', 'last'],
-  ['script|exists', 'conjunction'],
-  ['function|load', 'last'],
-  ['function|delete', 'last'],
-  ['function|flush', 'last'],
-  ['function|restore', 'last'],
-  ['config|set', 'last'],
-  ['acl|setuser', 'last'],
-  ['acl|deluser', 'last'],
-  ['pxkv.session|open', 'last'],
-  ['pxkv.session|end', 'last'],
-]);
+import type { Merge } from './command-route.ts';
+import { CLUSTER_MERGES, DATABASE_MERGES } from './route-table.ts';
 
 /** Takes a full name, such as `script|load`. Returns undefined unless the command visits all shards. */
 export function mergeOf(command: string, database: number): Merge | undefined {
-  return CLUSTER_MERGES.get(command) ?? (database === 0 ? KEYSPACE_MERGES.get(command) : undefined);
+  return CLUSTER_MERGES.get(command) ?? (database === 0 ? DATABASE_MERGES.get(command) : undefined);
 }
 
 /** A cursor of `SCAN` is the shard times this number, plus the shard's own cursor. It stays below 2^53. */

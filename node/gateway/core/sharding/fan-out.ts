@@ -1,6 +1,6 @@
 /** One request on its way through all shards, in the order of their hash slots. It merges their replies. */
 import { ALL_SLOTS } from '../../../lib/sharding/ownership.ts';
-import type { Merge } from '../../../lib/gateway-protocol/shard-rules.ts';
+import type { Merge } from '../../../lib/gateway-protocol/command-route.ts';
 
 export class FanOut {
   /** The position before the request. */

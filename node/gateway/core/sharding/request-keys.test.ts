@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { keysOfCommand } from '../../../src/kv/acl/catalog.ts';
 import { COMMAND_TABLE } from '../../../src/servers/resp/commands/command-table.ts';
-import { LAST_SHARD_CHANNEL } from '../../../src/servers/resp/commands/command-docs/routing.ts';
 import { describeRequest } from './request-keys.ts';
 
 const ARGUMENTS: Readonly<Record<string, string>> = {
@@ -16,11 +15,26 @@ const ARGUMENTS: Readonly<Record<string, string>> = {
 };
 
 test('the gateway finds the same first key as the command table, also within PXKV.ONCE', () => {
-  for (const name of COMMAND_TABLE.keys()) {
+  for (const [name, { facts }] of COMMAND_TABLE) {
     const args = (ARGUMENTS[name] ?? '1 2 3 4 5').split(' ');
-    const expected = LAST_SHARD_CHANNEL.has(name) ? args[0] : keysOfCommand(name, args)[0]?.key;
+    const expected = facts.routing.shardChannels === undefined ? keysOfCommand(name, args)[0]?.key : args[0];
     assert.equal(describeRequest([name.toUpperCase(), ...args]).key, expected, name);
     assert.equal(describeRequest(['pxkv.once', 'session', '1', name, ...args]).key, expected, name);
   }
   assert.equal(describeRequest(['EVAL', 'return 1', '0', 'argument']).key, undefined);
+});
+
+test('a command without keys goes where it is declared to go, and a subcommand may differ from its command', () => {
+  const destinations = {
+    PING: 'anyShard',
+    MULTI: 'anyShard',
+    INFO: 'server',
+    'PUBLISH channel message': 'firstShard',
+    'SPUBLISH channel message': 'channel',
+    'CLIENT LIST': 'server',
+    'CLIENT REPLY OFF': 'anyShard',
+    'PUBSUB SHARDNUMSUB channel': 'channel',
+  };
+  for (const [request, to] of Object.entries(destinations))
+    assert.equal(describeRequest(request.split(' ')).to, to, request);
 });

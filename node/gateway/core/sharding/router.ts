@@ -17,8 +17,6 @@ import { FanOut } from './fan-out.ts';
 
 const USES_WATCHES: ReadonlySet<string> = new Set(['watch', 'unwatch', 'multi', ...ENDS_TRANSACTION]);
 const USES_SUBSCRIPTIONS = /^(?:[ps]?(?:un)?subscribe|reset)$/;
-const NEEDS_FIRST_SHARD: ReadonlySet<string> = new Set(['subscribe', 'psubscribe', 'publish', 'swapdb']);
-const USES_SHARD_CHANNEL: ReadonlySet<string> = new Set(['spublish', 'ssubscribe', 'pubsub|shardnumsub']);
 
 interface Redirection {
   /** The position before the request. */
@@ -202,7 +200,7 @@ export class Router {
   }
 
   /** Returns undefined if the request has to wait. */
-  #shardOf({ name, key, isAboutServer }: NamedRequest, { start, words }: RequestHead): Shard | undefined {
+  #shardOf({ name, key, to }: NamedRequest, { start, words }: RequestHead): Shard | undefined {
     const { connection, shards } = this.#parts;
     const { upstreams } = this;
     const { database = 0, isWatching = false } = connection.upstream.state.fields;
@@ -216,13 +214,12 @@ export class Router {
       return upstreams.current;
     if (USES_SUBSCRIPTIONS.test(name) && upstreams.subscribed !== undefined) return upstreams.subscribed;
     if (isWatching && USES_WATCHES.has(name) && upstreams.watching.isAvailable) return upstreams.watching;
-    if (NEEDS_FIRST_SHARD.has(name)) return this.#ownerOf(0);
+    if (to === 'firstShard') return this.#ownerOf(0);
     const first = name === 'multi' ? describeRequest(this.#peek(1)?.words ?? []).key : key;
-    if (first !== undefined)
-      return this.#ownerOf(database === 0 || USES_SHARD_CHANNEL.has(name) ? keySlot(first) : 0);
+    if (first !== undefined) return this.#ownerOf(database === 0 || to === 'channel' ? keySlot(first) : 0);
     const scanned = name === 'scan' && database === 0 ? shards.needed[shardOfCursor(words[1])] : undefined;
     if (scanned !== undefined) return scanned.isAvailable ? scanned : undefined;
-    return shards.available(isAboutServer || database !== 0 ? shards.first : upstreams.current);
+    return shards.available(to === 'server' || database !== 0 ? shards.first : upstreams.current);
   }
 
   /** The other shards may stay unknown until a client has authenticated, but any shard can say `NOAUTH`. */

@@ -9,6 +9,7 @@ import { isWrapper } from '../wrappers/wrapped-commands.ts';
 import { type Category, type CommandGroup } from './categories.ts';
 import { type KeyRange, type KeySpec } from './key-specs.ts';
 import { type Notification } from './notifications.ts';
+import type { Routing } from './routing.ts';
 
 /** The inputs of a command other than the store and its arguments. The log or the reader supplies them. */
 export interface Context {
@@ -41,6 +42,7 @@ export interface Subcommand {
   readonly difference: string;
   readonly categories: readonly Category[];
   readonly keySpecs: readonly KeySpec[];
+  readonly routing: Routing;
 }
 
 /** Made by `command()`. `declaration.ts` explains the fields that have no comment here. */

@@ -1,6 +1,7 @@
 /**
  * The declaration of a command: everything that PaxosKV knows about it, next to its implementation. Arity,
- * `COMMAND`, ACL categories, keyspace notifications, the version gate and the reference are derived from it.
+ * `COMMAND`, ACL categories, keyspace notifications, routing, the version gate and the reference are derived
+ * from it.
  *
  *     command({
  *       syntax: 'GETDEL key',
@@ -26,6 +27,7 @@ import { countKeys } from './command-keys.ts';
 import type { Command, Context, Subcommand, WatchPlan } from './command.ts';
 import { type KeySpec, keyRangeOf } from './key-specs.ts';
 import type { Notification } from './notifications.ts';
+import { type RoutingDeclaration, routingOf } from './routing.ts';
 import { type ArgumentsOf, arityOf, splitSyntax } from './syntax.ts';
 import { catchRefusal } from './argument-reader.ts';
 
@@ -52,11 +54,12 @@ export interface CommandTexts<Syntax extends string = string> {
 /** Every command with subcommands has this one. */
 export const HELP_TEXTS = { syntax: 'HELP', summary: 'Print this help' } as const;
 
-export interface Declaration<
-  Syntax extends string,
-  Args extends readonly string[],
-  Target,
-> extends CommandTexts<Syntax> {
+interface SubcommandDeclaration extends CommandTexts, Pick<RoutingDeclaration, 'tips'> {
+  readonly keys: readonly KeySpec[];
+}
+
+export interface Declaration<Syntax extends string, Args extends readonly string[], Target>
+  extends CommandTexts<Syntax>, RoutingDeclaration {
   /** The section of the reference. It also selects the ACL category of the data type. */
   readonly group: CommandGroup;
   /**
@@ -81,7 +84,7 @@ export interface Declaration<
   /** Replaces the ACL category of the group. Those that follow from the flags are still added. */
   readonly categories?: readonly Category[];
   /** `run` dispatches to the subcommands itself. `HELP` is implied. */
-  readonly subcommands?: readonly (CommandTexts & { readonly keys: readonly KeySpec[] })[];
+  readonly subcommands?: readonly SubcommandDeclaration[];
   /**
    * The keyspace event of each changed key. By default it is the command's name in lower case. A deleted key
    * gets only `del`, unless `pubsub/keyspace-events.ts` lists the event as one that removes elements.
@@ -178,6 +181,7 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     categories: subcommands.length === 0 ? categories : ['slow'],
     subcommands,
     keySpecs,
+    routing: routingOf(declaration),
     keys: keyRangeOf(subcommands[0]?.keySpecs ?? keySpecs),
     scope,
     execute: declaration.run,
@@ -210,12 +214,13 @@ function subcommandsOf(
   categories: readonly Category[],
 ): Subcommand[] {
   if (subcommands === undefined) return [];
-  const declared = subcommands.map(({ syntax, summary, difference = '', keys }): Subcommand => ({
+  const declared = subcommands.map(({ syntax, summary, difference = '', keys, ...routing }): Subcommand => ({
     ...splitSyntax(syntax),
     summary,
     difference,
     categories,
     keySpecs: keys,
+    routing: routingOf(routing),
   }));
   const help: Subcommand = {
     ...splitSyntax(HELP_TEXTS.syntax),
@@ -223,6 +228,7 @@ function subcommandsOf(
     difference: '',
     categories: categoriesOfCommand(group, []),
     keySpecs: [],
+    routing: routingOf({}),
   };
   return [...declared, help];
 }

@@ -28,16 +28,6 @@ const SORT_PATTERN_WITH_HASH_TAG = /^[^*{]*\{[^*}]+\}/;
 /** Matches a pattern of `KEYS` or `SCAN` whose hash tag is complete before any special character. */
 const GLOB_WITH_HASH_TAG = /^[^*?[\\{]*\{[^*?[\\}]+\}/;
 
-export const WHOLE_DATABASE_COMMANDS: ReadonlySet<string> = new Set([
-  'DBSIZE',
-  'FLUSHALL',
-  'FLUSHDB',
-  'KEYS',
-  'RANDOMKEY',
-  'SCAN',
-  'kv.list',
-]);
-
 /**
  * Returns the hash slot of a request, or undefined if it names no key of database 0. An error means that no
  * shard would execute it. A script may still reach keys that it has not declared.
@@ -134,14 +124,15 @@ export class RequestReach {
     if (command.optionWithKeyPattern !== undefined && database === 0) this.#addSortPatterns(args);
   }
 
-  #addKeyless({ name }: Command, args: readonly string[], database: number): void {
-    if (name === 'SWAPDB') this.#addDatabases(databaseIndex(args[0]), databaseIndex(args[1]));
-    else if (name === 'SPUBLISH' && database === 0) this.addKey(args[0] ?? '', database);
-    else if (WHOLE_DATABASE_COMMANDS.has(name)) this.#addWholeDatabase(name, args, database);
+  #addKeyless(command: Command, args: readonly string[], database: number): void {
+    const { swapsDatabases, shardChannels, allKeysOf } = command.routing;
+    if (swapsDatabases) this.#addDatabases(databaseIndex(args[0]), databaseIndex(args[1]));
+    else if (shardChannels === 'first' && database === 0) this.addKey(args[0] ?? '', database);
+    else if (allKeysOf !== undefined) this.#addWholeDatabase(command, args, database);
   }
 
-  #addWholeDatabase(name: string, args: readonly string[], database: number): void {
-    if (database !== 0 && name !== 'FLUSHALL') this.#usesOtherDatabases = true;
+  #addWholeDatabase({ name, routing }: Command, args: readonly string[], database: number): void {
+    if (database !== 0 && routing.allKeysOf === 'selectedDatabase') this.#usesOtherDatabases = true;
     else if (this.isInScript) {
       const pattern = keyPatternOf(name, args) ?? '';
       if (GLOB_WITH_HASH_TAG.test(pattern)) this.addKey(pattern, database);

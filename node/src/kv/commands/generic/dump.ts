@@ -34,6 +34,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run(keyspace, [key]) {
       const record = keyspace.find(key);
       if (record === undefined) return null;

@@ -68,6 +68,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run: reportExpiry((expiry, nowMs) => nearestSecond(ttlMs(expiry, nowMs))),
   }),
   command({
@@ -78,6 +79,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run: reportExpiry(ttlMs),
   }),
   command({

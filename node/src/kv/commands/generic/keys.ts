@@ -19,6 +19,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write'],
     keys: [keysFrom(1, 'RM delete')],
+    shardedTips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
     run: deleteKeys,
   }),
   command({
@@ -30,6 +31,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'fast'],
     keys: [keysFrom(1, 'RM delete')],
+    shardedTips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
     run: deleteKeys,
   }),
   command({
@@ -40,6 +42,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keysFrom(1, 'RO')],
+    shardedTips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
     run: countExisting,
   }),
   command({
@@ -50,6 +53,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keysFrom(1, 'RO')],
+    tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
     run: countExisting,
   }),
   command({
@@ -108,6 +112,9 @@ export const KEY_COMMANDS: readonly Command[] = [
     code: 38,
     since: 1,
     flags: ['readonly'],
+    allKeysOf: 'selectedDatabase',
+    merge: 'any',
+    tips: ['request_policy:all_shards', 'response_policy:special', 'nondeterministic_output'],
     run: randomKey,
   }),
 ];

@@ -27,12 +27,14 @@ export const OBJECT_COMMANDS: readonly Command[] = [
         summary: 'Return how Redis would store the value',
         difference: 'Computed from the current value, not from how it is stored',
         keys: [keyAt(2, 'RO')],
+        tips: ['nondeterministic_output'],
       },
       {
         syntax: 'REFCOUNT key',
         summary: 'Count the references to a value',
         difference: 'Always 1',
         keys: [keyAt(2, 'RO')],
+        tips: ['nondeterministic_output'],
       },
       {
         syntax: 'IDLETIME key',
@@ -40,12 +42,14 @@ export const OBJECT_COMMANDS: readonly Command[] = [
         difference:
           'Requires an LRU policy or `track-idle-time`, and returns 0 otherwise. Fails under LFU, as in Redis. Returns 0 in transactions and in scripts that may write',
         keys: [keyAt(2, 'RO')],
+        tips: ['nondeterministic_output'],
       },
       {
         syntax: 'FREQ key',
         summary: 'Return how often a key is used',
         difference: 'Refused in any transaction, and in a script that may write',
         keys: [keyAt(2, 'RO')],
+        tips: ['nondeterministic_output'],
       },
     ],
     run: (keyspace, args, context) => dispatch('OBJECT', SUBCOMMANDS, keyspace, args, context),

@@ -79,6 +79,7 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run: reportExpiries((expiry, nowMs) => secondsRoundedUp(ttlMs(expiry, nowMs))),
   }),
   command({
@@ -90,6 +91,7 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run: reportExpiries(ttlMs),
   }),
   command({

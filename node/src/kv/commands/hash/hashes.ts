@@ -154,6 +154,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output_order'],
     run: (keyspace, [key]) => readAll(keyspace, key, fieldsOf),
   }),
   command({
@@ -164,6 +165,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output_order'],
     run: (keyspace, [key]) => readAll(keyspace, key, (entries) => entries.map(({ payload }) => payload)),
   }),
   command({
@@ -174,6 +176,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output_order'],
     run: (keyspace, [key]) => readAll(keyspace, key, (entries) => new MapReply(pairsOf(entries))),
   }),
   command({
@@ -229,6 +232,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run: randomFields,
   }),
   command({
@@ -240,6 +244,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run(keyspace, args) {
       const [key, cursorText] = args;
       const cursor = cursorArgument(cursorText);

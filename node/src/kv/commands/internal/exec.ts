@@ -43,6 +43,7 @@ export const STOP_ON_ERROR: Command = command({
   code: 485,
   since: 3,
   flags: ['write', 'noscript', 'fast'],
+  shard: 'any',
   run: () => new ErrorReply('ERR PXKV.STOPONERROR without MULTI'),
 });
 /** After it, the first error rolls back the whole transaction. */
@@ -54,6 +55,7 @@ export const ROLLBACK_ON_ERROR: Command = command({
   code: 487,
   since: 4,
   flags: ['write', 'noscript', 'fast'],
+  shard: 'any',
   run: () => new ErrorReply('ERR PXKV.ROLLBACKONERROR without MULTI'),
 });
 

@@ -61,6 +61,7 @@ export const KEY_REVISION_COMMANDS: readonly Command[] = [
     code: INTERNAL.list,
     since: 1,
     flags: ['readonly'],
+    allKeysOf: 'selectedDatabase',
     run: list,
   }),
   storeCommand({

@@ -31,6 +31,8 @@ export const FUNCTION_SUBCOMMANDS = {
     code: 585,
     since: 3,
     flags: ['write', 'denyoom'],
+    merge: 'last',
+    tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
     run: load,
   }),
   delete: storeCommand({
@@ -40,6 +42,8 @@ export const FUNCTION_SUBCOMMANDS = {
     code: 586,
     since: 3,
     flags: ['write'],
+    merge: 'last',
+    tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
     run: remove,
   }),
   flush: storeCommand({
@@ -49,6 +53,8 @@ export const FUNCTION_SUBCOMMANDS = {
     code: 587,
     since: 3,
     flags: ['write'],
+    merge: 'last',
+    tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
     run: flush,
   }),
   list: storeCommand({
@@ -58,6 +64,7 @@ export const FUNCTION_SUBCOMMANDS = {
     code: 588,
     since: 3,
     flags: ['readonly'],
+    tips: ['nondeterministic_output_order'],
     run: list,
   }),
   stats: storeCommand({
@@ -67,6 +74,7 @@ export const FUNCTION_SUBCOMMANDS = {
     code: 589,
     since: 3,
     flags: ['readonly'],
+    tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
     run: stats,
   }),
   dump: storeCommand({
@@ -87,6 +95,8 @@ export const FUNCTION_SUBCOMMANDS = {
     code: 591,
     since: 3,
     flags: ['write', 'denyoom'],
+    merge: 'last',
+    tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
     run: restore,
   }),
 } as const;

@@ -113,6 +113,8 @@ export const SCRIPT_SUBCOMMANDS = {
     code: 582,
     since: 3,
     flags: ['write'],
+    merge: 'last',
+    tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
     run: load,
   }),
   exists: storeCommand({
@@ -122,6 +124,8 @@ export const SCRIPT_SUBCOMMANDS = {
     code: 583,
     since: 3,
     flags: ['readonly'],
+    merge: 'conjunction',
+    tips: ['request_policy:all_shards', 'response_policy:agg_logical_and'],
     run: exists,
   }),
   flush: storeCommand({
@@ -131,6 +135,8 @@ export const SCRIPT_SUBCOMMANDS = {
     code: 584,
     since: 3,
     flags: ['write'],
+    merge: 'last',
+    tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
     run: flush,
   }),
 } as const;

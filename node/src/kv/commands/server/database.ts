@@ -16,6 +16,9 @@ export const DATABASE_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     categories: ['keyspace'],
+    allKeysOf: 'selectedDatabase',
+    merge: 'sum',
+    tips: ['request_policy:all_shards', 'response_policy:agg_sum'],
     run: (keyspace) => keyspace.countOwnKeys(),
   }),
   command({
@@ -26,6 +29,9 @@ export const DATABASE_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write'],
     categories: ['keyspace', 'dangerous'],
+    allKeysOf: 'everyDatabase',
+    merge: 'last',
+    tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
     scriptOverheadBytes: FLUSH_OVERHEAD_BYTES,
     run: (keyspace, args) => flush(keyspace.databases, args),
   }),
@@ -37,6 +43,9 @@ export const DATABASE_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write'],
     categories: ['keyspace', 'dangerous'],
+    allKeysOf: 'selectedDatabase',
+    merge: 'last',
+    tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
     scriptOverheadBytes: FLUSH_OVERHEAD_BYTES,
     run: flush,
   }),
@@ -48,6 +57,8 @@ export const DATABASE_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['write', 'fast'],
     categories: ['keyspace', 'dangerous'],
+    swapsDatabases: true,
+    shard: 'first',
     run({ databases }, [firstText, secondText]) {
       const first = databaseArgument(firstText, INVALID_FIRST_INDEX);
       const second = databaseArgument(secondText, INVALID_SECOND_INDEX);

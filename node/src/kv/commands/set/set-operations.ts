@@ -23,6 +23,7 @@ export const SET_OPERATION_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keysFrom(1, 'RO access')],
+    tips: ['nondeterministic_output_order'],
     run: returnResult(intersection),
   }),
   command({
@@ -59,6 +60,7 @@ export const SET_OPERATION_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keysFrom(1, 'RO access')],
+    tips: ['nondeterministic_output_order'],
     run: returnResult(union),
   }),
   command({
@@ -79,6 +81,7 @@ export const SET_OPERATION_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keysFrom(1, 'RO access')],
+    tips: ['nondeterministic_output_order'],
     run: returnResult(difference),
   }),
   command({

@@ -69,6 +69,7 @@ export const SET_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output_order'],
     run(keyspace, [key]) {
       const set = openSet(keyspace, key);
       return answerRange(
@@ -127,6 +128,7 @@ export const SET_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW access delete')],
+    tips: ['nondeterministic_output'],
     returnsValues: true,
     run: popMembers,
   }),
@@ -138,6 +140,7 @@ export const SET_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run: randomMembers,
   }),
   command({
@@ -173,6 +176,7 @@ export const SET_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run(keyspace, args) {
       const [key, cursorText] = args;
       const cursor = cursorArgument(cursorText);

@@ -94,6 +94,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run: randomMembers,
   }),
   command({
@@ -104,6 +105,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run(keyspace, args) {
       const [key, cursorText] = args;
       const cursor = cursorArgument(cursorText);

@@ -34,6 +34,7 @@ export const STREAM_INFO_COMMANDS: readonly Command[] = [
         syntax: 'CONSUMERS key group',
         summary: 'Describe the consumers of a group',
         keys: [keyAt(2, 'RO access')],
+        tips: ['nondeterministic_output'],
       },
     ],
     run: (keyspace, args, context) => dispatch('XINFO', SUBCOMMANDS, keyspace, args, context),

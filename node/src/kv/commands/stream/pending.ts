@@ -49,6 +49,7 @@ export const PENDING_ENTRY_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     run(keyspace, args, { nowMs }) {
       const [key, groupName] = args;
       const range = args.length === 2 ? undefined : readRange(new ArgumentReader(args, 2));

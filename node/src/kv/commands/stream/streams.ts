@@ -35,6 +35,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW update')],
+    tips: ['nondeterministic_output'],
     notifications: noNotifications,
     versionOfArguments: (args) => versionOfTrimOptions(args, 'xadd'),
     run: add,
@@ -78,6 +79,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['write'],
     keys: [keyAt(1, 'RW delete')],
+    tips: ['nondeterministic_output'],
     versionOfArguments: (args) => versionOfTrimOptions(args, 'xtrim'),
     run(keyspace, args) {
       const reader = new ArgumentReader(args);

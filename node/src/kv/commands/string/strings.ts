@@ -167,6 +167,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keysFrom(1, 'RO access')],
+    shardedTips: ['request_policy:multi_shard'],
     run(keyspace, keys) {
       keyspace.chargeWork(keys.length / 4);
       return answerStrings(keyspace, keys);
@@ -180,6 +181,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'denyoom'],
     keys: [keysFrom(1, 'OW update', { step: 2 })],
+    shardedTips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
     event: 'set',
     run(keyspace, args) {
       putAll(keyspace, parsePairs(keyspace, args, 'mset'));

@@ -77,6 +77,8 @@ const USER_SUBCOMMANDS: readonly Subcommand[] = [
   subcommand({
     syntax: 'DELUSER user ...',
     summary: 'Delete users, and close their connections',
+    merge: 'last',
+    tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
     run: () => assert.fail('command-is-known: the state machine deletes users'),
     delegate: () => knownCommand(INTERNAL.deleteUsers),
   }),
@@ -100,11 +102,14 @@ const USER_SUBCOMMANDS: readonly Subcommand[] = [
   subcommand({
     syntax: 'SAVE',
     summary: 'Has no effect, because users are persisted when they are set',
+    tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
     run: () => OK,
   }),
   subcommand({
     syntax: 'SETUSER user [rule ...]',
     summary: 'Create or change a user',
+    merge: 'last',
+    tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
     run: (_caller, args) => refuseRules(args) ?? OK,
     delegate: (_caller, args) =>
       refuseRules(args) === undefined ? knownCommand(INTERNAL.setUser) : undefined,

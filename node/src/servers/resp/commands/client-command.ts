@@ -49,22 +49,26 @@ export const CLIENT_COMMAND = containerCommand({
     subcommand({
       syntax: 'SETNAME name',
       summary: 'Assign a name to the current connection',
+      tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
       run: setName,
     }),
     subcommand({
       syntax: 'SETINFO (LIB-NAME|LIB-VER) value',
       summary: 'Set the name or the version of the client library',
+      tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
       run: setInfo,
     }),
     subcommand({
       syntax: 'INFO',
       summary: 'Return information about the current connection',
+      tips: ['nondeterministic_output'],
       run: ({ connection, server }) => new Verbatim(`${clientLine(connection, server.clock())}\n`),
     }),
     subcommand({
       syntax: 'LIST [TYPE (NORMAL|MASTER|REPLICA|PUBSUB)] [ID id ...]',
       summary: 'Return information about client connections',
       difference: 'Covers all replicas that respond within a second',
+      tips: ['nondeterministic_output'],
       run: list,
     }),
     subcommand({
@@ -104,6 +108,7 @@ export const CLIENT_COMMAND = containerCommand({
     subcommand({
       syntax: 'REPLY (ON|OFF|SKIP)',
       summary: 'Control the replies sent to the current connection',
+      shard: 'any',
       run: reply,
     }),
     subcommand({

@@ -45,21 +45,25 @@ const CLUSTER = onlyOnClusterPort(
       subcommand({
         syntax: 'INFO',
         summary: 'Return information about the cluster',
+        tips: ['nondeterministic_output'],
         run: (caller) => clusterInfo(mapOf(caller)),
       }),
       subcommand({
         syntax: 'SLOTS',
         summary: 'Return the slot range of each shard, with the leader first and then the other voters',
+        tips: ['nondeterministic_output'],
         run: (caller) => clusterSlots(mapOf(caller)),
       }),
       subcommand({
         syntax: 'SHARDS',
         summary: 'Return the shards and their nodes',
+        tips: ['nondeterministic_output'],
         run: (caller) => clusterShards(mapOf(caller), caller.server.usesTls),
       }),
       subcommand({
         syntax: 'NODES',
         summary: 'Return the members, one line each',
+        tips: ['nondeterministic_output'],
         run: (caller) => clusterNodes(mapOf(caller)),
       }),
       subcommand({
@@ -83,12 +87,14 @@ const CLUSTER = onlyOnClusterPort(
         summary: 'Return keys that this shard has in the hash slot',
         difference: SCANS_THE_SHARD,
         since: 5,
+        tips: ['nondeterministic_output'],
         run: getKeysInSlot,
       }),
       subcommand({
         syntax: 'MYSHARDID',
         summary: 'Return the id of this shard',
         since: 5,
+        tips: ['nondeterministic_output'],
         run: ({ server }) => sharedId(server.topology.status()),
       }),
       ...(['REPLICAS', 'SLAVES'] as const).map((name) =>
@@ -96,6 +102,7 @@ const CLUSTER = onlyOnClusterPort(
           syntax: `${name} node-id`,
           summary: 'Return the other members of the shard that this node leads',
           since: 5,
+          tips: ['nondeterministic_output'],
           run: (caller, [, id]) => clusterReplicas(mapOf(caller), id),
         }),
       ),
@@ -112,6 +119,7 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
     group: 'cluster',
     since: 2,
     flags: ['loading', 'stale', 'fast'],
+    shard: 'any',
     run: ({ client }) => {
       client.readOnly = true;
       return OK;
@@ -124,6 +132,7 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
     group: 'cluster',
     since: 2,
     flags: ['loading', 'stale', 'fast'],
+    shard: 'any',
     run: ({ client }) => {
       client.readOnly = false;
       return OK;
@@ -137,6 +146,7 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
       group: 'cluster',
       since: 2,
       flags: ['fast'],
+      shard: 'any',
       run: () => OK,
     }),
   ),

@@ -35,6 +35,7 @@ export function commandCommand(table: () => ReadonlyMap<string, CommandEntry>): 
     group: 'server',
     since: 2,
     flags: ['loading', 'stale'],
+    tips: ['nondeterministic_output_order'],
     subcommands: subcommandsOf(pages),
   });
   return {
@@ -54,6 +55,7 @@ function subcommandsOf(pages: () => Pages): Subcommand[] {
     subcommand({
       syntax: 'INFO [command-name ...]',
       summary: 'Return details about the named commands, or about all',
+      tips: ['nondeterministic_output_order'],
       run: ({ server }, args) =>
         describe(pages(), args, (named) =>
           named.map((page) =>
@@ -64,12 +66,14 @@ function subcommandsOf(pages: () => Pages): Subcommand[] {
     subcommand({
       syntax: 'DOCS [command-name ...]',
       summary: 'Return documentation about the named commands, or about all',
+      tips: ['nondeterministic_output_order'],
       run: (_caller, args) =>
         describe(pages(), args, (named) => docsReply(named.filter((page) => page !== undefined))),
     }),
     subcommand({
       syntax: 'LIST [FILTERBY (MODULE name|ACLCAT category|PATTERN pattern)]',
       summary: 'Return the names of all commands, or of those that match',
+      tips: ['nondeterministic_output_order'],
       run: (_caller, args) => listNames([...pages().keys()], args),
     }),
     subcommand({

@@ -1,6 +1,7 @@
 /** Classifies the commands by the data that they may use, so that most requests need no search for keys. */
+import { keySpecsOf } from '../../../kv/acl/catalog.ts';
 import type { Command } from '../../../kv/declaration/command.ts';
-import { WHOLE_DATABASE_COMMANDS } from '../../../kv/execution/request-slot.ts';
+import type { CommandFacts } from './connection-command.ts';
 
 /**
  * - `key`: only the first argument, which is a key.
@@ -10,22 +11,19 @@ import { WHOLE_DATABASE_COMMANDS } from '../../../kv/execution/request-slot.ts';
  */
 export type Reach = 'nothing' | 'key' | 'keys' | 'database' | 'channels';
 
-/** Further commands whose reach does not follow from a declaration of their keys. */
-const REACH_BY_NAME: Readonly<Record<string, Reach>> = {
-  SWAPDB: 'database',
-  MEMORY: 'keys',
-  WATCH: 'keys',
-  SPUBLISH: 'channels',
-  SSUBSCRIBE: 'channels',
-};
-
-/** `name` is in upper case. */
-export function reachOf(name: string, data: Command | undefined): Reach {
-  if (WHOLE_DATABASE_COMMANDS.has(name)) return 'database';
-  const listed = REACH_BY_NAME[name];
-  if (listed !== undefined || data === undefined) return listed ?? 'nothing';
-  if ([data, ...data.subcommands].every(({ keySpecs }) => keySpecs.length === 0)) return 'nothing';
+/** `data` is the command of the state machine, if that executes the requests. */
+export function reachOf(facts: CommandFacts, data: Command | undefined): Reach {
+  const { allKeysOf, swapsDatabases, shardChannels, shard } = facts.routing;
+  if (allKeysOf !== undefined || swapsDatabases) return 'database';
+  if (shardChannels !== undefined && shard !== 'any') return 'channels';
+  if (!hasKeys(facts)) return 'nothing';
+  if (data === undefined) return 'keys';
   const { keys, keySpecs, targetDatabase, optionWithKeyPattern } = data;
   const hasOneKey = keySpecs.length === 1 && keys.first === 1 && keys.last === 1;
   return hasOneKey && targetDatabase === undefined && optionWithKeyPattern === undefined ? 'key' : 'keys';
+}
+
+function hasKeys({ name, subcommands }: CommandFacts): boolean {
+  const fullNames = [name, ...subcommands.map((each) => `${name}|${each.name}`)];
+  return fullNames.some((each) => keySpecsOf(each.toLowerCase()).length > 0);
 }

@@ -83,7 +83,7 @@ function entryOf(command: TableCommand): CommandEntry {
     arity: command.arity,
     flags,
     keys: command.keys ?? { first: 0, last: 0, step: 0 },
-    reach: reachOf(command.name, data),
+    reach: reachOf(command, data),
     subcommands: data === undefined ? command.subcommands.map(({ name }) => name.toLowerCase()) : [],
     data,
     run: command.run,

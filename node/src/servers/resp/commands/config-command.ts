@@ -76,12 +76,15 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
     subcommand({
       syntax: 'SET (directive value) ...',
       summary: 'Change settings for the whole cluster. Most other parameters accept only their current value',
+      merge: 'last',
+      tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
       run: (caller, args) => refuseChanges(caller, args) ?? OK,
       delegate,
     }),
     subcommand({
       syntax: 'RESETSTAT',
       summary: 'Reset the statistics that INFO reports',
+      tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
       run: ({ server }) => {
         server.statistics.connectionsReceived = 0;
         server.statistics.connectionsRejected = 0;
@@ -94,6 +97,7 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
       syntax: 'REWRITE',
       summary: 'Has no effect, because settings are persisted when they are set',
       since: 3,
+      tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
       run: () => OK,
     }),
   ],

@@ -9,6 +9,7 @@ import type { CommandResult } from '../wire/client-reply.ts';
 import type { Caller } from '../client/caller.ts';
 import { type CommandFlag, type CommandGroup } from '../../../kv/declaration/categories.ts';
 import { type CommandTexts, HELP_TEXTS } from '../../../kv/declaration/declaration.ts';
+import { type Routing, type RoutingDeclaration, routingOf } from '../../../kv/declaration/routing.ts';
 import { type ArgumentsOf, arityOf, splitSyntax } from '../../../kv/declaration/syntax.ts';
 import { catchRefusal } from '../../../kv/declaration/argument-reader.ts';
 
@@ -24,7 +25,7 @@ type Delegate<Args extends readonly string[] = readonly string[]> = (
   args: Args,
 ) => Command | undefined;
 
-interface Declaration<Syntax extends string> extends CommandTexts<Syntax> {
+interface Declaration<Syntax extends string> extends CommandTexts<Syntax>, RoutingDeclaration {
   readonly group: CommandGroup;
   /** The cluster version of the first release that had the command. It is used only in the reference. */
   readonly since: number;
@@ -39,7 +40,7 @@ interface Declaration<Syntax extends string> extends CommandTexts<Syntax> {
   readonly waitsFor?: 'writes' | 'all';
 }
 
-interface SubcommandDeclaration<Syntax extends string> extends CommandTexts<Syntax> {
+interface SubcommandDeclaration<Syntax extends string> extends CommandTexts<Syntax>, RoutingDeclaration {
   /** Only if the subcommand is newer than its container. */
   readonly since?: number;
   readonly arity?: number;
@@ -48,7 +49,7 @@ interface SubcommandDeclaration<Syntax extends string> extends CommandTexts<Synt
   readonly delegate?: Delegate<ArgumentsOf<`CONTAINER ${Syntax}`>>;
 }
 
-/** What the reference and `COMMAND DOCS` say about a command or a subcommand. */
+/** What the reference and `COMMAND` say about a command or a subcommand. */
 export interface Description {
   /** Upper case. */
   readonly name: string;
@@ -58,6 +59,7 @@ export interface Description {
   /** Redis's convention: the names count, and −n means at least n words. */
   readonly arity: number;
   readonly since: number;
+  readonly routing: Routing;
 }
 
 /** What is known about a command, however it is answered. */
@@ -87,11 +89,20 @@ export interface Subcommand extends Description {
 
 /** `nameWords` is 2 for a subcommand. */
 export function describe(
-  { syntax, summary, difference = '', arity, since = 0 }: CommandTexts & { arity?: number; since?: number },
+  declaration: CommandTexts & RoutingDeclaration & { arity?: number; since?: number },
   nameWords: 1 | 2,
 ): Description {
+  const { syntax, summary, difference = '', arity, since = 0 } = declaration;
   const { name, parameters } = splitSyntax(syntax);
-  return { name, parameters, summary, difference, arity: arity ?? arityOf(parameters, nameWords), since };
+  return {
+    name,
+    parameters,
+    summary,
+    difference,
+    arity: arity ?? arityOf(parameters, nameWords),
+    since,
+    routing: routingOf(declaration),
+  };
 }
 
 /** For commands that the dispatcher answers in a way of their own, such as EXEC. */

@@ -60,6 +60,7 @@ export const INFO_COMMAND = connectionCommand({
   group: 'server',
   since: 2,
   flags: ['loading', 'stale'],
+  tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   waitsFor: 'writes',
   run: info,
 });

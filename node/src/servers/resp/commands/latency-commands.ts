@@ -21,16 +21,19 @@ export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
       subcommand({
         syntax: 'GET [count]',
         summary: 'Return the latest slow commands of this replica: 10 by default, all for -1',
+        tips: ['request_policy:all_nodes', 'nondeterministic_output'],
         run: slowCommands,
       }),
       subcommand({
         syntax: 'LEN',
         summary: 'Return the number of entries',
+        tips: ['request_policy:all_nodes', 'response_policy:agg_sum', 'nondeterministic_output'],
         run: ({ server }) => server.diagnostics.slowLog.entries.length,
       }),
       subcommand({
         syntax: 'RESET',
         summary: 'Remove all entries',
+        tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
         run: ({ server }) => {
           server.diagnostics.slowLog.clear();
           return OK;
@@ -50,6 +53,7 @@ export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
       subcommand({
         syntax: 'LATEST',
         summary: 'Return the last and the worst spike of each event',
+        tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],
         run: ({ server }) =>
           Array.from(server.diagnostics.spikes, ([event, { samples, worstMs }]) => [
             event,
@@ -60,29 +64,34 @@ export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
       subcommand({
         syntax: 'HISTORY event',
         summary: 'Return the spikes of the event, each with its timestamp and latency in milliseconds',
+        tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],
         run: ({ server }, [, event]) => [...(server.diagnostics.spikes.get(event)?.samples ?? [])],
       }),
       subcommand({
         syntax: 'GRAPH event',
         summary: 'Return a graph of the spikes of the event',
         since: 3,
+        tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],
         run: graph,
       }),
       subcommand({
         syntax: 'DOCTOR',
         summary: 'Return a latency analysis with advice',
         since: 3,
+        tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],
         run: doctor,
       }),
       subcommand({
         syntax: 'HISTOGRAM [command ...]',
         summary: 'Return latency histograms for the named commands, or for all',
         since: 3,
+        tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],
         run: histograms,
       }),
       subcommand({
         syntax: 'RESET [event ...]',
         summary: 'Reset the spikes of the named events, or of all',
+        tips: ['request_policy:all_nodes', 'response_policy:agg_sum'],
         run: ({ server }, [, ...events]) => {
           const { spikes } = server.diagnostics;
           return (events.length > 0 ? events : [...spikes.keys()]).filter((event) => spikes.delete(event))

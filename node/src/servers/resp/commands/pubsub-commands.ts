@@ -35,6 +35,7 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
     group: 'pubsub',
     since: 3,
     flags: FLAGS,
+    shard: 'first',
     isGuarded: true,
     run: subscribe('subscribe', 'channel'),
   }),
@@ -44,6 +45,7 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
     group: 'pubsub',
     since: 3,
     flags: FLAGS,
+    shard: 'first',
     isGuarded: true,
     run: subscribe('psubscribe', 'pattern'),
   }),
@@ -53,6 +55,7 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
     group: 'pubsub',
     since: 3,
     flags: FLAGS,
+    shardChannels: 'all',
     isGuarded: true,
     run: subscribe('ssubscribe', 'shard'),
   }),
@@ -78,6 +81,8 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
     group: 'pubsub',
     since: 3,
     flags: FLAGS,
+    shardChannels: 'all',
+    shard: 'any',
     run: unsubscribe('sunsubscribe', 'shard'),
   }),
   containerCommand({
@@ -171,6 +176,7 @@ function channelQueries(prefix: '' | 'SHARD', kind: ChannelKind, what: string): 
     subcommand({
       syntax: `${prefix}NUMSUB [channel ...]`,
       summary: `Return how many subscribers these ${what} have in the cluster`,
+      ...(kind === 'shard' && { shardChannels: 'all' }),
       run: ({ server }, args) =>
         args.slice(1).flatMap((name) => [name, server.replica.broker.subscriptions.count(kind, name)]),
     }),

@@ -55,6 +55,7 @@ export const SAVE_COMMANDS: readonly ConnectionCommand[] = [
     group: 'server',
     since: 3,
     flags: ['loading', 'stale', 'fast'],
+    tips: ['nondeterministic_output'],
     run: ({ server }) => Math.floor(server.saves.savedAtMs / 1000),
   }),
 ];

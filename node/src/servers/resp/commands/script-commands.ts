@@ -23,6 +23,7 @@ const KILL = subcommand({
   syntax: 'KILL',
   summary: 'Stop the running script or function',
   difference: 'Always returns NOTBUSY, because scripts stop when they exceed their budget',
+  tips: ['request_policy:all_shards', 'response_policy:one_succeeded'],
   run: () => NOT_BUSY,
 });
 
@@ -56,11 +57,12 @@ export const SCRIPT_CONTAINERS: readonly ConnectionCommand[] = [
 
 /** The parameters of the state machine's command begin with the name of the subcommand. */
 function delegated(command: Command): Subcommand {
-  return subcommand({
+  const declared = subcommand({
     syntax: command.parameters,
     summary: command.summary,
     difference: command.difference,
     run: () => assert.fail('command-is-known: the state machine executes this subcommand'),
     delegate: () => command,
   });
+  return { ...declared, routing: command.routing };
 }

@@ -28,6 +28,8 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
     group: 'generic',
     since: 2,
     flags: ['noscript'],
+    shard: 'any',
+    tips: ['request_policy:all_shards', 'response_policy:agg_min'],
     run: wait,
   }),
   connectionCommand({
@@ -37,6 +39,8 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
     group: 'generic',
     since: 2,
     flags: ['noscript'],
+    shard: 'any',
+    tips: ['request_policy:all_shards', 'response_policy:agg_min'],
     run: waitForDisks,
   }),
   connectionCommand({
@@ -102,6 +106,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
       subcommand({
         syntax: 'LIST',
         summary: 'Return an empty list: there are no modules',
+        tips: ['nondeterministic_output_order'],
         run: () => [],
       }),
     ],
@@ -126,23 +131,27 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
         syntax: 'STATS',
         summary: 'Return how this replica uses memory',
         since: 3,
+        tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
         run: memoryStats,
       }),
       subcommand({
         syntax: 'MALLOC-STATS',
         summary: "Return the statistics of this replica's allocator, which is the heap of V8",
         since: 4,
+        tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
         run: heapStatistics,
       }),
       subcommand({
         syntax: 'PURGE',
         summary: 'Has no effect: free memory is returned to the system automatically',
         since: 3,
+        tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
         run: () => OK,
       }),
       subcommand({
         syntax: 'DOCTOR',
         summary: 'Return where to find information about memory',
+        tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
         run: () => new Verbatim('See the process metrics for memory usage.'),
       }),
     ],

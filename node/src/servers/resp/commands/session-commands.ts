@@ -39,8 +39,8 @@ const SESSION = commandFacts(
     isUnqueued: true,
   },
   [
-    describe({ syntax: 'OPEN', summary: 'Open a session and return its id' }, 2),
-    describe({ syntax: 'END session', summary: 'Close a session' }, 2),
+    describe({ syntax: 'OPEN', summary: 'Open a session and return its id', merge: 'last' }, 2),
+    describe({ syntax: 'END session', summary: 'Close a session', merge: 'last' }, 2),
     describe(HELP_TEXTS, 2),
   ],
 );
@@ -55,6 +55,7 @@ export const SESSION_COMMANDS: readonly TableCommand[] = [
       group: 'transactions',
       since: 2,
       flags: ['write', 'noscript'],
+      shard: 'any',
       isUnqueued: true,
     }),
     submit: submitOnce,

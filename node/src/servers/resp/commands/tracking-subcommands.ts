@@ -22,6 +22,7 @@ export const TRACKING_SUBCOMMANDS: readonly Subcommand[] = [
     syntax: 'CACHING (YES|NO)',
     summary: 'Choose whether the keys of the next command are tracked, in OPTIN or OPTOUT mode',
     since: 3,
+    shard: 'any',
     run: caching,
   }),
   subcommand({

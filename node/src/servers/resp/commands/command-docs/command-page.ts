@@ -1,5 +1,6 @@
 /** The pages that `COMMAND` and the reference show, made from the declarations in the command table. */
 import { COMMAND_GROUPS, type CommandGroup } from '../../../../kv/declaration/categories.ts';
+import type { Routing } from '../../../../kv/declaration/routing.ts';
 import type { Description } from '../connection-command.ts';
 import type { CommandEntry } from '../command-entry.ts';
 
@@ -15,6 +16,7 @@ export interface CommandPage {
   readonly difference: string;
   readonly arity: number;
   readonly since: number;
+  readonly routing: Routing;
   readonly entry: CommandEntry;
   readonly subcommands: readonly CommandPage[];
 }
@@ -35,7 +37,7 @@ function pageOfCommand(entry: CommandEntry): CommandPage {
 }
 
 function pageOf(entry: CommandEntry, name: string, description: Description): CommandPage {
-  const { parameters: syntax, summary, difference, arity } = description;
+  const { parameters: syntax, summary, difference, arity, routing } = description;
   const since = Math.max(description.since, entry.facts.since);
   return {
     name,
@@ -45,6 +47,7 @@ function pageOf(entry: CommandEntry, name: string, description: Description): Co
     difference,
     arity,
     since,
+    routing,
     entry,
     subcommands: [],
   };

@@ -3,15 +3,18 @@ import { categoriesOf, keySpecsOf } from '../../../../kv/acl/catalog.ts';
 import { type KeyPlace, type KeySpec } from '../../../../kv/declaration/key-specs.ts';
 import { mapOf, MapReply, type Reply, SetReply, Status } from '../../../../../lib/redis/reply.ts';
 import type { CommandPage } from './command-page.ts';
-import { LAST_SHARD_CHANNEL, tipsOf } from './routing.ts';
 import { type Argument, parseSyntax } from '../../../../kv/declaration/syntax.ts';
+
+/** The position of a command's last shard channel, where -1 is the last argument. */
+const LAST_SHARD_CHANNEL = { first: 1, all: -1 } as const;
 
 export function statuses(words: readonly string[]): SetReply {
   return new SetReply(words.map((word) => new Status(word)));
 }
 
 /** Name, arity, flags, first key, last key, step, ACL categories, tips, key specifications, subcommands. */
-export function infoReply({ name, arity, entry, subcommands }: CommandPage, isSharded: boolean): Reply {
+export function infoReply(page: CommandPage, isSharded: boolean): Reply {
+  const { name, arity, routing, entry, subcommands } = page;
   const specs = keySpecsOf(name);
   const flags = new Set(entry.flags);
   const categories = categoriesOf(name);
@@ -24,7 +27,9 @@ export function infoReply({ name, arity, entry, subcommands }: CommandPage, isSh
   }
   // A subcommand has at most one key, which follows its name.
   const keyOfSubcommand = specs.length === 0 ? [0, 0, 0] : [2, 2, 1];
-  const lastChannel = LAST_SHARD_CHANNEL.get(name);
+  // Like Redis, this does not describe the channels of a subcommand.
+  const { shardChannels } = entry.facts.routing;
+  const lastChannel = shardChannels && LAST_SHARD_CHANNEL[shardChannels];
   const { first, last, step } =
     lastChannel === undefined ? entry.keys : { first: 1, last: lastChannel, step: 1 };
   return [
@@ -33,9 +38,9 @@ export function infoReply({ name, arity, entry, subcommands }: CommandPage, isSh
     statuses([...flags]),
     ...(name === entry.name ? [first, last, step] : keyOfSubcommand),
     statuses(categories.map((category) => `@${category}`)),
-    new SetReply(tipsOf(name, isSharded)),
+    new SetReply((isSharded ? routing.shardedTips : undefined) ?? routing.tips ?? []),
     lastChannel === undefined ? specs.map(keySpecReply) : [channelSpecReply(lastChannel)],
-    subcommands.map((page) => infoReply(page, isSharded)),
+    subcommands.map((each) => infoReply(each, isSharded)),
   ];
 }
 
