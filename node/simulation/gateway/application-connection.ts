@@ -23,7 +23,7 @@ export interface Request {
   readonly inDoubt?: () => void;
 }
 
-const VALUES: ValueBuilder<Value> = {
+export const VALUES: ValueBuilder<Value> = {
   nil: null,
   scalar: (type, text) => (type === 'error' ? `-${text}` : text),
   aggregate: (_type, items) => items,

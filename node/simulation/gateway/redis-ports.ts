@@ -1,11 +1,11 @@
-/** Gives each replica process the production code of the Redis port, on its own virtual clock. */
+/** Gives each replica process the production code of a port for Redis clients, on its own virtual clock. */
 import type { Observer } from '../../src/events/replica-events.ts';
 import type { EventLoop } from '../../src/flow/event-loop.ts';
 import { ClientMemory } from '../../src/flow/memory/client-memory.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { ClientIds } from '../../src/servers/resp/client/client-ids.ts';
 import { CLIENTS_MAX } from '../../src/servers/resp/limits.ts';
-import { RespPort } from '../../src/servers/redis-port/port.ts';
+import { RespPort, type RespPortOptions } from '../../src/servers/redis-port/port.ts';
 import { RdbTransfers } from '../../src/servers/resp/rdb-transfers.ts';
 import { Saves } from '../../src/servers/resp/saves.ts';
 import type { ShardDirectory } from '../../src/sharding/shard-directory.ts';
@@ -13,8 +13,10 @@ import type { Machine, MachineOwner } from '../machine/machine.ts';
 import type { Process } from '../runtime/process.ts';
 
 export interface PortOwner extends Pick<MachineOwner, 'observe'> {
-  /** Only a cluster that may be sharded has one. */
-  readonly directory?: ShardDirectory;
+  /** The default is the Redis port, which also accepts gateways. */
+  readonly mode?: RespPortOptions['mode'];
+  /** Only a cluster that may be sharded has it. It is called once for each process. */
+  directoryOf?(replica: AssembledReplica, process: Process): ShardDirectory;
 }
 
 export class RedisPorts {
@@ -34,7 +36,7 @@ export class RedisPorts {
   of(machine: Machine): RespPort | undefined {
     const { replica, process } = machine;
     if (replica === undefined || process === undefined) return undefined;
-    const port = this.#ports.get(replica) ?? this.#create(machine, replica, loopOf(machine, process));
+    const port = this.#ports.get(replica) ?? this.#create(machine, replica, process);
     this.#ports.set(replica, port);
     return port;
   }
@@ -44,24 +46,23 @@ export class RedisPorts {
     return this.#closingNotices.find((text) => text.includes(`client ${client} `));
   }
 
-  #create(
-    machine: Machine,
-    { clients, sessions, snapshots, backups, replication }: AssembledReplica,
-    loop: EventLoop,
-  ): RespPort {
+  #create(machine: Machine, replica: AssembledReplica, process: Process): RespPort {
+    const { clients, sessions, snapshots, backups, replication } = replica;
+    const loop = loopOf(machine, process);
     const clock = (): number => machine.clock.wallMs();
     const observe = this.#cluster.observe(machine);
     const observer: Observer = (event) => {
       if (event.kind === 'notice' && event.name === 'closing-client') this.#closingNotices.push(event.text);
       observe(event);
     };
-    const { directory } = this.#cluster;
+    const { mode = 'plain' } = this.#cluster;
+    const directory = this.#cluster.directoryOf?.(replica, process);
     return new RespPort(
       {
         replica: clients,
-        mode: 'plain',
+        mode,
         availability: clients.availability,
-        gateways: { sessions, routing: clients.availability },
+        ...(mode === 'plain' && { gateways: { sessions, routing: clients.availability } }),
         clock,
         observer,
         memory: new ClientMemory(this.#clientsBytes, loop),

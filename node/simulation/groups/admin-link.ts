@@ -39,6 +39,8 @@ interface Sent {
 }
 
 export class AdminLink {
+  /** Called when a step reaches a replica, which has yet to log it. */
+  onStep: ((group: Group, step: SubmittedStep) => void) | undefined;
   readonly #random: Random;
   readonly #world: World;
   readonly #sent = new Map<Group, Sent>();
@@ -90,12 +92,13 @@ export class AdminLink {
   }
 
   #deliver(group: Group, cluster: string, step: SubmittedStep, done: () => void): void {
-    this.#request(group, done, ({ replication }, respond) =>
+    this.#request(group, done, ({ replication }, respond) => {
+      this.onStep?.(group, step);
       replication.submit(cluster, step, (outcome) => {
         this.#note(group, step.step, JSON.stringify(step), outcome);
         respond(undefined);
-      }),
-    );
+      });
+    });
   }
 
   /** The run is meant for `group`, but reaches `receiver`. */

@@ -32,7 +32,6 @@ const EMPTY_DIRECTORY: ShardDirectory = {
 
 export class GatewayClients implements ServingMachines, PortOwner {
   readonly copies = { wereAllCopies: false };
-  readonly directory = EMPTY_DIRECTORY;
   readonly #random: Random;
   readonly #world: ShardWorld;
   readonly #shards: Shards;
@@ -69,6 +68,10 @@ export class GatewayClients implements ServingMachines, PortOwner {
   observe(machine: Machine): Observer {
     const group = this.#shards.all.find(({ machines }) => machines.includes(machine));
     return group?.observe(machine) ?? assert.fail('every machine belongs to a group');
+  }
+
+  directoryOf(): ShardDirectory {
+    return EMPTY_DIRECTORY;
   }
 
   /** The connections are opened before sharding is enabled. */

@@ -29,3 +29,17 @@ test('a flush may have deleted any key until it is answered, and then exactly th
   assert.throws(() => list(), /ListingIsComplete/);
   assert.throws(() => list('foo', 'bar'), /FlushIsComplete/);
 });
+
+test('a flush of an uncertain range may have deleted more, but no key that its connection wrote later', () => {
+  const census = new KeyCensus();
+  const list = (...keys: string[]): void => census.check('G1', keys, ALL_SLOTS, census.moment());
+  for (const key of ['foo', 'bar']) census.beginWrite(key)();
+  const answer = census.beginFlush();
+  const acknowledge = census.beginWrite('later');
+  answer(LOWER_HALF, { possibleSlots: ALL_SLOTS, laterKey: 'later' });
+  acknowledge();
+  list('later');
+  list('later', 'foo');
+  assert.throws(() => list('later', 'bar'), /FlushIsComplete/);
+  assert.throws(() => list(), /ListingIsComplete/);
+});

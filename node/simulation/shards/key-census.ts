@@ -9,9 +9,19 @@ interface Span {
   answered: number;
 }
 
+/** What a client of the cluster port knows about its flush. */
+interface FlushDetails {
+  /** The largest range that may have been flushed. */
+  readonly possibleSlots: SlotRange;
+  /** A key that the same connection wrote after the flush, without waiting for its reply. */
+  readonly laterKey: string | undefined;
+}
+
+type Flush = Span & FlushDetails & { readonly slots: SlotRange };
+
 export class KeyCensus {
   readonly #writes = new Map<string, Span>();
-  readonly #flushes = new Set<Span & { slots: SlotRange }>();
+  readonly #flushes = new Set<Flush>();
   #moments = 0;
 
   /** Returns a number that is higher than those of all earlier events. */
@@ -27,12 +37,13 @@ export class KeyCensus {
   }
 
   /** The returned function takes the range that was flushed, or undefined if the request was refused. */
-  beginFlush(): (slots: SlotRange | undefined) => void {
-    const flush = { sent: this.moment(), answered: Infinity, slots: ALL_SLOTS };
+  beginFlush(): (slots: SlotRange | undefined, details?: FlushDetails) => void {
+    const unknown = { slots: ALL_SLOTS, possibleSlots: ALL_SLOTS, laterKey: undefined };
+    const flush: Flush = { sent: this.moment(), answered: Infinity, ...unknown };
     this.#flushes.add(flush);
-    return (slots) => {
+    return (slots, details) => {
       if (slots === undefined) this.#flushes.delete(flush);
-      else Object.assign(flush, { slots, answered: this.moment() });
+      else Object.assign(flush, { slots, possibleSlots: slots, answered: this.moment() }, details);
     };
   }
 
@@ -47,13 +58,16 @@ export class KeyCensus {
       const slot = keySlot(key);
       if (!containsSlot(slots, slot) || write.answered > begun) continue;
       const flushes = [...this.#flushes].filter(
-        (flush) => containsSlot(flush.slots, slot) && flush.answered > write.sent,
+        (flush) =>
+          containsSlot(flush.possibleSlots, slot) && flush.answered > write.sent && flush.laterKey !== key,
       );
       if (!listed.includes(key) && flushes.length === 0)
         throw new Violation(`ListingIsComplete: ${lister} does not list ${key}`);
       if (
         listed.includes(key) &&
-        flushes.some(({ sent, answered }) => sent > write.answered && answered < begun)
+        flushes.some(
+          (flush) => containsSlot(flush.slots, slot) && flush.sent > write.answered && flush.answered < begun,
+        )
       )
         throw new Violation(`FlushIsComplete: ${lister} lists ${key}, which was flushed`);
     }

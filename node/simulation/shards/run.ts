@@ -11,6 +11,7 @@ import type { Group } from '../groups/group.ts';
 import { eventually, runInWorld } from '../groups/world.ts';
 import { Random } from '../random.ts';
 import type { CountedResult } from '../run-context.ts';
+import { DirectClients } from './cluster-port/direct-clients.ts';
 import { Disaster, type Loss } from './disaster.ts';
 import { Driver } from './driver.ts';
 import { GatewayClients } from './gateway-clients.ts';
@@ -20,12 +21,14 @@ import { Shards } from './shards.ts';
 import { SlipRun } from './slip-run.ts';
 import { SlotClients } from './slot-clients.ts';
 import { StraySteps } from './stray-steps.ts';
-import { drawShardRunOptions, type ShardWorld } from './world.ts';
+import { drawShardRunOptions, type ShardWorld, withClusterPort } from './world.ts';
 
 /** The faults end earlier if all splits have finished. */
 const FAULTS_MS_MAX = 300;
 /** In this fraction of the runs with the theme `splits`, a clock accident is the only fault. */
 const CLOCK_ACCIDENT_SHARE = 0.25;
+/** In this fraction of the other runs with that theme, the clients use the cluster port. */
+const CLUSTER_PORT_SHARE = 0.65;
 /** Late messages and clients get this much time after the last split. */
 const AFTERMATH_MS = 30;
 /** In this fraction of the runs, the operator joins a shard without the others. */
@@ -34,12 +37,16 @@ const SLIP_SHARE = 0.06;
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runShardsSeed(seed: number, readable?: (line: string) => void): CountedResult {
   const random = new Random(seed).fork('shards');
-  const result = runInWorld(drawShardRunOptions(random.fork('options')), readable, (world) => {
-    if (random.fork('has slip').chance(SLIP_SHARE)) return new SlipRun(random, world).run();
+  const drawn = drawShardRunOptions(random.fork('options'));
+  const hasSlip = random.fork('has slip').chance(SLIP_SHARE);
+  const isPlain = drawn.theme === 'splits' && !hasSlip;
+  const hasAccident = isPlain && random.fork('accident').chance(CLOCK_ACCIDENT_SHARE);
+  const usesPort = isPlain && !hasAccident && random.fork('uses cluster port').chance(CLUSTER_PORT_SHARE);
+  const options = usesPort ? withClusterPort(drawn, random.fork('cluster port options')) : drawn;
+  const result = runInWorld(options, readable, (world) => {
+    if (hasSlip) return new SlipRun(random, world).run();
     const run = new ShardsRun(random, world);
     run.prepare();
-    const hasAccident =
-      world.options.theme === 'splits' && random.fork('accident').chance(CLOCK_ACCIDENT_SHARE);
     if (hasAccident) run.injectClockAccident();
     else run.injectFaults();
     run.recover();
@@ -59,6 +66,7 @@ class ShardsRun {
   readonly #straySteps: StraySteps;
   readonly #disaster: Disaster | undefined;
   readonly #gateways: GatewayClients | undefined;
+  readonly #directClients: DirectClients | undefined;
 
   constructor(random: Random, world: ShardWorld) {
     const { theme } = world.options;
@@ -66,7 +74,7 @@ class ShardsRun {
     const link = new AdminLink(random.fork('link'), world);
     // The lowest hash slots move rarely or never, and the highest ones up to twice.
     const tags =
-      theme === 'flushes' || theme === 'gateways'
+      theme === 'flushes' || theme === 'gateways' || theme === 'clusterPort'
         ? []
         : [random.pick(HASH_TAGS.slice(0, -1)), ...HASH_TAGS.slice(-1)];
     this.#random = random;
@@ -78,6 +86,8 @@ class ShardsRun {
     this.#driver = new Driver(random.fork('driver'), world, shards, link);
     this.#straySteps = new StraySteps(random.fork('stray steps'), world, shards, link);
     if (theme === 'gateways') this.#gateways = new GatewayClients(random.fork('gateways'), world, shards);
+    if (theme === 'clusterPort')
+      this.#directClients = new DirectClients(random.fork('direct clients'), world, shards, link);
     if (theme === 'recovery' || theme === 'restore')
       this.#disaster = new Disaster(random.fork('disaster'), world, shards, link, (loss) =>
         this.#allow(loss),
@@ -87,12 +97,15 @@ class ShardsRun {
   /** The cluster has data and sessions before it is sharded. */
   prepare(): void {
     const first = this.#shards.bootstrap(VERSION);
-    eventually(this.#world, () => this.#listings.prepare());
+    // The clients of the cluster port list and flush keys themselves.
+    if (this.#directClients === undefined) eventually(this.#world, () => this.#listings.prepare());
+    else this.#listings.stop();
     for (const { workload } of this.#slots) eventually(this.#world, () => workload.prepareSession(first));
     for (const { workload } of this.#slots) workload.start();
     // The applications may set a password, which the other clients do not have.
     if (this.#gateways !== undefined) this.#listings.stop();
     this.#gateways?.start();
+    this.#directClients?.start();
   }
 
   injectFaults(): void {
@@ -141,6 +154,7 @@ class ShardsRun {
       clients.checkLosses();
     }
     this.#gateways?.checkOutcome();
+    this.#directClients?.checkOutcome();
     for (const group of running) {
       eventually(this.#world, () => this.#lagging(group) ?? this.#listings.audit(group));
       for (const { replica } of group.machines.length > 1 ? group.machines : [])
@@ -152,6 +166,7 @@ class ShardsRun {
     const random = this.#random;
     if (group.isDestroyed) return;
     this.#listings.burst(group);
+    this.#directClients?.follow(group);
     for (const clients of this.#slots) {
       if (random.chance(0.4)) clients.workload.burst(group);
       if (random.chance(0.05)) clients.crossSlots(group);

@@ -12,7 +12,7 @@ const THEMES = ['splits', 'splits', 'rehearsal', 'flushes', 'recovery', 'recover
 const GATEWAYS_SHARE = 0.08;
 
 export interface ShardRunOptions extends RunOptions {
-  readonly theme: (typeof THEMES)[number] | 'gateways';
+  readonly theme: (typeof THEMES)[number] | 'gateways' | 'clusterPort';
   /** The number of shards at the end. */
   readonly shards: number;
   /** The probability that a split gets a second target. */
@@ -41,5 +41,19 @@ export function drawShardRunOptions(random: Random): ShardRunOptions {
     stepsClocks: !hasExactClocks && random.chance(0.15),
     strayStepShare: random.pick([0, 0.3, 0.7]),
     expireKeysMax: random.pick([1, 2_500]),
+  };
+}
+
+/**
+ * Turns a run into one whose clients use the cluster port. Those need followers, which redirect them, and
+ * handovers that last long enough to be hit and are often undone.
+ */
+export function withClusterPort(options: ShardRunOptions, random: Random): ShardRunOptions {
+  return {
+    ...options,
+    theme: 'clusterPort',
+    cancelShare: random.pick([0.1, 0.3, 0.5]),
+    largeGroupShare: random.chance(0.3) ? 0.5 : 0,
+    delayMeanMs: random.pick([1, 2]),
   };
 }
