@@ -133,3 +133,31 @@ test('a target holds requests until it takes its range, and drops a pop whose cl
   shards.log('reclaim');
   assert.deepEqual(await replica.called(1), ['write foo 1']);
 });
+
+test('PXKV.ONCE is redirected like the command inside it, without entering the log', async (t) => {
+  const { replica, shards, client } = await start(t);
+  shards.log('drop');
+  client.send('pxkv.once 0011223344556677 1 incr foo\r\nset bar 1\r\n');
+  assert.deepEqual(await replica.called(1), ['write bar 1']);
+  await client.expect(MOVED);
+});
+
+test('a subscriber is disconnected when its shard channel moves, and only then', async (t) => {
+  const shards = new ScriptedShards();
+  const server = await runServer(t, new StoreReplica(), { mode: 'cluster', sharding: shards.sharding });
+  const [moving, staying] = [await RawClient.open(server.port), await RawClient.open(server.port)];
+  await moving.ask('ssubscribe foo\r\n', '*3\r\n$10\r\nssubscribe\r\n$3\r\nfoo\r\n:1\r\n');
+  await staying.ask('ssubscribe bar\r\n', '*3\r\n$10\r\nssubscribe\r\n$3\r\nbar\r\n:1\r\n');
+  shards.log('give');
+  const pong = '*2\r\n$4\r\npong\r\n$0\r\n\r\n';
+  await staying.ask('ping\r\n', pong);
+  await assert.rejects(moving.ask('ping\r\n', pong));
+});
+
+test('the Redis port of a shard refuses database 0, and serves the others', async (t) => {
+  const shards = new ScriptedShards();
+  const { port } = await runServer(t, new StoreReplica(), { sharding: shards.sharding });
+  const client = await RawClient.open(port);
+  client.send('get bar\r\nselect 1\r\nget bar\r\n');
+  assert.match(await client.expectMatch(/\+OK\r\n\$-1\r\n$/), /^-ERR .* does not serve database 0/);
+});
