@@ -11,6 +11,7 @@ import { MEMBERSHIP_MUTANTS } from './membership.ts';
 import { MESSAGE_MUTANTS } from './messages.ts';
 import type { Mutant } from './mutant.ts';
 import { QUARANTINE_MUTANTS } from './quarantine.ts';
+import { REQUEST_PATH_MUTANTS } from './request-path.ts';
 import { SNAPSHOT_MUTANTS } from './snapshots.ts';
 import { SESSION_MUTANTS } from './sessions.ts';
 import { SHARD_MUTANTS } from './shards.ts';
@@ -42,4 +43,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...STANDBY_MUTANTS,
   ...SHARD_MUTANTS,
   ...CLOCK_MUTANTS,
+  ...REQUEST_PATH_MUTANTS,
 ];

@@ -1,0 +1,474 @@
+/**
+ * Mutants of the hooks through which gateways and shards take part in the handling of a Redis request.
+ *
+ * Many are left to unit tests. Those need a move or a step of a split at one particular moment, or a command
+ * that the simulated applications do not send.
+ */
+import type { Mutant, UnitTest } from './mutant.ts';
+
+const CONNECTION = 'src/servers/resp/connection/connection.ts';
+const DISPATCHER = 'src/servers/resp/dispatch/dispatcher.ts';
+const RESPONDER = 'src/servers/resp/dispatch/responder.ts';
+const ROUTER = 'src/servers/resp/dispatch/request-router.ts';
+const ORDER = 'src/servers/resp/dispatch/program-order.ts';
+const ADMISSION = 'src/servers/resp/dispatch/admission-kind.ts';
+const ACCESS = 'src/servers/resp/dispatch/client-access.ts';
+const DIRECT_CHECK = 'src/servers/sharding/direct-slot-check.ts';
+const OVERTAKEN = 'src/servers/sharding/overtaken-requests.ts';
+const GATEWAY_CHECK = 'src/servers/gateway/sharding/gateway-slot-check.ts';
+
+function resumptionTest(name: string): UnitTest {
+  return { file: 'simulation/gateway/resumption.test.ts', name };
+}
+
+function slotCheckTest(name: string): UnitTest {
+  return { file: 'simulation/gateway/slot-checks.test.ts', name };
+}
+
+function redirectionTest(name: string): UnitTest {
+  return { file: 'src/servers/sharding/redirections.test.ts', name };
+}
+
+const BLOCKED_POP = resumptionTest(
+  'the gateway learns that a pop is blocked, and its timeout does not start again after a move',
+);
+const FIRST_MESSAGES = resumptionTest(
+  'a first message opens a session, and pipelined messages share slots of the log',
+);
+const MOVED_SLOT = slotCheckTest(
+  'a request for a hash slot that has moved is redirected, and later ones do not run',
+);
+const VISIT = slotCheckTest(
+  'a command for all shards runs only in a visit, which reports the hash slots that it has covered',
+);
+
+const POSITIONS: readonly Mutant[] = [
+  {
+    name: 'too large request has no position',
+    file: DISPATCHER,
+    replace:
+      'this.#parts.parser;\n    this.resumable?.beginRequest();\n    const entry = commandEntry(name);',
+    by: 'this.#parts.parser;\n    const entry = commandEntry(name);',
+    why: 'the refusal is taken for a reply that the client already has',
+    seenBy: resumptionTest(
+      'a connection that begins with a request over a limit gets the error, and stays open',
+    ),
+  },
+  {
+    name: 'protocol error has no position',
+    file: DISPATCHER,
+    replace: 'this.resumable?.beginRequest();\n    this.responder.replyRefused(',
+    by: 'this.responder.replyRefused(',
+    why: 'the error is taken for a reply that the client already has',
+    seenBy: resumptionTest('a connection that begins with invalid input gets the protocol error'),
+  },
+  {
+    name: 'input without a reply is not reported',
+    file: RESPONDER,
+    replace: 'if (this.#resumable === undefined) return;\n    const reply',
+    by: 'return;\n    const reply',
+    why: 'the gateway keeps empty lines forever, and cannot leave the shard',
+    seenBy: resumptionTest('input without a reply is reported as answered, so that the gateway can drop it'),
+  },
+  {
+    name: 'checkpoints are not flushed',
+    file: CONNECTION,
+    replace: 'this.#resumable?.flush();',
+    by: '',
+    why: 'no connection gets a session',
+    subject: 'gateways',
+  },
+];
+
+const SESSIONS: readonly Mutant[] = [
+  {
+    name: 'request runs before it is admitted',
+    file: DISPATCHER,
+    replace: "kind === 'write' || mayUseLog(entry, replies, transaction, this, args),",
+    by: 'false,',
+    why: 'a write enters the log without a session, or ahead of an unconfirmed read',
+    subject: 'gateways',
+  },
+  {
+    name: 'delegated write needs no session',
+    file: ADMISSION,
+    replace: "entry.delegate?.(caller, args)?.access === 'write' ||",
+    by: '',
+    why: 'ACL SETUSER enters the log without a session',
+    subject: 'gateways',
+  },
+  {
+    name: 'writes bypass the session',
+    file: ACCESS,
+    replace: '      write,\n',
+    by: '      write: replica.write.bind(replica),\n',
+    why: 'a write runs again after a move',
+    subject: 'gateways',
+  },
+  {
+    name: 'failure is passed to the gateway',
+    file: RESPONDER,
+    replace: 'if (this.#resumable !== undefined && value instanceof Failure)',
+    by: 'if (false)',
+    why: 'an application sees the errors of an election',
+    subject: 'gateways',
+  },
+  {
+    name: 'message bypasses the log',
+    file: ROUTER,
+    replace: '      this.#resumable !== undefined ||\n',
+    by: '',
+    why: 'a message is delivered again after a move',
+    seenBy: resumptionTest('a message that is sent again is delivered once'),
+  },
+  {
+    name: 'message is admitted as a read',
+    file: ADMISSION,
+    replace: 'entry.isPubSub ? isResumable :',
+    by: 'entry.isPubSub ? false :',
+    why: 'a message enters the log without a session',
+    seenBy: FIRST_MESSAGES,
+  },
+  {
+    name: 'messages wait for each other',
+    file: ORDER,
+    replace: 'if (isResumable) return reads > 0;',
+    by: '',
+    why: 'each message of a pipeline takes a round of consensus',
+    seenBy: FIRST_MESSAGES,
+  },
+  {
+    name: 'session outlives its connection',
+    file: CONNECTION,
+    replace: 'this.#resumable?.holder.release();',
+    by: '',
+    why: 'closed connections use up the memory for sessions between two renewals',
+    seenBy: resumptionTest('the session ends as soon as the gateway closes its connection'),
+  },
+];
+
+const REPLAYS: readonly Mutant[] = [
+  {
+    name: 'kept read runs again',
+    file: ROUTER,
+    replace: 'this.#parts.replies.writes > 0 || this.#resumable?.isKept === true',
+    by: 'this.#parts.replies.writes > 0',
+    why: 'the read sees a later write of its connection',
+    seenBy: resumptionTest(
+      'a read that followed a write into the log gets its kept reply, although the write is confirmed',
+    ),
+  },
+  {
+    name: 'kept WATCH counts as new',
+    file: ROUTER,
+    replace: 'this.#resumable?.isKept === true\n        ? this.#parts.transaction.repeatWatch()',
+    by: 'false\n        ? this.#parts.transaction.repeatWatch()',
+    why: 'a transaction relies on revisions that nothing ties to its keys',
+    seenBy: resumptionTest('a WATCH that is sent again counts as lost, so that its transaction fails'),
+  },
+  {
+    name: 'kept SELECT runs again',
+    file: ROUTER,
+    replace: 'this.#resumable?.isKept === true ? undefined : selectAtOnce',
+    by: 'selectAtOnce',
+    why: 'the kept replies no longer match the requests',
+    seenBy: resumptionTest(
+      'a SELECT that went through the log gets its kept reply, although its database exists by now',
+    ),
+  },
+  {
+    name: 'kept EXEC fails for its lost watches',
+    file: ROUTER,
+    replace: ' && this.#resumable?.isKept !== true',
+    by: '',
+    why: 'a transaction that has run is reported as failed',
+    seenBy: resumptionTest(
+      'an EXEC that has run gets its kept reply, although the move has lost its watches',
+    ),
+  },
+  {
+    name: 'session id is drawn again',
+    file: ROUTER,
+    replace: 'sessionId: this.#resumable?.drawnSessionId,',
+    by: 'sessionId: undefined,',
+    why: 'the client gets the id of a session that was never opened',
+    seenBy: resumptionTest('a PXKV.SESSION OPEN that is sent again returns the session that it has opened'),
+  },
+  {
+    name: 'kept reply is not noted',
+    file: RESPONDER,
+    replace: 'this.#resumable?.answered(route, reply.position);',
+    by: '',
+    why: 'the client caches a value that has changed during the move',
+    seenBy: resumptionTest(
+      'a kept reply is followed by an invalidation, because its keys were not tracked since',
+    ),
+  },
+  {
+    name: 'connection closes during its replay',
+    file: CONNECTION,
+    replace: 'this.#closed || this.#resumable?.isReplaying === true',
+    by: 'this.#closed',
+    why: 'a job that was popped before the move is never delivered',
+    seenBy: resumptionTest(
+      'a gateway that stops during a move gets the replies to all requests that have run',
+    ),
+  },
+];
+
+const BLOCKING: readonly Mutant[] = [
+  {
+    name: 'gateway is not told of a blocked pop',
+    file: RESPONDER,
+    replace: 'this.#resumable?.blocked();',
+    by: '',
+    why: 'the gateway cannot measure how long the client has waited',
+    seenBy: BLOCKED_POP,
+  },
+  {
+    name: 'timeout starts again after a move',
+    file: RESPONDER,
+    replace: 'return this.#resumable?.blockedMs ?? 0;',
+    by: 'return 0;',
+    why: 'a pop outlasts its timeout',
+    seenBy: BLOCKED_POP,
+  },
+  {
+    name: 'resolved XREAD ids are ignored',
+    file: ROUTER,
+    replace: 'resolved ?? args',
+    by: 'args',
+    why: 'the client misses the entries that are added during a move',
+    seenBy: resumptionTest('an XREAD that waits for new entries gets those that were added during its move'),
+  },
+  {
+    name: 'leaving a pop drops earlier replies',
+    file: RESPONDER,
+    replace: 'if (this.#resumable === undefined || this.#resumable.holder.isOver) return',
+    by: 'return',
+    why: 'the session ends before the gateway has the replies',
+    seenBy: resumptionTest(
+      'a client that has ended its input behind a pop still gets its earlier replies after a move',
+    ),
+  },
+  {
+    name: 'pop runs for a client that left during a move',
+    file: CONNECTION,
+    replace: 'return this.#inputEnded && this.#resumable?.hasMoved === true && !this.#resumable.isReplaying;',
+    by: 'return false;',
+    why: 'a job is taken for a closed socket',
+    seenBy: resumptionTest('a pop takes no job if its client has left during the move'),
+  },
+];
+
+const CLIENTS: readonly Mutant[] = [
+  {
+    name: 'killed connection may resume',
+    file: CONNECTION,
+    replace: 'else this.#resumable.holder.endForKill(done);',
+    by: 'else done();',
+    why: 'CLIENT KILL has no effect if its link fails',
+    seenBy: resumptionTest(
+      'a killed connection cannot resume, even if it had no session and its gateway missed the end',
+    ),
+  },
+  {
+    name: 'target of invalidations may move',
+    file: CONNECTION,
+    replace: 'this.#resumable?.forbidResumption();',
+    by: '',
+    why: 'a cache misses invalidations without noticing it',
+    seenBy: resumptionTest('the target of redirected invalidations cannot move, because it would miss some'),
+  },
+  {
+    name: 'password is not kept for a move',
+    file: DISPATCHER,
+    replace: 'if (this.resumable !== undefined) this.client.password = password;',
+    by: '',
+    why: 'an authenticated connection cannot resume',
+    subject: 'gateways',
+  },
+  {
+    name: 'own new password is not kept for a move',
+    file: ACCESS,
+    replace: 'if (client.isResumable)\n',
+    by: 'if (false)\n',
+    why: 'a connection cannot resume after it has changed its password',
+    seenBy: resumptionTest('a connection resumes with the password that it has given itself'),
+  },
+  {
+    name: 'outdated users judge a resumable client',
+    file: ACCESS,
+    replace: 'failure !== undefined && this.#connection.client.isResumable',
+    by: 'false',
+    why: 'an application is denied a permission that it has',
+    seenBy: resumptionTest(
+      'a replica without a quorum lets the gateway repeat a request that outdated users would deny',
+    ),
+  },
+  {
+    name: 'users are reviewed during a resumption',
+    file: ACCESS,
+    replace: " || this.#wait.reason === 'resumption'",
+    by: '',
+    why: 'a lagging replica closes a connection for a change that has been undone',
+    seenBy: resumptionTest(
+      'a moving connection is judged by the users that its replica has once it has caught up',
+    ),
+  },
+];
+
+const GATEWAY_SLOTS: readonly Mutant[] = [
+  {
+    name: "gateway's choice of a shard is not checked",
+    file: DISPATCHER,
+    replace: 'this.resumable.prepare(entry, args)',
+    by: 'args',
+    why: 'FLUSHDB empties only one shard',
+    seenBy: VISIT,
+  },
+  {
+    name: 'outcome is not reviewed',
+    file: RESPONDER,
+    replace: 'this.#resumable === undefined ? outcome : this.#resumable.review(reply, outcome)',
+    by: 'outcome',
+    why: 'an application sees the refusal of a shard',
+    seenBy: MOVED_SLOT,
+  },
+  {
+    name: 'stale read is not reviewed',
+    file: ROUTER,
+    replace: 'this.#resumable === undefined ? outcome : this.#resumable.review(reply, outcome)',
+    by: 'outcome',
+    why: 'an application sees the refusal of a shard',
+    seenBy: MOVED_SLOT,
+  },
+  {
+    name: 'visit does not report its range',
+    file: RESPONDER,
+    replace: 'this.#resumable?.settling(reply);',
+    by: '',
+    why: 'the gateway cannot find the next shard',
+    seenBy: VISIT,
+  },
+  {
+    name: 'redirection overtakes earlier replies',
+    file: GATEWAY_CHECK,
+    replace: ' || this.#progress.confirmedPosition < this.#redirection.after',
+    by: '',
+    why: 'another shard gets requests that have run here',
+    seenBy: slotCheckTest('a redirection waits until the gateway has confirmed the earlier replies'),
+  },
+  {
+    name: 'interrupted connection is closed',
+    file: CONNECTION,
+    replace: 'this.#resumable?.holder.detach(reason);',
+    by: '',
+    why: 'a scan during a split costs an application its connection',
+    seenBy: slotCheckTest(
+      'the gateway repeats a visit or a scan while it is unknown which shard gets a range',
+    ),
+  },
+  {
+    name: 'scan ends with its first shard',
+    file: 'src/servers/gateway/sharding/scan-cursors.ts',
+    replace: 'if (slots.last === ALL_SLOTS.last) return page;',
+    by: 'return page;',
+    why: 'the keys of the other shards are not listed',
+    seenBy: slotCheckTest('a scan that has reached the end of a shard continues at the next one'),
+  },
+  {
+    name: 'script of another shard is not fetched',
+    file: GATEWAY_CHECK,
+    replace: "if (this.#scripts.holds(command, own)) return 'later';",
+    by: '',
+    why: 'EVALSHA fails although the client has sent the script',
+    seenBy: slotCheckTest('a script that only another shard has is fetched before it is called'),
+  },
+  {
+    name: 'requests are not counted before sharding',
+    file: DISPATCHER,
+    replace: 'this.#survey.note(entry, args);\n    return this.#run(entry, args, false);',
+    by: 'return this.#run(entry, args, false);',
+    why: 'applications seem ready for shards although they are not',
+    seenBy: slotCheckTest('requests across hash slots are counted, with or without shards'),
+  },
+];
+
+const DIRECT_SLOTS: readonly Mutant[] = [
+  {
+    name: 'target does not hold requests',
+    file: DIRECT_CHECK,
+    replace: "if (typeof place === 'number') return this.#forSlotAtTarget(place, target);",
+    by: "if (typeof place === 'number') return undefined;",
+    why: 'a client that follows MOVED is refused by a standby',
+  },
+  {
+    name: 'overtaken request is not redirected',
+    file: RESPONDER,
+    replace: 'value instanceof NotOwned && this.#resumable === undefined',
+    by: 'false',
+    why: 'a client gets an error without the address of the owner',
+  },
+  {
+    name: 'refused command for all keys is not repeated',
+    file: RESPONDER,
+    replace: 'if (this.#overtaken?.holds(token, outcome, this) === true) return;',
+    by: '',
+    why: 'KEYS and FLUSHDB fail during a split',
+  },
+  {
+    name: 'refused transaction over all keys is not repeated',
+    file: DIRECT_CHECK,
+    replace: 'this.#transactionUsesAllKeys = true;',
+    by: '',
+    why: 'a transaction with FLUSHDB fails during a split',
+  },
+  {
+    name: 'repeated request is overtaken',
+    file: OVERTAKEN,
+    replace: "this.#parts.wait.begin('outcome');",
+    by: '',
+    why: 'FLUSHDB deletes a key that its connection wrote afterwards',
+  },
+  {
+    name: 'redirected WATCH is forgotten',
+    file: DISPATCHER,
+    replace: 'this.#parts.transaction.missWatch(args);',
+    by: ';',
+    why: 'a transaction runs unwatched after its range has returned',
+  },
+  {
+    name: 'held pop runs for a direct client that has left',
+    file: DISPATCHER,
+    replace: " || (this.resumable === undefined && this.#parts.wait.reason === 'shard')",
+    by: '',
+    why: 'a job is taken for a closed socket',
+  },
+  {
+    name: 'PXKV.ONCE has no hash slot',
+    file: DIRECT_CHECK,
+    replace: 'if (inner !== undefined) return this.check(...inner, arrivedMs);',
+    by: '',
+    why: 'the request is not held or redirected like the command inside it',
+    seenBy: redirectionTest('PXKV.ONCE is redirected like the command inside it, without entering the log'),
+  },
+  {
+    name: 'subscriber stays after its channel has moved',
+    file: 'src/servers/sharding/displaced-clients.ts',
+    replace: 'if (hasShrunk) leaveRange(connection, to.slots);',
+    by: '',
+    why: 'the subscriber misses all further messages without noticing it',
+    seenBy: redirectionTest('a subscriber is disconnected when its shard channel moves, and only then'),
+  },
+];
+
+export const REQUEST_PATH_MUTANTS: readonly Mutant[] = [
+  ...POSITIONS,
+  ...SESSIONS,
+  ...REPLAYS,
+  ...BLOCKING,
+  ...CLIENTS,
+  ...GATEWAY_SLOTS,
+  ...DIRECT_SLOTS,
+].map((mutant) => ({ subject: 'shards', ...mutant, name: `path: ${mutant.name}` }));
