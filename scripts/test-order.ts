@@ -14,6 +14,7 @@ export const SLOW_FILES: readonly string[] = [
   'node/src/servers/resp/connection/pipelines.test.ts',
   'node/src/servers/resp/client/authentication.test.ts',
   'node/src/servers/resp/dispatch/hostile-values.test.ts',
+  'node/simulation/shards/run.test.ts',
   'node/src/kv/execution/work-bounds.test.ts',
   // Cluster tests.
   'test/upgrade/same-rules-odd.test.ts',

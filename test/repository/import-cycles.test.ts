@@ -155,16 +155,6 @@ test('no source file of the repository is part of an import cycle', () => {
 });
 
 test('no sibling folders of the repository form an import cycle', () => {
-  const cycle = describeFolderCycle(withoutServers(importsOfRepository()));
+  const cycle = describeFolderCycle(importsOfRepository());
   assert.ok(cycle === undefined, cycle);
 });
-
-/** Temporary exemption: the folders of the servers still form cycles. Delete it once they are layered. */
-function withoutServers(imports: Imports): Imports {
-  const servers = 'node/src/servers/';
-  return Object.fromEntries(
-    Object.entries(imports)
-      .filter(([file]) => !file.startsWith(servers))
-      .map(([file, targets]) => [file, targets.filter((target) => !target.startsWith(servers))]),
-  );
-}

@@ -129,8 +129,8 @@ const SERVER: readonly Mutant[] = [
   {
     name: 'reads count as harmless to repeat',
     file: 'src/servers/gateway/resumable/resumable-connection.ts',
-    replace: "reply.route === 'server' && HARMLESS_COMMANDS",
-    by: "reply.route !== 'server' || HARMLESS_COMMANDS",
+    replace: "request.route === 'server' && HARMLESS_COMMANDS",
+    by: "request.route !== 'server' || HARMLESS_COMMANDS",
     why: 'in GET k; DEL k, the repeated GET returns nil',
   },
   {

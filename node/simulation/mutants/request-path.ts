@@ -14,7 +14,10 @@ const ORDER = 'src/servers/resp/dispatch/program-order.ts';
 const ADMISSION = 'src/servers/resp/dispatch/admission-kind.ts';
 const ACCESS = 'src/servers/resp/dispatch/client-access.ts';
 const DIRECT_CHECK = 'src/servers/sharding/direct-slot-check.ts';
+const OWNERSHIP_CHECK = 'src/servers/sharding/ownership-check.ts';
 const OVERTAKEN = 'src/servers/sharding/overtaken-requests.ts';
+const GATEWAY_CONNECTION = 'src/servers/gateway/gateway-connection.ts';
+const RESUMABLE = 'src/servers/gateway/resumable/resumable-connection.ts';
 const GATEWAY_CHECK = 'src/servers/gateway/sharding/gateway-slot-check.ts';
 
 function resumptionTest(name: string): UnitTest {
@@ -46,9 +49,8 @@ const POSITIONS: readonly Mutant[] = [
   {
     name: 'too large request has no position',
     file: DISPATCHER,
-    replace:
-      'this.#parts.parser;\n    this.resumable?.beginRequest();\n    const entry = commandEntry(name);',
-    by: 'this.#parts.parser;\n    const entry = commandEntry(name);',
+    replace: 'this.#resumption.begin();\n    const entry = commandEntry(name);',
+    by: 'const entry = commandEntry(name);',
     why: 'the refusal is taken for a reply that the client already has',
     seenBy: resumptionTest(
       'a connection that begins with a request over a limit gets the error, and stays open',
@@ -57,7 +59,7 @@ const POSITIONS: readonly Mutant[] = [
   {
     name: 'protocol error has no position',
     file: DISPATCHER,
-    replace: 'this.resumable?.beginRequest();\n    this.responder.replyRefused(',
+    replace: 'this.#resumption.begin();\n    this.responder.replyRefused(',
     by: 'this.responder.replyRefused(',
     why: 'the error is taken for a reply that the client already has',
     seenBy: resumptionTest('a connection that begins with invalid input gets the protocol error'),
@@ -65,15 +67,15 @@ const POSITIONS: readonly Mutant[] = [
   {
     name: 'input without a reply is not reported',
     file: RESPONDER,
-    replace: 'if (this.#resumable === undefined) return;\n    const reply',
-    by: 'return;\n    const reply',
+    replace: 'if (!this.#client.isResumable) return;',
+    by: 'return;',
     why: 'the gateway keeps empty lines forever, and cannot leave the shard',
     seenBy: resumptionTest('input without a reply is reported as answered, so that the gateway can drop it'),
   },
   {
     name: 'checkpoints are not flushed',
     file: CONNECTION,
-    replace: 'this.#resumable?.flush();',
+    replace: 'this.repliesSent();',
     by: '',
     why: 'no connection gets a session',
     subject: 'gateways',
@@ -84,8 +86,8 @@ const SESSIONS: readonly Mutant[] = [
   {
     name: 'request runs before it is admitted',
     file: DISPATCHER,
-    replace: "kind === 'write' || mayUseLog(entry, replies, transaction, this, args),",
-    by: 'false,',
+    replace: 'admits(entry, args, usesLog)',
+    by: 'admits(entry, args, false)',
     why: 'a write enters the log without a session, or ahead of an unconfirmed read',
     subject: 'gateways',
   },
@@ -107,16 +109,16 @@ const SESSIONS: readonly Mutant[] = [
   },
   {
     name: 'failure is passed to the gateway',
-    file: RESPONDER,
-    replace: 'if (this.#resumable !== undefined && value instanceof Failure)',
-    by: 'if (false)',
+    file: RESUMABLE,
+    replace: 'if (value instanceof Failure) this.holder.detach(value.reason);',
+    by: '',
     why: 'an application sees the errors of an election',
     subject: 'gateways',
   },
   {
     name: 'message bypasses the log',
     file: ROUTER,
-    replace: '      this.#resumable !== undefined ||\n',
+    replace: 'this.#caller.client.isResumable || ',
     by: '',
     why: 'a message is delivered again after a move',
     seenBy: resumptionTest('a message that is sent again is delivered once'),
@@ -140,7 +142,7 @@ const SESSIONS: readonly Mutant[] = [
   {
     name: 'session outlives its connection',
     file: CONNECTION,
-    replace: 'this.#resumable?.holder.release();',
+    replace: 'this.released();',
     by: '',
     why: 'closed connections use up the memory for sessions between two renewals',
     seenBy: resumptionTest('the session ends as soon as the gateway closes its connection'),
@@ -151,8 +153,8 @@ const REPLAYS: readonly Mutant[] = [
   {
     name: 'kept read runs again',
     file: ROUTER,
-    replace: 'this.#parts.replies.writes > 0 || this.#resumable?.isKept === true',
-    by: 'this.#parts.replies.writes > 0',
+    replace: 'writes > 0 || this.#resumption.isKept',
+    by: 'writes > 0',
     why: 'the read sees a later write of its connection',
     seenBy: resumptionTest(
       'a read that followed a write into the log gets its kept reply, although the write is confirmed',
@@ -161,7 +163,7 @@ const REPLAYS: readonly Mutant[] = [
   {
     name: 'kept WATCH counts as new',
     file: ROUTER,
-    replace: 'this.#resumable?.isKept === true\n        ? this.#parts.transaction.repeatWatch()',
+    replace: 'this.#resumption.isKept\n        ? this.#parts.transaction.repeatWatch()',
     by: 'false\n        ? this.#parts.transaction.repeatWatch()',
     why: 'a transaction relies on revisions that nothing ties to its keys',
     seenBy: resumptionTest('a WATCH that is sent again counts as lost, so that its transaction fails'),
@@ -169,7 +171,7 @@ const REPLAYS: readonly Mutant[] = [
   {
     name: 'kept SELECT runs again',
     file: ROUTER,
-    replace: 'this.#resumable?.isKept === true ? undefined : selectAtOnce',
+    replace: 'this.#resumption.isKept ? undefined : selectAtOnce',
     by: 'selectAtOnce',
     why: 'the kept replies no longer match the requests',
     seenBy: resumptionTest(
@@ -179,7 +181,7 @@ const REPLAYS: readonly Mutant[] = [
   {
     name: 'kept EXEC fails for its lost watches',
     file: ROUTER,
-    replace: ' && this.#resumable?.isKept !== true',
+    replace: ' && !this.#resumption.isKept',
     by: '',
     why: 'a transaction that has run is reported as failed',
     seenBy: resumptionTest(
@@ -189,15 +191,15 @@ const REPLAYS: readonly Mutant[] = [
   {
     name: 'session id is drawn again',
     file: ROUTER,
-    replace: 'sessionId: this.#resumable?.drawnSessionId,',
-    by: 'sessionId: undefined,',
+    replace: 'this.#resumption.choice?.find((id) => SESSION_PATTERN.test(id))',
+    by: 'undefined',
     why: 'the client gets the id of a session that was never opened',
     seenBy: resumptionTest('a PXKV.SESSION OPEN that is sent again returns the session that it has opened'),
   },
   {
     name: 'kept reply is not noted',
     file: RESPONDER,
-    replace: 'this.#resumable?.answered(route, reply.position);',
+    replace: 'this.#resumption.answered(request);',
     by: '',
     why: 'the client caches a value that has changed during the move',
     seenBy: resumptionTest(
@@ -206,9 +208,9 @@ const REPLAYS: readonly Mutant[] = [
   },
   {
     name: 'connection closes during its replay',
-    file: CONNECTION,
-    replace: 'this.#closed || this.#resumable?.isReplaying === true',
-    by: 'this.#closed',
+    file: GATEWAY_CONNECTION,
+    replace: 'if (!this.hooks.resumption.isReplaying) super.',
+    by: 'super.',
     why: 'a job that was popped before the move is never delivered',
     seenBy: resumptionTest(
       'a gateway that stops during a move gets the replies to all requests that have run',
@@ -220,7 +222,7 @@ const BLOCKING: readonly Mutant[] = [
   {
     name: 'gateway is not told of a blocked pop',
     file: RESPONDER,
-    replace: 'this.#resumable?.blocked();',
+    replace: 'this.#resumption.blocked();',
     by: '',
     why: 'the gateway cannot measure how long the client has waited',
     seenBy: BLOCKED_POP,
@@ -228,7 +230,7 @@ const BLOCKING: readonly Mutant[] = [
   {
     name: 'timeout starts again after a move',
     file: RESPONDER,
-    replace: 'return this.#resumable?.blockedMs ?? 0;',
+    replace: 'return this.#parts.replies.at(token).blockedMs;',
     by: 'return 0;',
     why: 'a pop outlasts its timeout',
     seenBy: BLOCKED_POP,
@@ -236,15 +238,15 @@ const BLOCKING: readonly Mutant[] = [
   {
     name: 'resolved XREAD ids are ignored',
     file: ROUTER,
-    replace: 'resolved ?? args',
-    by: 'args',
+    replace: 'command.code, resolved)',
+    by: 'command.code, args)',
     why: 'the client misses the entries that are added during a move',
     seenBy: resumptionTest('an XREAD that waits for new entries gets those that were added during its move'),
   },
   {
     name: 'leaving a pop drops earlier replies',
     file: RESPONDER,
-    replace: 'if (this.#resumable === undefined || this.#resumable.holder.isOver) return',
+    replace: 'if (!connection.isStillRead) return',
     by: 'return',
     why: 'the session ends before the gateway has the replies',
     seenBy: resumptionTest(
@@ -253,9 +255,9 @@ const BLOCKING: readonly Mutant[] = [
   },
   {
     name: 'pop runs for a client that left during a move',
-    file: CONNECTION,
-    replace: 'return this.#inputEnded && this.#resumable?.hasMoved === true && !this.#resumable.isReplaying;',
-    by: 'return false;',
+    file: GATEWAY_CONNECTION,
+    replace: ' || (this.hasInputEnded && resumption.hasMoved && !resumption.isReplaying)',
+    by: '',
     why: 'a job is taken for a closed socket',
     seenBy: resumptionTest('a pop takes no job if its client has left during the move'),
   },
@@ -264,9 +266,9 @@ const BLOCKING: readonly Mutant[] = [
 const CLIENTS: readonly Mutant[] = [
   {
     name: 'killed connection may resume',
-    file: CONNECTION,
-    replace: 'else this.#resumable.holder.endForKill(done);',
-    by: 'else done();',
+    file: GATEWAY_CONNECTION,
+    replace: 'this.hooks.resumption.holder.endForKill(done);',
+    by: 'done();',
     why: 'CLIENT KILL has no effect if its link fails',
     seenBy: resumptionTest(
       'a killed connection cannot resume, even if it had no session and its gateway missed the end',
@@ -274,16 +276,16 @@ const CLIENTS: readonly Mutant[] = [
   },
   {
     name: 'target of invalidations may move',
-    file: CONNECTION,
-    replace: 'this.#resumable?.forbidResumption();',
+    file: GATEWAY_CONNECTION,
+    replace: 'this.hooks.resumption.forbid();',
     by: '',
     why: 'a cache misses invalidations without noticing it',
     seenBy: resumptionTest('the target of redirected invalidations cannot move, because it would miss some'),
   },
   {
     name: 'password is not kept for a move',
-    file: DISPATCHER,
-    replace: 'if (this.resumable !== undefined) this.client.password = password;',
+    file: 'src/servers/resp/dispatch/connection-caller.ts',
+    replace: 'if (this.client.isResumable) this.client.password = password;',
     by: '',
     why: 'an authenticated connection cannot resume',
     subject: 'gateways',
@@ -321,8 +323,8 @@ const CLIENTS: readonly Mutant[] = [
 const GATEWAY_SLOTS: readonly Mutant[] = [
   {
     name: "gateway's choice of a shard is not checked",
-    file: DISPATCHER,
-    replace: 'this.resumable.prepare(entry, args)',
+    file: GATEWAY_CHECK,
+    replace: 'this.#checkNew(fullName(entry, args), args, ownership)',
     by: 'args',
     why: 'FLUSHDB empties only one shard',
     seenBy: VISIT,
@@ -330,7 +332,7 @@ const GATEWAY_SLOTS: readonly Mutant[] = [
   {
     name: 'outcome is not reviewed',
     file: RESPONDER,
-    replace: 'this.#resumable === undefined ? outcome : this.#resumable.review(reply, outcome)',
+    replace: 'this.#slots.review(request, outcome, this)',
     by: 'outcome',
     why: 'an application sees the refusal of a shard',
     seenBy: MOVED_SLOT,
@@ -338,7 +340,7 @@ const GATEWAY_SLOTS: readonly Mutant[] = [
   {
     name: 'stale read is not reviewed',
     file: ROUTER,
-    replace: 'this.#resumable === undefined ? outcome : this.#resumable.review(reply, outcome)',
+    replace: 'this.#slots.review(request, outcome, this.#responder)',
     by: 'outcome',
     why: 'an application sees the refusal of a shard',
     seenBy: MOVED_SLOT,
@@ -346,7 +348,7 @@ const GATEWAY_SLOTS: readonly Mutant[] = [
   {
     name: 'visit does not report its range',
     file: RESPONDER,
-    replace: 'this.#resumable?.settling(reply);',
+    replace: 'this.#resumption.settling(request, value);',
     by: '',
     why: 'the gateway cannot find the next shard',
     seenBy: VISIT,
@@ -361,8 +363,8 @@ const GATEWAY_SLOTS: readonly Mutant[] = [
   },
   {
     name: 'interrupted connection is closed',
-    file: CONNECTION,
-    replace: 'this.#resumable?.holder.detach(reason);',
+    file: GATEWAY_CONNECTION,
+    replace: 'this.hooks.resumption.holder.detach(reason);',
     by: '',
     why: 'a scan during a split costs an application its connection',
     seenBy: slotCheckTest(
@@ -387,9 +389,9 @@ const GATEWAY_SLOTS: readonly Mutant[] = [
   },
   {
     name: 'requests are not counted before sharding',
-    file: DISPATCHER,
-    replace: 'this.#survey.note(entry, args);\n    return this.#run(entry, args, false);',
-    by: 'return this.#run(entry, args, false);',
+    file: GATEWAY_CHECK,
+    replace: "if (checked !== 'later') this.#readiness.note(entry, args);",
+    by: '',
     why: 'applications seem ready for shards although they are not',
     seenBy: slotCheckTest('requests across hash slots are counted, with or without shards'),
   },
@@ -398,56 +400,64 @@ const GATEWAY_SLOTS: readonly Mutant[] = [
 const DIRECT_SLOTS: readonly Mutant[] = [
   {
     name: 'target does not hold requests',
-    file: DIRECT_CHECK,
+    file: OWNERSHIP_CHECK,
     replace: "if (typeof place === 'number') return this.#forSlotAtTarget(place, target);",
     by: "if (typeof place === 'number') return undefined;",
     why: 'a client that follows MOVED is refused by a standby',
   },
   {
     name: 'overtaken request is not redirected',
-    file: RESPONDER,
-    replace: 'value instanceof NotOwned && this.#resumable === undefined',
-    by: 'false',
+    file: OVERTAKEN,
+    replace: 'if (outcome instanceof NotOwned) this',
+    by: 'if (false) this',
     why: 'a client gets an error without the address of the owner',
   },
   {
     name: 'refused command for all keys is not repeated',
-    file: RESPONDER,
-    replace: 'if (this.#overtaken?.holds(token, outcome, this) === true) return;',
+    file: DIRECT_CHECK,
+    replace: "this.mayResend = verdict === 'repeatable';",
     by: '',
     why: 'KEYS and FLUSHDB fail during a split',
   },
   {
     name: 'refused transaction over all keys is not repeated',
-    file: DIRECT_CHECK,
+    file: OWNERSHIP_CHECK,
     replace: 'this.#transactionUsesAllKeys = true;',
     by: '',
     why: 'a transaction with FLUSHDB fails during a split',
   },
   {
     name: 'repeated request is overtaken',
-    file: OVERTAKEN,
-    replace: "this.#parts.wait.begin('outcome');",
-    by: '',
+    file: ROUTER,
+    replace: 'request.token);\n    this.#awaitOutcome();',
+    by: 'request.token);',
     why: 'FLUSHDB deletes a key that its connection wrote afterwards',
   },
   {
     name: 'redirected WATCH is forgotten',
-    file: DISPATCHER,
+    file: DIRECT_CHECK,
     replace: 'this.#parts.transaction.missWatch(args);',
     by: ';',
     why: 'a transaction runs unwatched after its range has returned',
   },
   {
+    name: 'overtaken WATCH is forgotten',
+    file: OVERTAKEN,
+    replace: 'request.finish?.(refusal);\n    request.finish = undefined;',
+    by: '',
+    why: 'the redirection counts as a failed WATCH, which fails an unrelated transaction',
+    seenBy: redirectionTest('a redirected WATCH does not fail the next transaction'),
+  },
+  {
     name: 'held pop runs for a direct client that has left',
     file: DISPATCHER,
-    replace: " || (this.resumable === undefined && this.#parts.wait.reason === 'shard')",
+    replace: " || this.#parts.wait.reason === 'slot'",
     by: '',
     why: 'a job is taken for a closed socket',
   },
   {
     name: 'PXKV.ONCE has no hash slot',
-    file: DIRECT_CHECK,
+    file: OWNERSHIP_CHECK,
     replace: 'if (inner !== undefined) return this.check(...inner, arrivedMs);',
     by: '',
     why: 'the request is not held or redirected like the command inside it',

@@ -213,7 +213,7 @@ describe('the memory budget of scripts', () => {
 });
 
 describe('the memory that a script holds', THOROUGH_ONLY, () => {
-  // As in `main.ts`.
+  // As in `v8-flags.ts`.
   setFlagsFromString('--no-compilation-cache');
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;

@@ -24,7 +24,8 @@ import type { ClientTransport } from '../resp/output/client-transport.ts';
 import { GatewayLinks } from '../gateway/link/gateway-links.ts';
 import type { LinkHost } from '../gateway/link/link-host.ts';
 import type { LinkStream } from '../gateway/link/link-stream.ts';
-import { type ConnectionOwner, DirectConnection, GatewayConnection } from './port-connections.ts';
+import { GatewayConnection } from '../gateway/gateway-connection.ts';
+import { DirectConnection, type DirectConnectionOwner } from './direct-connection.ts';
 import type { RdbTransfers } from '../resp/rdb-transfers.ts';
 import type { Saves } from '../resp/saves.ts';
 import type { Mode, Statistics } from '../resp/server-context.ts';
@@ -72,7 +73,7 @@ export interface PortEnvironment {
   readonly usesTls: boolean;
 }
 
-export class RespPort implements ConnectionOwner, LinkHost {
+export class RespPort implements DirectConnectionOwner, LinkHost {
   readonly replica: ReplicaApi;
   readonly mode: Mode;
   readonly clock: () => number;
@@ -268,9 +269,9 @@ export class RespPort implements ConnectionOwner, LinkHost {
    * Collects the connections that the replica answers in this turn, so that each writes all its replies at
    * once, right after the turn.
    */
-  readonly schedule = (connection: Connection): void => {
+  schedule(connection: Connection): void {
     if (this.#due.push(connection) === 1) this.atEndOfTurn(this.#workDue);
-  };
+  }
 
   readonly #workDue = (): void => {
     const due = this.#due;

@@ -14,7 +14,6 @@ import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { RdbTransfers } from './rdb-transfers.ts';
 import type { Saves } from './saves.ts';
 import type { PortShards } from './cluster/port-shards.ts';
-import type { RefusalCounts } from '../sharding/refusal-counts.ts';
 import type { Topology } from './topology.ts';
 import type { StartingSubscriptions } from './client/starting-subscriptions.ts';
 import type { UnauthenticatedClients } from './client/unauthenticated-clients.ts';
@@ -45,7 +44,6 @@ export interface ServerContext {
   readonly topology: Topology;
   /** Undefined if the cluster can never be sharded, as in most tests. */
   readonly sharding: PortShards | undefined;
-  readonly shardingRefusals: RefusalCounts;
   readonly statistics: Statistics;
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;

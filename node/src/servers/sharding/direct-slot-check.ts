@@ -1,158 +1,81 @@
 /**
- * Refuses, redirects or holds the requests of one connection in a sharded cluster. The gate judges by the
- * state that this replica has applied, so the state machine may still refuse a request that has passed it.
- * `OvertakenRequests` handles that case.
+ * Sends a direct client to the server of its keys, as Redis Cluster does: to the shard that owns their hash
+ * slot, and on the cluster port to that shard's leader.
  */
-import { containsSlot, type SplitTarget } from '../../../lib/sharding/ownership.ts';
-import { catchUp } from '../replica-as-user.ts';
-import { SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
-import { mistakesSelfRedirection } from '../resp/client/quirks/redis-py.ts';
+import { keysOfCommand } from '../../kv/acl/catalog.ts';
+import { isRerouted } from '../../kv/sharding/refusals.ts';
+import type { Outcome, ReplySink } from '../../replica/replica-api.ts';
 import type { Caller } from '../resp/client/caller.ts';
+import type { PortShards } from '../resp/cluster/port-shards.ts';
 import type { CommandEntry } from '../resp/commands/command-entry.ts';
+import { refuseInClusterMode } from '../resp/commands/select-command.ts';
 import type { ConnectionParts } from '../resp/dispatch/connection-parts.ts';
-import { innerRequestOf } from './inner-request.ts';
-import {
-  EVENTS_OF_ONE_SHARD,
-  NOT_TAKEN,
-  ONLY_ON_FIRST_SHARD,
-  unknownOwner,
-} from '../resp/cluster/port-refusals.ts';
-import { HOLD_MS_MAX, type PortShards, servesSlot } from '../resp/cluster/port-shards.ts';
-import type { ShardReadinessCounter } from './shard-readiness-counter.ts';
-import { currentDatabase, type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
+import type { CheckedArguments, SlotCheck } from '../resp/dispatch/request-hooks.ts';
+import type { PendingRequest } from '../resp/output/reply-queue.ts';
+import { OvertakenRequests } from './overtaken-requests.ts';
+import { OwnershipCheck } from './ownership-check.ts';
+import type { RefusalCounts } from './refusal-counts.ts';
+import { ShardReadinessCounter } from './shard-readiness-counter.ts';
 
-/** After `later`, the request is checked again. For `repeatable`, see `RequestRouter.route`. */
-type Verdict = ErrorReply | 'later' | 'repeatable' | undefined;
-
-/** How often a held request looks for a new leader. This is a fraction of the time that an election takes. */
-const ELECTION_POLL_MS = 50;
-
-export class DirectSlotCheck {
+export class DirectSlotCheck implements SlotCheck {
+  mayResend = false;
   readonly #caller: Caller;
   readonly #parts: ConnectionParts;
-  readonly #shards: PortShards;
-  readonly #survey: ShardReadinessCounter;
-  #isHolding = false;
-  /** The requests that arrived together or behind a held one share one catch-up and one deadline. */
-  #arrivedMs = -1;
-  #hasCaughtUp = false;
-  #deadlineMs: number | undefined;
-  #transactionUsesAllKeys = false;
+  readonly #readiness: ShardReadinessCounter;
+  /** Both are undefined until a request needs them, which takes a sharded cluster. */
+  #ownership: OwnershipCheck | undefined;
+  #overtaken: OvertakenRequests | undefined;
 
-  constructor(caller: Caller, parts: ConnectionParts, shards: PortShards, survey: ShardReadinessCounter) {
+  constructor(caller: Caller, parts: ConnectionParts, counts: RefusalCounts) {
     this.#caller = caller;
     this.#parts = parts;
-    this.#shards = shards;
-    this.#survey = survey;
+    this.#readiness = new ShardReadinessCounter(parts, counts);
   }
 
-  check(entry: CommandEntry, args: readonly string[], arrivedMs: number): Verdict {
-    const inner = innerRequestOf(entry, args);
-    if (inner !== undefined) return this.check(...inner, arrivedMs);
-    if (arrivedMs !== this.#arrivedMs && !this.#isHolding) {
-      this.#hasCaughtUp = false;
-      this.#deadlineMs = undefined;
-    }
-    this.#arrivedMs = arrivedMs;
-    const place = placeOf(entry, args, currentDatabase(this.#parts));
-    const verdict = this.#judge(entry, args, place);
-    this.#isHolding = verdict === 'later';
-    if (!this.#isHolding) this.#survey.notePlaced(entry, args, place);
-    return verdict;
+  check(entry: CommandEntry, args: readonly string[], arrivedMs: number): CheckedArguments {
+    const { sharding } = this.#parts.server;
+    this.mayResend = false;
+    if (sharding?.isSharded === true) return this.#checkInShard(entry, args, arrivedMs, sharding);
+    this.#readiness.note(entry, args);
+    return this.#refusalOfPort(entry, args, arrivedMs) ?? args;
   }
 
-  #judge(entry: CommandEntry, args: readonly string[], place: Place): Verdict {
-    if (this.#caller.server.mode === 'plain')
-      return subscribesToShardedEvents(entry, args) ? EVENTS_OF_ONE_SHARD : this.#onRedisPort(entry, place);
-    if (place instanceof ErrorReply) return place;
-    const { target } = this.#shards.replication;
-    if (target === null)
-      return typeof place === 'number' ? this.#forSlot(entry, place) : this.#withoutSlot(entry);
-    if (typeof place === 'number') return this.#forSlotAtTarget(place, target);
-    const usesStore = entry.kind === 'session' || (entry.data ?? entry.delegate?.(this.#caller, args));
-    return usesStore === undefined ? undefined : (this.#hold() ?? NOT_TAKEN);
+  review(request: PendingRequest, outcome: Outcome, sink: ReplySink): Outcome | undefined {
+    if (!isRerouted(outcome)) return outcome;
+    this.#overtaken ??= new OvertakenRequests(this.#parts, this.#parts.server.sharding as PortShards);
+    return this.#overtaken.holds(request, outcome, sink) ? undefined : outcome;
   }
 
-  #onRedisPort({ name, reach }: CommandEntry, place: Place): Verdict {
-    if (place === undefined) return undefined;
-    const { ownership } = this.#shards.replication;
-    if (place === 'otherDatabase') return ownership?.shard === 0 ? undefined : ONLY_ON_FIRST_SHARD;
-    // A cluster with one shard may have disabled sharding again.
-    if (ownership?.shards.length === 1 && !this.#hasCaughtUp) return this.#catchUp();
-    if (reach === 'channels') return this.#shards.redisPortRefusal('shard channels');
-    if (place instanceof ErrorReply && this.#caller.client.database !== 0) return place;
-    return this.#shards.redisPortRefusal(name === 'flushall' ? 'FLUSHALL' : undefined);
+  #checkInShard(
+    entry: CommandEntry,
+    args: readonly string[],
+    arrivedMs: number,
+    shards: PortShards,
+  ): CheckedArguments {
+    this.#ownership ??= new OwnershipCheck(this.#caller, this.#parts, shards, this.#readiness);
+    const verdict = this.#ownership.check(entry, args, arrivedMs);
+    if (verdict === 'later') return verdict;
+    this.mayResend = verdict === 'repeatable';
+    const refusal = verdict instanceof ErrorReply ? verdict : this.#refusalOfPort(entry, args, arrivedMs);
+    // This replica may serve the next request for the key.
+    if (refusal !== undefined && entry.transaction === 'watch') this.#parts.transaction.missWatch(args);
+    return refusal ?? args;
   }
 
-  /** Only the range of a pending split can return, so other redirections need no quorum. */
-  #forSlot(entry: CommandEntry, slot: number): Verdict {
-    const { ownership, isSplitPending } = this.#shards.replication;
-    if (servesSlot(ownership, slot)) return this.#holdForLeader(entry);
-    const mayBeOutdated = isSplitPending || ownership?.needsJoin === true;
-    return mayBeOutdated && !this.#hasCaughtUp ? this.#catchUp() : this.#redirect(slot);
+  #refusalOfPort(entry: CommandEntry, args: readonly string[], arrivedMs: number): ErrorReply | undefined {
+    if (this.#parts.server.mode !== 'cluster') return undefined;
+    return refuseInClusterMode(entry, args) ?? this.#redirectionToLeader(entry, args, arrivedMs);
   }
 
-  /** Jedis and Lettuce do not retry after `CLUSTERDOWN`, so requests wait for the end of an election. */
-  #holdForLeader({ data }: CommandEntry): Verdict {
+  #redirectionToLeader(
+    { name, keys, data }: CommandEntry,
+    args: readonly string[],
+    arrivedMs: number,
+  ): ErrorReply | undefined {
     const { client, server } = this.#caller;
-    // The leader may have changed while the request was held.
-    if (!server.topology.awaitsLeader(this.#isHolding ? server.loop.nowMs() : this.#arrivedMs))
-      return undefined;
-    return client.readOnly && data?.access === 'read' ? undefined : this.#hold(ELECTION_POLL_MS);
-  }
-
-  /** The source may have sent the client here, and clients follow only a few redirections. */
-  #forSlotAtTarget(slot: number, { slots, number }: SplitTarget): Verdict {
-    if (!containsSlot(slots, slot)) return this.#redirect(slot);
-    const hasDeclined = (this.#shards.replication.status()?.declined ?? 0) >= number;
-    return (
-      (hasDeclined ? this.#shards.redirectionTo(slot) : undefined) ?? this.#hold() ?? this.#askAgain(slot)
-    );
-  }
-
-  /** Makes the client send its request to this shard again. */
-  #askAgain(slot: number): ErrorReply {
-    if (mistakesSelfRedirection(this.#caller.client)) return NOT_TAKEN;
-    return this.#shards.redirectionHere(slot) ?? NOT_TAKEN;
-  }
-
-  /** A request over all keys is repeated if a split overtakes it, so no later request may run before it. */
-  #withoutSlot(entry: CommandEntry): Verdict {
-    const { open } = this.#parts.transaction;
-    if (entry.transaction === 'multi' && !open) this.#transactionUsesAllKeys = false;
-    if (entry.transaction === 'exec') return open && this.#transactionUsesAllKeys ? 'repeatable' : undefined;
-    if (entry.reach !== 'database') return undefined;
-    if (!open)
-      return this.#shards.replication.isSplitPending ? (this.#hold() ?? SPLIT_PENDING) : 'repeatable';
-    this.#transactionUsesAllKeys = true;
-    return undefined;
-  }
-
-  #redirect(slot: number): Verdict {
-    return this.#shards.redirectionTo(slot) ?? this.#hold() ?? unknownOwner(slot);
-  }
-
-  /** Waits for a change, or for at most `pauseMs`. Returns undefined once the deadline has passed. */
-  #hold(pauseMs = HOLD_MS_MAX): 'later' | undefined {
-    const { server, wait } = this.#parts;
-    const nowMs = server.loop.nowMs();
-    this.#deadlineMs ??= nowMs + HOLD_MS_MAX;
-    if (nowMs >= this.#deadlineMs) return undefined;
-    wait.begin('shard');
-    this.#shards.whenChanged(Math.min(this.#deadlineMs, nowMs + pauseMs), () => wait.resume('shard'));
-    return 'later';
-  }
-
-  /** Without a quorum, the applied state is the best guess, and refusing a request is always safe. */
-  #catchUp(): 'later' {
-    const { server, wait } = this.#parts;
-    this.#deadlineMs ??= server.loop.nowMs() + HOLD_MS_MAX;
-    wait.begin('shard');
-    catchUp(server.replica, 'read', () => {
-      this.#hasCaughtUp = true;
-      wait.resume('shard');
-    });
-    return 'later';
+    const key = keys.first > 0 ? args[keys.first - 1] : data && keysOfCommand(name, args)[0]?.key;
+    if (key === undefined || (client.readOnly && data?.access === 'read')) return undefined;
+    return server.topology.redirectionOf(key, arrivedMs);
   }
 }

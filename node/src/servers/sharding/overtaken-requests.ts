@@ -2,70 +2,59 @@
  * Handles the requests of one connection that a split has overtaken on their way through the replica, or
  * while they were blocked. A gateway does this itself for its clients.
  */
-import { SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
-import type { ErrorReply } from '../../../lib/redis/reply.ts';
+import { NotOwned, SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
 import type { Outcome, ReplySink } from '../../replica/replica-api.ts';
 import type { ConnectionParts } from '../resp/dispatch/connection-parts.ts';
+import type { PendingRequest } from '../resp/output/reply-queue.ts';
 import { unknownOwner } from '../resp/cluster/port-refusals.ts';
 import { HOLD_MS_MAX, type PortShards } from '../resp/cluster/port-shards.ts';
-
-interface Repeatable {
-  readonly token: number;
-  readonly send: () => void;
-  /** Set when the request is first held. */
-  deadlineMs: number | undefined;
-}
 
 export class OvertakenRequests {
   readonly #parts: ConnectionParts;
   readonly #shards: PortShards;
-  #repeatable: Repeatable | undefined;
+  /** The last request that was sent again. All its attempts share one deadline. */
+  #resent: { readonly token: number; readonly deadlineMs: number } | undefined;
 
   constructor(parts: ConnectionParts, shards: PortShards) {
     this.#parts = parts;
     this.#shards = shards;
   }
 
-  /** Calls `send` now, and again if a pending split refuses the request. Later requests wait for it. */
-  sendRepeatable(token: number, send: () => void): void {
-    this.#repeatable = { token, send, deadlineMs: undefined };
-    this.#parts.wait.begin('outcome');
-    send();
-  }
-
-  /** Must be called with each outcome. If it returns true, `sink` gets another outcome for the request. */
-  holds(token: number, outcome: Outcome, sink: ReplySink): boolean {
-    const request = this.#repeatable;
-    if (request?.token !== token) return false;
-    this.#repeatable = undefined;
-    if (outcome !== SPLIT_PENDING) return false;
-    this.#repeat(request, sink);
+  /** If it returns true, `sink` gets another outcome for the request. */
+  holds(request: PendingRequest, outcome: Outcome, sink: ReplySink): boolean {
+    if (outcome instanceof NotOwned) this.#redirect(request, outcome, sink);
+    else if (outcome === SPLIT_PENDING && request.resend !== undefined) this.#resend(request, sink);
+    else return false;
     return true;
   }
 
-  #repeat(request: Repeatable, sink: ReplySink): void {
+  #resend(request: PendingRequest, sink: ReplySink): void {
     const { server, replies } = this.#parts;
-    request.deadlineMs ??= server.loop.nowMs() + HOLD_MS_MAX;
-    this.#tryUntil(request.deadlineMs, (isLast) => {
-      if (isLast || replies.isClosed) sink.settle(request.token, SPLIT_PENDING);
-      else if (this.#shards.replication.isSplitPending) return false;
-      else {
-        this.#repeatable = request;
-        request.send();
-      }
+    const { token } = request;
+    if (this.#resent?.token !== token)
+      this.#resent = { token, deadlineMs: server.loop.nowMs() + HOLD_MS_MAX };
+    this.#tryUntil(this.#resent.deadlineMs, (isLast) => {
+      if (isLast || replies.isClosed) {
+        request.resend = undefined;
+        sink.settle(token, SPLIT_PENDING);
+      } else if (this.#shards.replication.isSplitPending) return false;
+      else request.resend?.();
       return true;
     });
   }
 
-  /** Calls `reply` with the error that sends the client to the owner of a hash slot. */
-  redirect(slot: number, reply: (error: ErrorReply) => void): void {
-    const { server, connection } = this.#parts;
+  /** Answers with the error that sends the client to the owner of the hash slot. */
+  #redirect(request: PendingRequest, refusal: NotOwned, sink: ReplySink): void {
+    const { server } = this.#parts;
+    const { slot } = refusal;
+    // A transaction must see the refusal itself, which tells it that its `WATCH` was redirected.
+    request.finish?.(refusal);
+    request.finish = undefined;
     this.#tryUntil(server.loop.nowMs() + HOLD_MS_MAX, (isLast) => {
       const error =
         server.mode === 'plain' ? this.#shards.redisPortRefusal() : this.#shards.redirectionTo(slot);
       if (error === undefined && !isLast) return false;
-      reply(error ?? unknownOwner(slot));
-      connection.replied();
+      sink.settle(request.token, error ?? unknownOwner(slot));
       return true;
     });
   }

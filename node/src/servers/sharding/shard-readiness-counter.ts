@@ -23,12 +23,12 @@ export class ShardReadinessCounter {
   /** Where the watched and queued keys belong. */
   #transactionPlace: number | 'otherDatabase' | 'several' | undefined;
 
-  constructor(parts: ConnectionParts) {
+  constructor(parts: ConnectionParts, counts: RefusalCounts) {
     const { connection, server, transaction } = parts;
     this.#parts = parts;
     this.#client = connection.client;
     this.#transaction = transaction;
-    this.#counts = server.shardingRefusals;
+    this.#counts = counts;
     this.#isRedisPort = server.mode === 'plain';
     this.#shardedData = this.#isRedisPort && !this.#client.isResumable ? this.#counts.redisPort : undefined;
   }

@@ -5,23 +5,19 @@
  * the gateway, or is harmless to repeat. See docs/internals/gateway.md.
  */
 import assert from 'node:assert/strict';
-import type { Ownership } from '../../../../lib/sharding/ownership.ts';
 import type { Opening, Reentry } from '../../../../lib/gateway-protocol/frames.ts';
 import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
 import { SUBSCRIBE_COMMANDS } from '../../../kv/acl/other-commands.ts';
-import { SESSION_PATTERN } from '../../../kv/wrappers/session-command.ts';
 import { OK } from '../../../../lib/redis/reply.ts';
-import { Failure, type Outcome, type ReplySink } from '../../../replica/replica-api.ts';
+import { Failure, type ReplySink } from '../../../replica/replica-api.ts';
 import type { Caller } from '../../resp/client/caller.ts';
 import { fullName } from '../../resp/commands/connection-command.ts';
-import {
-  type EncodingListener,
-  isLogged,
-  type PendingReply,
-  type Route,
-} from '../../resp/output/reply-queue.ts';
+import { type EncodingListener, isLogged, type PendingRequest } from '../../resp/output/reply-queue.ts';
 import type { CommandEntry } from '../../resp/commands/command-entry.ts';
 import type { ConnectionParts } from '../../resp/dispatch/connection-parts.ts';
+import type { Handling, Resumption } from '../../resp/dispatch/request-hooks.ts';
+import type { ClientReply } from '../../resp/wire/client-reply.ts';
+import type { RefusalCounts } from '../../sharding/refusal-counts.ts';
 import { selectAtOnce } from '../../resp/commands/select-command.ts';
 import { drawSessionId } from '../../resp/commands/session-commands.ts';
 import type { GatewayStream } from '../link/gateway-stream.ts';
@@ -36,10 +32,7 @@ import {
 } from './connection-state.ts';
 import { HARMLESS_COMMANDS, UNREPEATABLE_COMMANDS } from './repetition.ts';
 import { SessionHolder, type StreamSetup } from './session-holder.ts';
-import { type Prepared, GatewaySlotCheck } from '../sharding/gateway-slot-check.ts';
-
-/** What became of a request. One that is `skipped` has no reply, like an empty line or `CLIENT REPLY OFF`. */
-export type Handling = 'executed' | 'queued' | 'refused' | 'skipped';
+import { GatewaySlotCheck, type StreamProgress } from '../sharding/gateway-slot-check.ts';
 
 /** Positions have 48 bits, and a stream must not be able to start just below their limit. */
 const FIRST_POSITION_MAX = 2 ** 47;
@@ -49,13 +42,13 @@ const LOST_PUSHES = 'it has lost a replica whose pushes no other replica can rep
 const LATE_SUBSCRIPTION =
   'a subscription began just before the connection moved, and may have missed messages';
 
-export class ResumableConnection implements CheckpointSource, EncodingListener {
+export class ResumableConnection implements Resumption, StreamProgress, CheckpointSource, EncodingListener {
   readonly holder: SessionHolder;
+  readonly slots: GatewaySlotCheck;
   readonly #stream: GatewayStream;
   readonly #caller: Caller;
   readonly #parts: ConnectionParts;
   readonly #writer: CheckpointWriter;
-  #shardGuard: GatewaySlotCheck | undefined;
   /** Where the stream began, or where it last continued after requests to other shards. */
   #start: Pick<Opening, 'answered' | 'blockedMs'>;
   /** The part of the connection's input that the parser has not seen. */
@@ -80,7 +73,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   /** The position of the request before the last one that blocked. */
   #blockedAfter = -1;
 
-  constructor(setup: StreamSetup, caller: Caller, parts: ConnectionParts) {
+  constructor(setup: StreamSetup, caller: Caller, parts: ConnectionParts, counts: RefusalCounts) {
     const { stream } = setup;
     const { replayFrom, answered, blockedMs } = stream.opening;
     this.#start = { answered, blockedMs };
@@ -89,6 +82,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     this.#caller = caller;
     this.#parts = parts;
     this.holder = new SessionHolder(setup, caller);
+    this.slots = new GatewaySlotCheck(stream, parts, this, counts);
     this.#position = this.#previous = this.#opened = replayFrom;
     this.#latest = {
       position: answered,
@@ -96,8 +90,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
       transactionStart: replayFrom < answered ? replayFrom : undefined,
     };
     this.#writer = new CheckpointWriter(stream, this, this.#latest);
-    caller.client.isResumable = true;
-    if ((this.#ownership()?.shard ?? 0) !== 0)
+    if ((this.slots.ownership?.shard ?? 0) !== 0)
       caller.client.forwardInvalidation = (keys) => stream.invalidate(keys);
     parts.replies.encodingListener = this;
     parts.wait.begin('resumption');
@@ -149,21 +142,28 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     this.#writer.flush();
   }
 
+  /** Sends the current request through the session. See `ReplicaApi.write`. */
+  submit(code: number, args: readonly string[], sink: ReplySink, token: number): void {
+    const { session, refusal } = this.holder;
+    if (refusal !== undefined) return sink.settle(token, refusal);
+    if (this.holder.isOver) return sink.settle(token, new Failure('notDone', 'the connection is closed'));
+    assert(session !== undefined, 'ReplayIsFaithful: a request enters the log only in a session');
+    session.write(this.#position, code, args, sink, token);
+  }
+
   /** Makes every later failure close the connection. */
-  forbidResumption(): void {
+  forbid(): void {
     this.#writer.anchor();
   }
 
-  // --- Called by the dispatcher -----------------------------------------------------------------
+  // --- Resumption -------------------------------------------------------------------------------
 
-  /** Whether the parser has consumed input after the last request without beginning another one. */
   get hasEmptyInput(): boolean {
     const { isBetweenRequests, offset } = this.#parts.parser;
     return isBetweenRequests && this.#skippedBytes + offset > Math.max(this.#position, this.#start.answered);
   }
 
-  /** Called before the parser's request has any effect, and again each time it has waited. */
-  beginRequest(): void {
+  begin(): void {
     const position = this.#skippedBytes + this.#parts.parser.offset;
     if (position === this.#position) return;
     if (this.#hasUncapturedState) this.#capture();
@@ -171,7 +171,6 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     this.#position = position;
   }
 
-  /** Whether an earlier stream has executed the current request, so that the session has its reply. */
   get isKept(): boolean {
     return (
       this.#position <= this.#executed &&
@@ -179,7 +178,10 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     );
   }
 
-  /** Whether the current request may proceed. If not, the connection is resumed later. */
+  get choice(): readonly string[] | undefined {
+    return this.#writer.choiceAt(this.#position);
+  }
+
   admits(entry: CommandEntry, args: readonly string[], mayUseLog: boolean): boolean {
     const { replyMode, tracking } = this.#caller.client;
     const isData = entry.kind === 'data';
@@ -198,108 +200,81 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     return false;
   }
 
-  /** Called last before the current request runs. What has already run here must get its reply here. */
-  prepare(entry: CommandEntry, args: readonly string[]): Prepared {
-    const ownership = this.#ownership();
-    if (ownership === null || Math.max(this.#position - 1, this.#start.answered) < this.#executed)
-      return args;
-    return this.#guard().prepare(fullName(entry, args), args, this.#previous, ownership);
-  }
-
-  /** See `GatewaySlotCheck.review`. */
-  review(reply: PendingReply, outcome: Outcome): Outcome | undefined {
-    const ownership = this.#ownership();
-    return ownership === null ? outcome : this.#guard().review(reply, outcome, ownership);
-  }
-
-  /** Called when the current request gets its entry in the reply queue. */
-  opened(reply: PendingReply, handling: Handling): void {
-    const position = (reply.position = this.#opened = this.#position);
-    reply.previousPosition = this.#previous;
-    if (position <= this.#start.answered) return this.#rebuildTransaction(reply);
-    if (this.#mayChangeState) reply.bookmark = this.#caller.client.resumableSubscriber?.bookmark;
+  opened(request: PendingRequest, handling: Handling): void {
+    const position = (request.position = this.#opened = this.#position);
+    request.previousPosition = this.#previous;
+    request.blockedMs = this.#previous === this.#start.answered ? this.#start.blockedMs : 0;
+    if (position <= this.#start.answered) return this.#rebuildTransaction(request);
+    if (this.#mayChangeState) request.bookmark = this.#caller.client.resumableSubscriber?.bookmark;
     this.#hasUncapturedState = this.#mayChangeState || handling === 'refused';
-    if (isLogged(reply.route)) {
+    if (isLogged(request.route)) {
       if (this.isKept) this.#nextKept += 1;
       return;
     }
-    if (handling === 'executed' && reply.bookmark !== undefined && SUBSCRIBE_COMMANDS.has(reply.name))
-      this.#subscribed(reply.args);
+    if (handling === 'executed' && request.bookmark !== undefined && SUBSCRIBE_COMMANDS.has(request.name))
+      this.#subscribed(request.args);
     const isHarmless =
       handling === 'executed'
-        ? reply.route === 'server' && HARMLESS_COMMANDS.has(reply.command)
+        ? request.route === 'server' && HARMLESS_COMMANDS.has(request.command)
         : handling !== 'refused';
     if (!isHarmless) this.#barrier = position;
     if (position <= this.#executed && (!isHarmless || this.isKept)) this.holder.end(MISMATCH);
   }
 
-  /** Called before a reply is queued. A transaction changes subscriptions only now. */
-  settling(reply: PendingReply): void {
-    const visited = reply.previousPosition === this.#stream.visitAfter ? this.#ownership() : null;
-    if (visited !== null)
-      this.#guard().endVisit(visited, this.holder.session?.lastHashSlotAt(reply.position));
+  settling(request: PendingRequest, value: ClientReply): void {
+    // The gateway repeats the request instead of passing the failure on.
+    if (value instanceof Failure) this.holder.detach(value.reason);
+    if (request.previousPosition === this.#stream.visitAfter)
+      this.slots.endVisit(this.holder.session?.lastHashSlotAt(request.position));
+    // A transaction changes subscriptions only now.
     const { resumableSubscriber } = this.#caller.client;
-    if (resumableSubscriber === undefined || (reply.name !== 'exec' && reply.name !== 'pxkv.once')) return;
+    if (resumableSubscriber === undefined || (request.name !== 'exec' && request.name !== 'pxkv.once'))
+      return;
     const { bookmark } = resumableSubscriber;
-    const hasChanged = !bookmark.isResumable || bookmark.saved?.topics !== reply.bookmark?.saved?.topics;
-    if (hasChanged && reply.position <= this.#executed) return this.holder.end(LATE_SUBSCRIPTION);
-    reply.bookmark = bookmark;
-    this.#parts.replies.keepAheadOfPushes(reply);
+    const hasChanged = !bookmark.isResumable || bookmark.saved?.topics !== request.bookmark?.saved?.topics;
+    if (hasChanged && request.position <= this.#executed) return this.holder.end(LATE_SUBSCRIPTION);
+    request.bookmark = bookmark;
+    this.#parts.replies.keepAheadOfPushes(request);
   }
 
-  /** Sends the current request through the session. See `ReplicaApi.write`. */
-  submit(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    const { session, refusal } = this.holder;
-    if (refusal !== undefined) return sink.settle(token, refusal);
-    if (this.holder.isOver) return sink.settle(token, new Failure('notDone', 'the connection is closed'));
-    assert(session !== undefined, 'ReplayIsFaithful: a request enters the log only in a session');
-    session.write(this.#position, code, args, sink, token);
-  }
-
-  /** Called when the replica's outcome of a request has been queued. */
-  answered(route: Route, position: number): void {
+  answered({ route, position }: PendingRequest): void {
     if (!isLogged(route)) return;
     if (position <= this.#executed) this.#repeatedReply();
     else if (this.holder.session?.isKept(position) !== true)
       this.#barrier = Math.max(this.#barrier, position);
   }
 
-  /** Called when the current request blocks. */
   blocked(): void {
     this.#blockedAfter = this.#previous;
     this.#writer.refresh();
     this.#parts.connection.replied();
   }
 
-  /** How long the current request was blocked on earlier streams. */
-  get blockedMs(): number {
-    const { answered, blockedMs } = this.#start;
-    return this.#previous === answered ? blockedMs : 0;
-  }
-
-  /** Saves the ids after which the current `XREAD` waits. `resolved` ends with them. */
-  noteResolved(args: readonly string[], resolved: readonly string[]): void {
+  resolved({ args }: PendingRequest, resolved: readonly string[]): void {
     const first = args.indexOf('$');
-    if (first < 0 || this.#writer.choiceAt(this.#position) !== undefined) return;
+    if (first < 0 || this.choice !== undefined) return;
     this.#writer.addChoices([[this.#position, resolved.slice(first - args.length)]]);
     this.#parts.connection.replied();
   }
 
-  /** Replaces the last `count` arguments of a repeated `XREAD` with the ids that were saved for it. */
-  withResolvedIds(args: readonly string[], count: number): readonly string[] {
-    const ids = this.#writer.choiceAt(this.#position)?.slice(-count) ?? [];
-    return [...args.slice(0, args.length - ids.length), ...ids];
+  // --- StreamProgress ---------------------------------------------------------------------------
+
+  get previousPosition(): number {
+    return this.#previous;
   }
 
-  /** The id that the current `PXKV.SESSION OPEN` returns, however often it is repeated. */
-  get drawnSessionId(): string | undefined {
-    return this.#writer.choiceAt(this.#position)?.find((id) => SESSION_PATTERN.test(id));
+  get confirmedPosition(): number {
+    return this.#writer.confirmedPosition;
+  }
+
+  get isExecutedHere(): boolean {
+    return Math.max(this.#position - 1, this.#start.answered) < this.#executed;
   }
 
   // --- Called by the checkpoint writer ----------------------------------------------------------
 
   get isSharded(): boolean {
-    return this.#ownership() !== null;
+    return this.slots.ownership !== null;
   }
 
   sessionIdOf(user: string | null): number | null {
@@ -313,14 +288,6 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   /** The input after the last request of a connection that is ending, as after `QUIT`, must never run. */
   isResumableAt(answered: number, replayFrom: number): boolean {
     return replayFrom >= this.#unrepeatable && !(this.#parts.connection.isEnding && answered >= this.#opened);
-  }
-
-  #ownership(): Ownership | null {
-    return this.#parts.server.sharding?.replication.ownership ?? null;
-  }
-
-  #guard(): GatewaySlotCheck {
-    return (this.#shardGuard ??= new GatewaySlotCheck(this.#stream, this.#parts, this.#writer));
   }
 
   /**
@@ -391,7 +358,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
    */
   #subscribed(names: readonly string[]): void {
     const { client, server } = this.#caller;
-    const earlier = this.#writer.choiceAt(this.#position);
+    const earlier = this.choice;
     if (earlier === undefined) {
       const { slot, count } = server.replica.broker.logged.position();
       return this.#writer.addChoices([[this.#position, [String(slot), String(count)]]]);
@@ -406,16 +373,16 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   }
 
   /** The application already has the replies to the open transaction's commands. */
-  #rebuildTransaction(reply: PendingReply): void {
+  #rebuildTransaction(request: PendingRequest): void {
     const { transaction } = this.#parts;
-    reply.silent = true;
+    request.silent = true;
     if (!transaction.open) this.holder.end(MISMATCH);
     else if (this.#latest.state.isTransactionFailed) transaction.markFailed();
   }
 
   /** Announces what the gateway must know before this command runs. Returns false if there is nothing. */
   #announce(command: string): boolean {
-    if (command === 'pxkv.session|open' && this.#writer.choiceAt(this.#position) === undefined) {
+    if (command === 'pxkv.session|open' && this.choice === undefined) {
       this.#writer.addChoices([[this.#position, [drawSessionId()]]]);
       this.#writer.announce();
     }
@@ -454,7 +421,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   #confirmed(number: number): void {
     this.#writer.noteConfirmed(number);
     this.holder.session?.confirm(this.#writer.confirmedPosition);
-    this.#shardGuard?.redirectIfDue();
+    this.slots.redirectIfDue();
     this.#parts.wait.resume('checkpoint');
   }
 }

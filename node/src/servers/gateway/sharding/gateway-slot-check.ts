@@ -9,14 +9,26 @@ import { CROSS_SLOT, NotOwned, SPLIT_PENDING } from '../../../kv/sharding/refusa
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Outcome } from '../../../replica/replica-api.ts';
-import { isLogged, type PendingReply } from '../../resp/output/reply-queue.ts';
+import { isLogged, type PendingRequest } from '../../resp/output/reply-queue.ts';
+import type { CommandEntry } from '../../resp/commands/command-entry.ts';
+import { fullName } from '../../resp/commands/connection-command.ts';
 import type { ConnectionParts } from '../../resp/dispatch/connection-parts.ts';
+import type { CheckedArguments, SlotCheck } from '../../resp/dispatch/request-hooks.ts';
+import type { RefusalCounts } from '../../sharding/refusal-counts.ts';
+import { ShardReadinessCounter } from '../../sharding/shard-readiness-counter.ts';
 import type { GatewayStream } from '../link/gateway-stream.ts';
 import { withClusterCursor, withOwnCursor } from './scan-cursors.ts';
 import { ScriptFetcher } from './script-fetcher.ts';
 
-/** The arguments with which a request runs, or its refusal. After `later`, it may be dispatched again. */
-export type Prepared = readonly string[] | ErrorReply | 'later';
+/** How far the stream has come. `ResumableConnection` explains positions. */
+export interface StreamProgress {
+  /** The position before the current request. */
+  readonly previousPosition: number;
+  /** The gateway has the replies up to this position. */
+  readonly confirmedPosition: number;
+  /** Whether this shard has executed the current request or a later one, on an earlier stream. */
+  readonly isExecutedHere: boolean;
+}
 
 const SPLITTING = 'a split of this shard has not finished';
 const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
@@ -24,10 +36,13 @@ const OTHER_SUBSCRIPTIONS = new ErrorReply(
   'CROSSSLOT this connection has subscriptions at another shard: use a separate connection for this channel',
 );
 
-export class GatewaySlotCheck {
+export class GatewaySlotCheck implements SlotCheck {
+  /** The gateway sends a request again itself. */
+  readonly mayResend = false;
   readonly #stream: GatewayStream;
   readonly #parts: ConnectionParts;
-  readonly #progress: { readonly confirmedPosition: number };
+  readonly #progress: StreamProgress;
+  readonly #readiness: ShardReadinessCounter;
   readonly #scripts: ScriptFetcher;
   /** The first request that belongs to another shard follows the position `after`. */
   #redirection: { readonly after: number; readonly slot: number } | undefined;
@@ -36,18 +51,36 @@ export class GatewaySlotCheck {
   constructor(
     stream: GatewayStream,
     parts: ConnectionParts,
-    progress: { readonly confirmedPosition: number },
+    progress: StreamProgress,
+    counts: RefusalCounts,
   ) {
     this.#stream = stream;
     this.#parts = parts;
     this.#progress = progress;
+    this.#readiness = new ShardReadinessCounter(parts, counts);
     this.#scripts = new ScriptFetcher(parts);
   }
 
-  /** Called before the request after the position `previous` runs for the first time. */
-  prepare(name: string, args: readonly string[], previous: number, ownership: Ownership): Prepared {
+  /** Null unless the cluster is sharded. */
+  get ownership(): Ownership | null {
+    return this.#parts.server.sharding?.replication.ownership ?? null;
+  }
+
+  /** A request that this shard has executed is never redirected, because only this shard has its reply. */
+  check(entry: CommandEntry, args: readonly string[]): CheckedArguments {
+    const ownership = this.#parts.server.sharding?.isSharded === true ? this.ownership : null;
+    const checked =
+      ownership === null || this.#progress.isExecutedHere
+        ? args
+        : this.#checkNew(fullName(entry, args), args, ownership);
+    if (checked !== 'later') this.#readiness.note(entry, args);
+    return checked;
+  }
+
+  #checkNew(name: string, args: readonly string[], ownership: Ownership): CheckedArguments {
+    const previous = this.#progress.previousPosition;
     if (this.#redirection === undefined) {
-      const prepared = this.#check(name, args, previous, ownership);
+      const prepared = this.#judge(name, args, previous, ownership);
       if (!(prepared instanceof NotOwned)) return prepared;
       // The transaction has come here for one of its keys, so going back for another would never end.
       if (previous < this.#progress.confirmedPosition) return CROSS_SLOT;
@@ -57,9 +90,10 @@ export class GatewaySlotCheck {
     return 'later';
   }
 
-  /** Returns what the client gets instead of the outcome, or undefined if this stream must not answer. */
-  review(reply: PendingReply, outcome: Outcome, ownership: Ownership): Outcome | undefined {
-    const { command, database, route, previousPosition } = reply;
+  review(request: PendingRequest, outcome: Outcome): Outcome | undefined {
+    const { ownership } = this;
+    if (ownership === null) return outcome;
+    const { command, database, route, previousPosition } = request;
     if (outcome === SPLIT_PENDING) this.#parts.connection.interrupt(SPLITTING);
     else if (outcome instanceof NotOwned) this.#redirect(previousPosition, outcome.slot);
     // A replica that was behind may have dispatched the read before it knew of any shards.
@@ -76,8 +110,10 @@ export class GatewaySlotCheck {
    * a logged request ran: a shard that was split off since then has inherited its effect. Any other reply
    * covers at least the present range.
    */
-  endVisit({ slots }: Ownership, executedThrough: number | undefined): void {
-    if (!this.#awaitsSplit()) this.#stream.covered(executedThrough ?? slots.last);
+  endVisit(executedThrough: number | undefined): void {
+    const { ownership } = this;
+    if (ownership !== null && !this.#awaitsSplit())
+      this.#stream.covered(executedThrough ?? ownership.slots.last);
   }
 
   /** A redirection waits until the gateway has all earlier replies, because only this shard keeps them. */
@@ -105,7 +141,7 @@ export class GatewaySlotCheck {
   }
 
   /** The state machine checks the keys, so this covers only what it cannot see. */
-  #check(name: string, args: readonly string[], previous: number, ownership: Ownership): Prepared {
+  #judge(name: string, args: readonly string[], previous: number, ownership: Ownership): CheckedArguments {
     const { transaction, connection } = this.#parts;
     const isOnce = name === 'pxkv.once';
     const command = isOnce ? (args[2] as string).toLowerCase() : name;
@@ -171,7 +207,7 @@ function hasRedirect(args: readonly string[]): boolean {
   return args.some((word, at) => /^redirect$/i.test(word) && !/^prefix$/i.test(args[at - 1] ?? ''));
 }
 
-function prepareScan(args: readonly string[], ownership: Ownership): Prepared {
+function prepareScan(args: readonly string[], ownership: Ownership): CheckedArguments {
   const wanted = shardOfCursor(args[0]);
   if (wanted === ownership.shard) return withOwnCursor(args, ownership);
   const known = ownership.shards.find(({ shard }) => shard === wanted);

@@ -10,7 +10,7 @@ import { pushInvalidation } from './client-subscriber.ts';
 import type { Caller } from './caller.ts';
 import { encodePush } from '../wire/encoder.ts';
 import type { TrackingMode, TrackingOptions } from './push-modes.ts';
-import type { PendingReply } from '../output/reply-queue.ts';
+import type { PendingRequest } from '../output/reply-queue.ts';
 import { keysOfCommand } from '../../../kv/acl/catalog.ts';
 import { runsScript } from '../../../kv/wrappers/internal-codes.ts';
 import { SCRIPT_NAMES } from '../../../kv/commands/client-commands.ts';
@@ -59,7 +59,7 @@ export class ClientTracking implements Cache, TrackingMode {
   }
 
   /** Called for each request of the connection, in order. */
-  opened({ token, name, route }: PendingReply, args: readonly string[], isInTransaction: boolean): void {
+  opened({ token, name, route }: PendingRequest, args: readonly string[], isInTransaction: boolean): void {
     this.#isWanted = this.#isChangeQueued || (this.options.mode === 'optin') === this.isException;
     this.#isChangeQueued = isInTransaction && (this.#isChangeQueued || name === 'client');
     if (name !== 'client' && !isInTransaction) this.isException = false;
@@ -69,7 +69,7 @@ export class ClientTracking implements Cache, TrackingMode {
   }
 
   /** Called synchronously after the replica has executed the request and its reply has been queued. */
-  answered({ token, name }: PendingReply, outcome: Outcome): void {
+  answered({ token, name }: PendingRequest, outcome: Outcome): void {
     const { tracking, effects } = this.#broker;
     if (this.options.noLoop && effects.some((effect) => 'key' in effect)) tracking.author = this;
     // A transaction has enabled tracking, but its reads were not tracked.

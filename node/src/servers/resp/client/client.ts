@@ -125,6 +125,8 @@ export interface ClientHandle {
 export interface DispatcherOwner extends ClientHandle {
   /** Whether the connection takes no more requests. */
   readonly isEnding: boolean;
+  /** Whether the client is known to read on after the end of its input. A socket cannot tell. */
+  readonly isStillRead: boolean;
   /** Stops accepting requests, and closes the connection once all replies are sent. */
   endAfterReplies(): void;
   /** Called when the replica has answered a request. */

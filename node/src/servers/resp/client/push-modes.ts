@@ -5,7 +5,7 @@
 import type { SubscriptionKind } from '../../../codec/pubsub-message.ts';
 import type { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Outcome } from '../../../replica/replica-api.ts';
-import type { PendingReply } from '../output/reply-queue.ts';
+import type { PendingRequest } from '../output/reply-queue.ts';
 
 export type ChannelKind = Exclude<SubscriptionKind, 'redirect' | 'gateway'>;
 
@@ -35,8 +35,8 @@ export interface TrackingMode {
   readonly isRedirectBroken: boolean;
   isException: boolean;
   configure(options: TrackingOptions, prefixes: readonly string[]): void;
-  opened(reply: PendingReply, args: readonly string[], isInTransaction: boolean): void;
-  answered(reply: PendingReply, outcome: Outcome): void;
+  opened(reply: PendingRequest, args: readonly string[], isInTransaction: boolean): void;
+  answered(reply: PendingRequest, outcome: Outcome): void;
   /** Null invalidates all keys. */
   invalidate(keys: readonly string[] | null): void;
   answeredAtOnce(name: string, args: readonly string[], outcome: Outcome): void;

@@ -7,16 +7,23 @@
  *     RequestRouter  reserves a slot in the `ReplyQueue`, and calls the replica
  *     (replica)      executes the command and settles it with the `Responder`, which fills the slot
  *     OutputBuffer   encodes the next replies, and writes them to the socket once per turn
+ *
+ * A subclass for each kind of client chooses the `RequestHooks`.
  */
 import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
 import type { DisconnectReason } from '../../../events/replica-events.ts';
 import type { Reply } from '../../../../lib/redis/reply.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../../pubsub/limits.ts';
-import type { StreamSetup } from '../../gateway/resumable/session-holder.ts';
 import { Backpressure } from '../output/backpressure.ts';
 import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
 import { JOB_COMMAND } from '../client/quirks/job-deliveries.ts';
+import { Transaction } from '../commands/transaction/transaction.ts';
+import type { ClientAccess } from '../dispatch/client-access.ts';
+import { ConnectionCaller } from '../dispatch/connection-caller.ts';
+import type { ConnectionParts } from '../dispatch/connection-parts.ts';
+import { DispatchWait } from '../dispatch/dispatch-wait.ts';
 import { Dispatcher } from '../dispatch/dispatcher.ts';
+import type { RequestHooks } from '../dispatch/request-hooks.ts';
 import type { ClientTransport, TransportListener } from '../output/client-transport.ts';
 import { GracefulClose } from './graceful-close.ts';
 import { ByteQueue } from '../wire/byte-queue.ts';
@@ -29,14 +36,23 @@ import { requestLimitsOf } from '../../../replica/request-limits.ts';
 /** How much further input is read from a client while it is blocked. */
 const WAITING_INPUT_BYTES_MAX = 64 * 1024;
 
-export class Connection implements DispatcherOwner, TransportListener {
+export interface ConnectionOwner extends ServerContext {
+  /** Calls `work` once at the end of the turn. */
+  schedule(connection: Connection): void;
+  /** Called when the connection has closed. */
+  remove(connection: Connection): void;
+}
+
+export abstract class Connection<Hooks extends RequestHooks = RequestHooks>
+  implements DispatcherOwner, TransportListener
+{
   readonly client: Client;
   /** The monotonic time at which the client connected. */
   readonly openedMs: number;
+  protected readonly hooks: Hooks;
+  protected hasInputEnded = false;
   readonly #transport: ClientTransport;
-  readonly #server: ServerContext;
-  /** Calls `work()` once at the end of the turn. */
-  readonly #schedule: (connection: Connection) => void;
+  readonly #server: ConnectionOwner;
   readonly #parser = new RequestParser(() => requestLimitsOf(this.#server.replica));
   /**
    * Input that has not been passed to the parser yet. It is read ahead only for a client that would deadlock.
@@ -46,7 +62,7 @@ export class Connection implements DispatcherOwner, TransportListener {
   readonly #output: OutputBuffer;
   readonly #backpressure: Backpressure;
   readonly #dispatcher: Dispatcher;
-  readonly #resumable: Dispatcher['resumable'];
+  readonly #access: ClientAccess;
   /** Set once the replica is shutting down. */
   #closing: GracefulClose | undefined;
   /** The parser holds a request that must wait for earlier ones. */
@@ -55,7 +71,6 @@ export class Connection implements DispatcherOwner, TransportListener {
   #stalled = false;
   #working = false;
   #scheduled = false;
-  #inputEnded = false;
   /** True once no more requests are taken. The socket closes after the last reply has been sent. */
   #ending = false;
   #closed = false;
@@ -63,42 +78,39 @@ export class Connection implements DispatcherOwner, TransportListener {
   constructor(
     transport: ClientTransport,
     client: Client,
-    server: ServerContext,
-    schedule: (connection: Connection) => void,
-    setup?: StreamSetup,
+    server: ConnectionOwner,
+    makeHooks: (caller: ConnectionCaller, parts: ConnectionParts) => Hooks,
   ) {
     this.openedMs = server.loop.nowMs();
     this.#transport = transport;
     this.client = client;
     this.#server = server;
-    this.#schedule = schedule;
     this.#output = new OutputBuffer(transport, this.#replies, server, this);
     this.#backpressure = new Backpressure(this, server, this.#replies, this.#output);
-    this.#dispatcher = new Dispatcher(
-      {
-        connection: this,
-        server,
-        parser: this.#parser,
-        replies: this.#replies,
-        backpressure: this.#backpressure,
-      },
-      setup,
-    );
-    this.#resumable = this.#dispatcher.resumable;
+    const transaction = new Transaction(server.replica);
+    client.transaction = transaction;
+    const parts: ConnectionParts = {
+      connection: this,
+      server,
+      parser: this.#parser,
+      replies: this.#replies,
+      backpressure: this.#backpressure,
+      transaction,
+      wait: new DispatchWait(this),
+    };
+    const caller = new ConnectionCaller(parts);
+    this.#access = caller.access;
+    this.hooks = makeHooks(caller, parts);
+    this.#dispatcher = new Dispatcher(caller, parts, this.hooks);
     transport.start(this);
   }
 
-  /** Accepts or resumes the stream of a gateway. The server must have registered the connection. */
-  start(): void {
-    this.#resumable?.start();
-  }
-
   write(data: string | Buffer): void {
-    (this.#resumable ?? this.#transport).write(data);
+    this.#transport.write(data);
   }
 
   inputEnded(): void {
-    this.#inputEnded = true;
+    this.hasInputEnded = true;
     this.#dispatcher.leave();
     this.work();
   }
@@ -111,13 +123,17 @@ export class Connection implements DispatcherOwner, TransportListener {
     this.#output.close();
     this.#closed = true;
     this.#ending = true;
-    this.#resumable?.holder.release();
+    this.released();
     this.#dispatcher.responder.whenReleased(() => this.#backpressure.end());
     this.#parser.close();
     this.#backlog.clear();
     this.client.endPushes();
     this.#dispatcher.leave();
+    this.#server.remove(this);
   }
+
+  /** Called when the connection has closed, before its blocked request is withdrawn. */
+  protected released(): void {}
 
   usage(): ConnectionUsage {
     return {
@@ -155,19 +171,14 @@ export class Connection implements DispatcherOwner, TransportListener {
   }
 
   whenKilled(done: () => void): void {
-    if (this.#resumable === undefined) done();
-    else this.#resumable.holder.endForKill(done);
+    done();
   }
 
-  interrupt(reason: string): void {
-    this.#resumable?.holder.detach(reason);
+  interrupt(_reason: string): void {
     this.kill();
   }
 
-  forbidResumption(): void {
-    this.#resumable?.forbidResumption();
-    this.workLater();
-  }
+  forbidResumption(): void {}
 
   disconnect(reason: DisconnectReason, why?: string): void {
     if (why !== undefined) {
@@ -191,11 +202,15 @@ export class Connection implements DispatcherOwner, TransportListener {
 
   /** See `ClientAccess.review`. */
   reviewAccess(): boolean {
-    return !this.#closed && this.#dispatcher.access.review();
+    return !this.#closed && this.#access.review();
   }
 
   get isEnding(): boolean {
     return this.#ending;
+  }
+
+  get isStillRead(): boolean {
+    return false;
   }
 
   endAfterReplies(): void {
@@ -218,8 +233,7 @@ export class Connection implements DispatcherOwner, TransportListener {
    * idle while it `mayGetJob` on another connection.
    */
   closeGracefully(elapsedMs: number, mayGetJob = false): void {
-    // The client must get the replies to the requests that ran before its connection moved.
-    if (this.#closed || this.#resumable?.isReplaying === true) return;
+    if (this.#closed) return;
     const closing = (this.#closing ??= new GracefulClose());
     const isIdle = this.#ending
       ? this.#transport.isOutputFinished
@@ -254,7 +268,7 @@ export class Connection implements DispatcherOwner, TransportListener {
   workLater(): void {
     if (this.#scheduled || this.#closed) return;
     this.#scheduled = true;
-    this.#schedule(this);
+    this.#server.schedule(this);
   }
 
   /** Dispatches as many requests and sends as many replies as possible. */
@@ -329,7 +343,7 @@ export class Connection implements DispatcherOwner, TransportListener {
           continue;
         }
       }
-      if (this.#refusesPops() && this.#dispatcher.isBlockingPop) {
+      if (this.refusesPops() && this.#dispatcher.isBlockingPop) {
         this.#ending = true;
         return;
       }
@@ -341,10 +355,9 @@ export class Connection implements DispatcherOwner, TransportListener {
     }
   }
 
-  /** See `GracefulClose`. Also, a client that has left during a move would lose the element. */
-  #refusesPops(): boolean {
-    if (this.#closing !== undefined) return true;
-    return this.#inputEnded && this.#resumable?.hasMoved === true && !this.#resumable.isReplaying;
+  /** Whether the connection ends instead of running a blocking pop. See `GracefulClose`. */
+  protected refusesPops(): boolean {
+    return this.#closing !== undefined;
   }
 
   #mayTake(): boolean {
@@ -358,7 +371,7 @@ export class Connection implements DispatcherOwner, TransportListener {
   /** Called when the parser has consumed its input. Returns true if the backlog has supplied more. */
   #fetchInput(): boolean {
     const growingBytes = this.#parser.heldBytes + this.#dispatcher.transactionBytes;
-    if (this.#inputEnded && this.#backlog.bytes === 0) this.#ending = true;
+    if (this.hasInputEnded && this.#backlog.bytes === 0) this.#ending = true;
     else this.#stalled = !this.#backpressure.mayArrive(this.#parser.requestBytes, growingBytes);
     if (this.#stalled || this.#backlog.bytes === 0) return false;
     this.#dispatcher.responder.arrivedMs = this.#server.loop.nowMs();
@@ -388,12 +401,15 @@ export class Connection implements DispatcherOwner, TransportListener {
       this.#replies.silenceLastRefusals();
     }
     const hasMore = this.#output.send();
-    this.#resumable?.flush();
+    this.repliesSent();
     if (hasMore) return this.workLater();
     if (!this.#ending || !this.#output.isEmpty) return;
     if (this.#closing === undefined) this.#transport.closeAfterOutput(this.#parser.error !== '');
     else if (this.#replies.pushBytes === 0) this.#transport.endOutput();
   }
+
+  /** Called each time that the ready replies have been written. */
+  protected repliesSent(): void {}
 
   #accountMemory(): void {
     if (this.#closed) return;

@@ -3,6 +3,7 @@
  * `PING`, `INFO` and stale reads, never wait there, so they are answered even when the cluster is stalled.
  */
 import type { Caller } from '../client/caller.ts';
+import type { Client } from '../client/client.ts';
 import type { ReplyQueue } from '../output/reply-queue.ts';
 import type { CommandEntry } from '../commands/command-entry.ts';
 import type { Transaction } from '../commands/transaction/transaction.ts';
@@ -11,15 +12,14 @@ export function admissionKind(
   entry: CommandEntry,
   replies: Pick<ReplyQueue, 'writes'>,
   transaction: Pick<Transaction, 'open'>,
-  readsStale: boolean,
-  isResumable: boolean,
+  { readOnly, isResumable }: Pick<Client, 'readOnly' | 'isResumable'>,
 ): 'read' | 'write' | undefined {
   if (entry.kind === 'session' || entry.transaction === 'exec') return 'write';
   const { data } = entry;
   if (transaction.open || (data === undefined && entry.transaction !== 'watch')) return undefined;
   // Whatever follows an unanswered write goes through the log too.
   if (replies.writes > 0 || (entry.isPubSub ? isResumable : data?.access === 'write')) return 'write';
-  return readsStale && data?.access === 'read' && data.walk === undefined && !entry.isPubSub
+  return readOnly && data?.access === 'read' && data.walk === undefined && !entry.isPubSub
     ? undefined
     : 'read';
 }

@@ -12,11 +12,13 @@ export type WaitReason =
   | 'pause'
   /** A subscription is starting: the client's own, or one that must receive the client's message. */
   | 'subscription'
-  /** The connection has moved to this replica, and its session is being attached. */
-  | 'resumption'
-  /** The request depends on another shard, or its hash slot is changing shards. */
+  /** The `SlotCheck` holds the request until its hash slot is served. */
+  | 'slot'
+  /** The `SlotCheck` holds the request while it fetches a script, or moves the connection. */
   | 'shard'
-  /** The request needs a session, or a confirmation from the gateway. */
+  /** The `Resumption` restores the state of a connection that has moved to this replica. */
+  | 'resumption'
+  /** The `Resumption` must first record that the request may enter the log. */
   | 'checkpoint';
 
 export class DispatchWait {

@@ -10,9 +10,9 @@ import type { ConnectionParts } from './connection-parts.ts';
 /** Whether a request must wait until the replica has answered earlier ones of its connection. */
 export function mustWaitForEarlier(
   entry: CommandEntry,
-  { parser, replies, transaction }: ConnectionParts,
-  isResumable: boolean,
+  { connection, parser, replies, transaction }: ConnectionParts,
 ): boolean {
+  const { isResumable } = connection.client;
   const { reads, writes, messages } = replies;
   // A large read must not follow a write into the log, and a large message must not overtake small ones.
   if (mayBeUploaded(parser.bytes) && reads + writes > 0) return true;

@@ -5,6 +5,7 @@ import type { ChannelMessage } from '../../../kv/keyspace/channel-message.ts';
 import { inDatabase } from '../../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../../kv/wrappers/multi-exec.ts';
+import { SESSION_PATTERN } from '../../../kv/wrappers/session-command.ts';
 import { encodedBytes, mayBeUploaded } from '../../../kv/wrappers/uploaded-request.ts';
 import { ErrorReply, NULL_ARRAY, OK } from '../../../../lib/redis/reply.ts';
 import type { ClientAccess } from './client-access.ts';
@@ -14,58 +15,55 @@ import type { Caller } from '../client/caller.ts';
 import type { Run } from '../commands/connection-command.ts';
 import { asSetUser, requirepassReply } from '../commands/requirepass.ts';
 import { isInPrimary } from '../replication-roles.ts';
-import type { ResumableConnection } from '../../gateway/resumable/resumable-connection.ts';
+import type { PendingRequest } from '../output/reply-queue.ts';
 import { type ClientReply, Confirmations, NO_REPLY } from '../wire/client-reply.ts';
 import type { CommandEntry, QueuedEntry, Submit, TransactionEntry } from '../commands/command-entry.ts';
 import { commandEntry } from '../commands/command-table.ts';
+import type { ConnectionCaller } from './connection-caller.ts';
 import type { ConnectionParts } from './connection-parts.ts';
+import type { RequestHooks, Resumption, SlotCheck } from './request-hooks.ts';
 import type { Responder } from './responder.ts';
 import { queuedSelect, selectAtOnce } from '../commands/select-command.ts';
-
-interface RouterOwner extends Caller {
-  readonly access: ClientAccess;
-  readonly responder: Responder;
-  readonly resumable: ResumableConnection | undefined;
-}
 
 export class RequestRouter {
   readonly #caller: Caller;
   readonly #parts: ConnectionParts;
   readonly #access: ClientAccess;
   readonly #responder: Responder;
-  readonly #resumable: ResumableConnection | undefined;
+  readonly #slots: SlotCheck;
+  readonly #resumption: Resumption;
 
-  constructor(owner: RouterOwner, parts: ConnectionParts) {
-    this.#caller = owner;
+  constructor(caller: ConnectionCaller, parts: ConnectionParts, hooks: RequestHooks, responder: Responder) {
+    this.#caller = caller;
     this.#parts = parts;
-    this.#access = owner.access;
-    this.#responder = owner.responder;
-    this.#resumable = owner.resumable;
+    this.#access = caller.access;
+    this.#responder = responder;
+    this.#slots = hooks.slots;
+    this.#resumption = hooks.resumption;
   }
 
-  /** A repeatable request is sent to the replica again if a pending split refuses it. */
-  route(entry: CommandEntry, args: readonly string[], isRepeatable: boolean): void {
+  route(entry: CommandEntry, args: readonly string[]): void {
     const isQueued = this.#parts.transaction.open && !entry.unqueued;
     switch (entry.kind) {
       case 'data':
         if (isQueued) return this.#queue(entry, args);
         if (entry.isPubSub) return this.#publish(entry.name, entry.data, args);
-        return this.#execute(entry.name, entry.data, args, this.#caller.client.database, isRepeatable);
+        return this.#execute(entry.name, entry.data, args, this.#caller.client.database);
       case 'local': {
         const data = entry.delegate?.(this.#caller, args);
         if (data !== undefined) return this.#delegate(entry, data, args);
         return isQueued ? this.#queue(entry, args) : this.#run(entry.name, entry.run, args);
       }
       case 'transaction':
-        return this.#transact(entry, args, isRepeatable);
+        return this.#transact(entry, args);
       case 'session':
-        return this.#submit(entry.name, entry.submit, args, isRepeatable);
+        return this.#submit(entry.name, entry.submit, args);
     }
   }
 
-  /** A read follows pending writes through the log. A repeated one takes the way that it took before. */
+  /** A read follows pending writes through the log. So does a resent read if its first attempt did. */
   #readsInLog(): boolean {
-    return this.#parts.replies.writes > 0 || this.#resumable?.isKept === true;
+    return this.#parts.replies.writes > 0 || this.#resumption.isKept;
   }
 
   /** Holds later requests back. It must be called before the current one can be answered. */
@@ -74,38 +72,33 @@ export class RequestRouter {
   }
 
   /** Passes a data command to the replica. */
-  #execute(
-    name: string,
-    command: Command,
-    args: readonly string[],
-    database: number,
-    isRepeatable = false,
-  ): void {
+  #execute(name: string, command: Command, args: readonly string[], database: number): void {
     const { access, blockingWrite, blockingRead } = command;
     const plan = blockingRead?.(args);
-    const resolved = plan && this.#resumable?.withResolvedIds(args, plan.keys.length);
-    const sent = inDatabase(database, access, command.code, resolved ?? args);
+    const resolved = plan === undefined ? args : this.#withChosenIds(args, plan.keys.length);
+    const sent = inDatabase(database, access, command.code, resolved);
     // As in Redis, no further request is executed while the client is blocked.
     const mayBlock = blockingWrite !== undefined || plan !== undefined;
     if (mayBlock) this.#awaitOutcome();
-    const asRead = access === 'read' && !this.#readsInLog();
-    if (asRead && this.#caller.client.readOnly && !mayBlock && this.#mayBeStale(command)) {
-      this.#readStale(name, args, sent.code, sent.args);
-    } else if (asRead && isRepeatable) {
-      this.#sendRepeatable('read', sent.code, sent.args, this.#responder.open(name, 'read').token);
-    } else if (asRead && this.#parts.server.replica.pendingPops.involves(args[0] ?? '')) {
-      this.#readAfterPop(name, args[0] ?? '', sent.code, sent.args);
-    } else if (asRead) {
-      this.#access.replica.read(
+    if (access === 'write' || this.#readsInLog())
+      this.#write(
         sent.code,
         sent.args,
-        this.#responder,
-        this.#responder.open(name, 'read').token,
+        this.#responder.open(name, access === 'read' ? 'readInLog' : 'write'),
       );
-    } else {
-      const route = access === 'read' ? 'readInLog' : 'write';
-      this.#write(sent.code, sent.args, this.#responder.open(name, route).token, isRepeatable);
-    }
+    else if (this.#caller.client.readOnly && !mayBlock && this.#mayBeStale(command))
+      this.#readStale(name, args, sent.code, sent.args);
+    else if (this.#parts.server.replica.pendingPops.involves(args[0] ?? ''))
+      this.#readAfterPops(name, args[0] ?? '', sent.code, sent.args);
+    else this.#read(sent.code, sent.args, this.#responder.open(name, 'read'));
+  }
+
+  /**
+   * An `XREAD` that is dispatched again must wait after the same ids, which are its last `count` arguments.
+   */
+  #withChosenIds(args: readonly string[], count: number): readonly string[] {
+    const ids = this.#resumption.choice?.slice(-count) ?? [];
+    return [...args.slice(0, args.length - ids.length), ...ids];
   }
 
   /** A read of the whole keyspace takes many turns anyway, so it is stale only if it would be refused. */
@@ -114,65 +107,67 @@ export class RequestRouter {
   }
 
   #readStale(name: string, given: readonly string[], code: number, args: readonly string[]): void {
-    const reply = this.#responder.open(name, 'server');
-    const outcome = this.#access.replica.readStale(code, args, this.#responder, reply.token);
-    const shown = this.#resumable === undefined ? outcome : this.#resumable.review(reply, outcome);
+    const request = this.#responder.open(name, 'server');
+    const outcome = this.#access.replica.readStale(code, args, this.#responder, request.token);
+    const shown = this.#slots.review(request, outcome, this.#responder);
     if (shown === undefined) return;
-    this.#responder.settleExecuted(reply, shown);
-    this.#parts.replies.keepAheadOfPushes(reply);
+    this.#responder.settleExecuted(request, shown);
+    this.#parts.replies.keepAheadOfPushes(request);
     this.#caller.client.tracking?.answeredAtOnce(name, given, outcome);
     this.#parts.backpressure.repliedLocally();
   }
 
+  #readAfterPops(name: string, key: string, code: number, args: readonly string[]): void {
+    const request = this.#responder.open(name, 'read');
+    this.#awaitOutcome();
+    this.#parts.server.replica.pendingPops.after(key, () => this.#read(code, args, request));
+  }
+
+  #read(code: number, args: readonly string[], request: PendingRequest): void {
+    if (this.#slots.mayResend) this.#allowResend('read', code, args, request);
+    this.#access.replica.read(code, args, this.#responder, request.token);
+  }
+
   /** A large write is sent in pieces. Later writes would overtake it, so they wait for its outcome. */
-  #write(code: number, args: readonly string[], token: number, isRepeatable = false): void {
+  #write(code: number, args: readonly string[], request: PendingRequest): void {
     if (mayBeUploaded(encodedBytes(args))) {
       this.#awaitOutcome();
-      this.#responder.beginLargeWrite(token);
+      this.#responder.beginLargeWrite(request.token);
     }
-    if (isRepeatable) this.#sendRepeatable('write', code, args, token);
-    else this.#access.replica.write(code, args, this.#responder, token);
+    if (this.#slots.mayResend) this.#allowResend('write', code, args, request);
+    this.#access.replica.write(code, args, this.#responder, request.token);
   }
 
-  #sendRepeatable(way: 'read' | 'write', code: number, args: readonly string[], token: number): void {
-    const send = (): void => this.#access.replica[way](code, args, this.#responder, token);
-    this.#responder.overtaken().sendRepeatable(token, send);
-  }
-
-  #readAfterPop(name: string, key: string, code: number, args: readonly string[]): void {
-    const { replica } = this.#access;
-    const { token } = this.#responder.open(name, 'read');
+  /** Later requests would overtake the second attempt, so they wait for the outcome. */
+  #allowResend(way: 'read' | 'write', code: number, args: readonly string[], request: PendingRequest): void {
+    request.resend = () => this.#access.replica[way](code, args, this.#responder, request.token);
     this.#awaitOutcome();
-    this.#parts.server.replica.pendingPops.after(key, () => replica.read(code, args, this.#responder, token));
   }
 
   #publish(name: string, { code }: Command, args: readonly string[]): void {
-    const { replica } = this.#parts.server;
+    const { server, replies, parser } = this.#parts;
+    const message = messageOf(code, args);
     // Only the log carries a large message in pieces, and only the log can tell whether one was sent.
-    if (
-      this.#resumable !== undefined ||
-      this.#parts.replies.writes > 0 ||
-      mayBeUploaded(this.#parts.parser.bytes)
-    )
-      this.#write(code, args, this.#openCounted(name, messageOf(code, args)));
-    else replica.publish(messageOf(code, args), this.#responder, this.#responder.open(name, 'message').token);
+    if (this.#caller.client.isResumable || replies.writes > 0 || mayBeUploaded(parser.bytes))
+      this.#write(code, args, this.#openCounted(name, message));
+    else server.replica.publish(message, this.#responder, this.#responder.open(name, 'message').token);
   }
 
   /** Opens the reply for a message sent through the log. Receivers are counted here, outside the log. */
-  #openCounted(name: string, message: ChannelMessage): number {
-    const reply = this.#responder.open(name, 'messageInLog');
-    reply.finish = (outcome) =>
+  #openCounted(name: string, message: ChannelMessage): PendingRequest {
+    const request = this.#responder.open(name, 'messageInLog');
+    request.finish = (outcome) =>
       outcome === 0 ? this.#parts.server.replica.broker.subscriptions.receivers(message) : outcome;
-    return reply.token;
+    return request;
   }
 
   /** Confirms a subscription change once all replicas know of it, even after `CLIENT REPLY OFF`. */
   #confirm(name: string, confirmations: Confirmations): void {
-    const reply = this.#responder.open(name, 'server');
-    reply.silent = false;
-    this.#parts.replies.keepAheadOfPushes(reply);
+    const request = this.#responder.open(name, 'server');
+    request.silent = false;
+    this.#parts.replies.keepAheadOfPushes(request);
     this.#parts.server.replica.broker.exchange.whenKnown(() => {
-      this.#responder.settleExecuted(reply, confirmations);
+      this.#responder.settleExecuted(request, confirmations);
       this.#parts.connection.replied();
     });
   }
@@ -187,12 +182,12 @@ export class RequestRouter {
     // Later requests that the connection answers itself may depend on this command.
     this.#awaitOutcome();
     if (data.code === INTERNAL.setUser) {
-      const reply = this.#responder.open(entry.name, 'write');
+      const request = this.#responder.open(entry.name, 'write');
       const finish = this.#access.beginChange(isConfig ? asSetUser(given) : given);
-      reply.finish = isConfig
+      request.finish = isConfig
         ? (outcome) => requirepassReply(this.#parts.server, given, finish(outcome))
         : finish;
-      this.#write(data.code, args, reply.token);
+      this.#write(data.code, args, request);
     } else this.#execute(entry.name, data, args, 0);
   }
 
@@ -207,10 +202,10 @@ export class RequestRouter {
   }
 
   /** Converts a session command into a log command and passes that to the replica. */
-  #submit(name: string, submit: Submit, args: readonly string[], isRepeatable: boolean): void {
+  #submit(name: string, submit: Submit, args: readonly string[]): void {
     const submission = submit(args, {
       caller: this.#caller,
-      sessionId: this.#resumable?.drawnSessionId,
+      sessionId: this.#resumption.choice?.find((id) => SESSION_PATTERN.test(id)),
       transaction: this.#parts.transaction,
       find: commandEntry,
     });
@@ -218,9 +213,9 @@ export class RequestRouter {
     if (Array.isArray(submission)) this.#responder.reply(name, submission);
     else {
       if (submission.local) this.#awaitOutcome();
-      const reply = this.#responder.open(name, 'write');
-      reply.finish = submission.finish;
-      this.#write(submission.code, submission.args, reply.token, isRepeatable);
+      const request = this.#responder.open(name, 'write');
+      request.finish = submission.finish;
+      this.#write(submission.code, submission.args, request);
     }
   }
 
@@ -233,7 +228,7 @@ export class RequestRouter {
     this.#responder.replyQueued(entry.name);
   }
 
-  #transact(entry: TransactionEntry, args: readonly string[], isRepeatable: boolean): void {
+  #transact(entry: TransactionEntry, args: readonly string[]): void {
     switch (entry.transaction) {
       case 'multi':
         return this.#responder.reply(entry.name, this.#parts.transaction.begin());
@@ -242,7 +237,7 @@ export class RequestRouter {
       case 'watch':
         return this.#watch(args);
       case 'exec':
-        return this.#exec(isRepeatable);
+        return this.#exec();
       case 'select':
         return this.#select(entry, args);
       case 'unwatch':
@@ -260,7 +255,7 @@ export class RequestRouter {
     this.#ask(
       'watch',
       inDatabase(database, 'read', INTERNAL.watch, keys),
-      this.#resumable?.isKept === true
+      this.#resumption.isKept
         ? this.#parts.transaction.repeatWatch()
         : this.#parts.transaction.watch(database, keys, bytes),
     );
@@ -270,7 +265,7 @@ export class RequestRouter {
     const text = args[0] as string;
     if (this.#parts.transaction.open)
       return this.#queue(queuedSelect(this.#caller, this.#parts.transaction, entry, text), args);
-    const reply = this.#resumable?.isKept === true ? undefined : selectAtOnce(this.#caller, text);
+    const reply = this.#resumption.isKept ? undefined : selectAtOnce(this.#caller, text);
     if (reply !== undefined) return this.#run(entry.name, () => reply, args);
     this.#awaitOutcome();
     this.#ask(entry.name, { code: INTERNAL.select, args }, (outcome) => {
@@ -281,26 +276,26 @@ export class RequestRouter {
 
   /** Sends a read whose outcome the connection needs. It follows earlier writes through the log. */
   #ask(name: string, { code, args }: QueuedCommand, finish: (outcome: ClientReply) => ClientReply): void {
-    const reply = this.#responder.open(name, this.#readsInLog() ? 'write' : 'read');
-    reply.finish = finish;
-    if (reply.route === 'read') this.#access.replica.read(code, args, this.#responder, reply.token);
-    else this.#write(code, args, reply.token);
+    const request = this.#responder.open(name, this.#readsInLog() ? 'write' : 'read');
+    request.finish = finish;
+    if (request.route === 'read') this.#read(code, args, request);
+    else this.#write(code, args, request);
   }
 
-  #exec(isRepeatable: boolean): void {
+  #exec(): void {
     const execution = this.#parts.transaction.take(this.#caller);
     if (execution instanceof ErrorReply) return this.#responder.reply('exec', execution);
-    if (execution.hasLostWatches && this.#resumable?.isKept !== true)
+    if (execution.hasLostWatches && !this.#resumption.isKept)
       return this.#responder.reply('exec', NULL_ARRAY);
     if (execution.args === undefined) {
       // Open the reply first, because a queued command may change how replies are sent.
-      const reply = this.#responder.open('exec', 'server');
-      return this.#responder.settleExecuted(reply, execution.finish([]));
+      const request = this.#responder.open('exec', 'server');
+      return this.#responder.settleExecuted(request, execution.finish([]));
     }
     if (execution.local) this.#awaitOutcome();
-    const reply = this.#responder.open('exec', 'write');
-    reply.finish = execution.finish;
+    const request = this.#responder.open('exec', 'write');
+    request.finish = execution.finish;
     const { code, args } = inDatabase(this.#caller.client.database, 'write', INTERNAL.exec, execution.args);
-    this.#write(code, args, reply.token, isRepeatable);
+    this.#write(code, args, request);
   }
 }

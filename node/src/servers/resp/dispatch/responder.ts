@@ -3,17 +3,14 @@
  * known. It receives the replica's outcomes, and so it also knows whether the client is blocked.
  */
 import type { PausedRead } from '../../../kv/execution/paused-command.ts';
-import { NotOwned } from '../../../kv/sharding/refusals.ts';
 import { type ErrorReply, NULL_ARRAY, Status } from '../../../../lib/redis/reply.ts';
-import { Failure, type Outcome, type ReplySink } from '../../../replica/replica-api.ts';
+import type { Failure, Outcome, ReplySink } from '../../../replica/replica-api.ts';
 import type { Client } from '../client/client.ts';
-import type { PendingReply, Route } from '../output/reply-queue.ts';
-import type { Handling, ResumableConnection } from '../../gateway/resumable/resumable-connection.ts';
-import { OvertakenRequests } from '../../sharding/overtaken-requests.ts';
-import type { PortShards } from '../cluster/port-shards.ts';
+import type { PendingRequest, Route } from '../output/reply-queue.ts';
 import { type ClientReply, type CommandResult, LaterReply, NO_REPLY } from '../wire/client-reply.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
 import type { ConnectionParts } from './connection-parts.ts';
+import type { Handling, RequestHooks, Resumption, SlotCheck } from './request-hooks.ts';
 
 const QUEUED = new Status('QUEUED');
 
@@ -22,7 +19,8 @@ export class Responder implements ReplySink {
   arrivedMs = 0;
   readonly #client: Client;
   readonly #parts: ConnectionParts;
-  readonly #resumable: ResumableConnection | undefined;
+  readonly #slots: SlotCheck;
+  readonly #resumption: Resumption;
   /** Set while the client is blocked on a key. See `ReplySink.beginWait`. */
   #blocked: { token: number; leave: () => void; isTaking: (() => boolean) | undefined } | undefined;
   /** When the client was last unblocked. Time spent blocked does not count towards a command's duration. */
@@ -30,29 +28,28 @@ export class Responder implements ReplySink {
   #hasLeft = false;
   /** Set while the replica holds the arguments of a large write. A connection has at most one. */
   #largeWrite: { readonly token: number; released?: () => void } | undefined;
-  /** Undefined until a request needs it, which takes a sharded cluster. */
-  #overtaken: OvertakenRequests | undefined;
 
-  constructor(parts: ConnectionParts, resumable: ResumableConnection | undefined) {
+  constructor(parts: ConnectionParts, { slots, resumption }: RequestHooks) {
     this.#client = parts.connection.client;
     this.#parts = parts;
-    this.#resumable = resumable;
+    this.#slots = slots;
+    this.#resumption = resumption;
   }
 
   /** Reserves the current request's entry in the reply queue. */
-  open(name: string, route: Route, handling: Handling = 'executed'): PendingReply {
+  open(name: string, route: Route, handling: Handling = 'executed'): PendingRequest {
     const client = this.#client;
     const { parser, replies, transaction, backpressure } = this.#parts;
-    const reply = replies.open(name, route, client.protocol, this.arrivedMs, parser.bytes, parser.args);
-    reply.command = client.lastCommand;
-    reply.database = client.database;
-    reply.spelling = parser.name;
-    reply.silent = client.replyMode !== 'on';
+    const request = replies.open(name, route, client.protocol, this.arrivedMs, parser.bytes, parser.args);
+    request.command = client.lastCommand;
+    request.database = client.database;
+    request.spelling = parser.name;
+    request.silent = client.replyMode !== 'on';
     if (client.replyMode === 'skipNext') client.replyMode = 'on';
-    client.tracking?.opened(reply, parser.args, transaction.open);
+    client.tracking?.opened(request, parser.args, transaction.open);
     if (route === 'server') backpressure.replied();
-    this.#resumable?.opened(reply, handling);
-    return reply;
+    this.#resumption.opened(request, handling);
+    return request;
   }
 
   /** Replies to the current request. */
@@ -76,74 +73,57 @@ export class Responder implements ReplySink {
     this.replyRefused(name, error);
   }
 
-  /** Handles input that has no reply. A gateway must still learn that it has been processed. */
+  /** Handles input that has no reply. It still needs an entry if it must not be repeated after a move. */
   skip(): void {
-    if (this.#resumable === undefined) return;
-    const reply = this.#parts.replies.open('', 'server', this.#client.protocol, this.arrivedMs, 0);
-    reply.silent = true;
-    this.#resumable.opened(reply, 'skipped');
-    this.#fill(reply, NO_REPLY);
+    if (!this.#client.isResumable) return;
+    const request = this.#parts.replies.open('', 'server', this.#client.protocol, this.arrivedMs, 0);
+    request.silent = true;
+    this.#resumption.opened(request, 'skipped');
+    this.#fill(request, NO_REPLY);
   }
 
-  settleExecuted(reply: PendingReply, value: CommandResult, endMs?: number): void {
-    if (value instanceof LaterReply) return this.#settleWhenKnown(reply, value);
-    if (value instanceof NotOwned && this.#resumable === undefined) return this.#redirect(reply, value.slot);
+  settleExecuted(request: PendingRequest, value: CommandResult, endMs?: number): void {
+    if (value instanceof LaterReply) return this.#settleWhenKnown(request, value);
     const { loop, diagnostics } = this.#parts.server;
-    const durationMs = (endMs ?? loop.nowMs()) - Math.max(reply.arrivedMs, this.#unblockedMs);
-    diagnostics.executed(this.#client, reply, value, durationMs);
-    this.#fill(reply, value);
+    const durationMs = (endMs ?? loop.nowMs()) - Math.max(request.arrivedMs, this.#unblockedMs);
+    diagnostics.executed(this.#client, request, value, durationMs);
+    this.#fill(request, value);
   }
 
-  #settleWhenKnown(reply: PendingReply, later: LaterReply): void {
+  #settleWhenKnown(request: PendingRequest, later: LaterReply): void {
     this.#parts.wait.begin('outcome');
     later.whenKnown((value) => {
-      this.settleExecuted(reply, value);
+      this.settleExecuted(request, value);
       this.#parts.connection.replied();
     });
   }
 
-  /** Only a port of a sharded cluster may call this. */
-  overtaken(): OvertakenRequests {
-    return (this.#overtaken ??= new OvertakenRequests(
-      this.#parts,
-      this.#parts.server.sharding as PortShards,
-    ));
-  }
-
-  #redirect(reply: PendingReply, slot: number): void {
-    this.overtaken().redirect(slot, (error) => this.settleExecuted(reply, error));
-  }
-
-  #fill(reply: PendingReply, value: ClientReply): void {
+  #fill(request: PendingRequest, value: ClientReply): void {
     const { replies, wait } = this.#parts;
-    // A gateway repeats the request instead of passing the failure on.
-    if (this.#resumable !== undefined && value instanceof Failure)
-      this.#resumable.holder.detach(value.reason);
-    this.#resumable?.settling(reply);
-    replies.settle(reply, value);
+    this.#resumption.settling(request, value);
+    replies.settle(request, value);
     if (replies.unsettled === 0) wait.resume('outcome');
   }
 
   // --- Called by the replica --------------------------------------------------------------------
 
   settle(token: number, outcome: Outcome, endMs?: number): void {
-    if (this.#overtaken?.holds(token, outcome, this) === true) return;
     const { replies, backpressure, server, connection } = this.#parts;
     if (this.#blocked?.token === token) this.#endBlock();
-    const reply = replies.at(token);
-    const { route } = reply;
+    const request = replies.at(token);
+    const { route } = request;
     backpressure.replied();
     backpressure.executed(route);
     this.#endLargeWrite(token);
-    const shown = this.#resumable === undefined ? outcome : this.#resumable.review(reply, outcome);
+    const shown = this.#slots.review(request, outcome, this);
     if (shown === undefined) return;
     if (route === 'read' || route === 'readInLog') server.diagnostics.countRead(outcome);
-    this.settleExecuted(reply, reply.finish === undefined ? shown : reply.finish(shown), endMs);
+    this.settleExecuted(request, request.finish === undefined ? shown : request.finish(shown), endMs);
     if (this.#client.tracking !== undefined) {
-      replies.keepAheadOfPushes(reply);
-      this.#client.tracking.answered(reply, outcome);
+      replies.keepAheadOfPushes(request);
+      this.#client.tracking.answered(request, outcome);
     }
-    this.#resumable?.answered(route, reply.position);
+    this.#resumption.answered(request);
     connection.replied();
   }
 
@@ -155,22 +135,22 @@ export class Responder implements ReplySink {
     server.statistics.blockedClients += 1;
     replies.endReservation(replies.at(token));
     server.diagnostics.monitors.showWaiting(this.#client, replies.at(token));
-    this.#resumable?.blocked();
+    this.#resumption.blocked();
     if (this.#hasLeft) this.leave();
   }
 
-  blockedMs(): number {
-    return this.#resumable?.blockedMs ?? 0;
+  blockedMs(token: number): number {
+    return this.#parts.replies.at(token).blockedMs;
   }
 
   noteResolved(token: number, args: readonly string[]): void {
-    this.#resumable?.noteResolved(this.#parts.replies.at(token).args, args);
+    this.#resumption.resolved(this.#parts.replies.at(token), args);
   }
 
   takeSteps(token: number, read: PausedRead): true {
-    const reply = this.#parts.replies.at(token);
-    reply.stream = new ReplyStream(read, reply.protocol);
-    if (this.#parts.replies.isClosed) reply.stream.close();
+    const request = this.#parts.replies.at(token);
+    request.stream = new ReplyStream(read, request.protocol);
+    if (this.#parts.replies.isClosed) request.stream.close();
     return true;
   }
 
@@ -205,8 +185,7 @@ export class Responder implements ReplySink {
     const { connection, replies } = this.#parts;
     this.#endBlock();
     blocked.leave();
-    if (this.#resumable === undefined || this.#resumable.holder.isOver) return connection.kill();
-    // A gateway's client that only half-closed still gets the replies to its earlier requests.
+    if (!connection.isStillRead) return connection.kill();
     connection.endAfterReplies();
     replies.at(blocked.token).silent = true;
     this.settle(blocked.token, NULL_ARRAY);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { Failure } from '../../../replica/replica-api.ts';
 import { DoneCommands } from './done-commands.ts';
-import { PendingReply } from './reply-queue.ts';
+import { PendingRequest } from './reply-queue.ts';
 
 test('commands share an event only if their names, outcomes and durations are equal', () => {
   const seen: string[] = [];
@@ -20,7 +20,7 @@ test('commands share an event only if their names, outcomes and durations are eq
     ['incr', new Failure('unknown', ''), 2],
     ['incr', new Failure('unknown', ''), 2],
   ] as const)
-    done.add(Object.assign(new PendingReply(), { name, value, arrivedMs }));
+    done.add(Object.assign(new PendingRequest(), { name, value, arrivedMs }));
   done.report();
   assert.deepEqual(seen, ['2 get ok 9', '1 get ok 8', '1 get error 8', '1 incr error 8', '2 incr unknown 8']);
 });

@@ -5,7 +5,7 @@
 import type { Observer } from '../../../events/replica-events.ts';
 import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
 import { Failure } from '../../../replica/replica-api.ts';
-import type { PendingReply } from './reply-queue.ts';
+import type { PendingRequest } from './reply-queue.ts';
 
 type CommandOutcome = 'ok' | 'error' | Failure['kind'];
 
@@ -22,7 +22,7 @@ export class DoneCommands {
     this.#nowMs = nowMs;
   }
 
-  add(reply: PendingReply): void {
+  add(reply: PendingRequest): void {
     const { name, arrivedMs } = reply;
     const outcome = outcomeOf(reply);
     if (name !== this.#name || outcome !== this.#outcome || arrivedMs !== this.#arrivedMs) {
@@ -48,7 +48,7 @@ export class DoneCommands {
   }
 }
 
-function outcomeOf({ stream, value }: PendingReply): CommandOutcome {
+function outcomeOf({ stream, value }: PendingRequest): CommandOutcome {
   if (stream?.isError === true) return 'error';
   if (typeof value !== 'object' || value === OK) return 'ok';
   if (value instanceof Failure) return value.kind;

@@ -66,7 +66,7 @@ function mayBeLong(name: string, args: readonly string[], route: Route): boolean
   return route === 'read' || route === 'readInLog' || (route === 'write' && returnsValues(name, args));
 }
 
-function isRefusal({ done, value }: PendingReply): boolean {
+function isRefusal({ done, value }: PendingRequest): boolean {
   return done && value instanceof Failure && value.kind === 'notDone';
 }
 
@@ -85,13 +85,15 @@ export interface ReplyAccount {
 }
 
 /** One request and its reply. Only the queue makes and reuses these records. */
-export class PendingReply {
+export class PendingRequest {
   token = 0;
   /** The offset of the request's end in the input of a resumable connection, and otherwise 0. */
   position = 0;
   /** The position of the request before it. */
   previousPosition = 0;
-  /** Set if the client is a subscriber behind a gateway. */
+  /** How long the request had been blocked before its connection was resumed. */
+  blockedMs = 0;
+  /** Set if the client is a subscriber whose connection is resumable. */
   bookmark: Bookmark | undefined = undefined;
   name = '';
   /** These three fields make the request a `Call`. The arguments are dropped when the request is settled. */
@@ -120,12 +122,14 @@ export class PendingReply {
   unshare: (() => void) | undefined = undefined;
   /** Builds the reply from the replica's outcome. Only transactions and sessions need it. */
   finish: ((outcome: ClientReply) => CommandResult) | undefined = undefined;
+  /** Passes the request to the replica again. See `SlotCheck.mayResend`. */
+  resend: (() => void) | undefined = undefined;
 }
 
 export class ReplyQueue {
   isClosed = false;
   encodingListener: EncodingListener | undefined;
-  #ring: PendingReply[] = Array.from({ length: RING_START }, () => new PendingReply());
+  #ring: PendingRequest[] = Array.from({ length: RING_START }, () => new PendingRequest());
   #first = 0;
   #length = 0;
   #heldBytes = 0;
@@ -134,7 +138,7 @@ export class ReplyQueue {
   #writes = 0;
   #messages = 0;
   /** Each push is sent before the reply that has the same token. */
-  readonly #pushes: PendingReply[] = [];
+  readonly #pushes: PendingRequest[] = [];
   #pushBytes = 0;
   /** The next push is sent after all replies that precede this token. */
   #pushToken = 0;
@@ -146,7 +150,7 @@ export class ReplyQueue {
   /** The same estimate, but without the cautious initial value. It is −1 before the first such reply. */
   #recentBytes = -1;
   /** The first read that waits for memory. Later reads must not overtake it. */
-  #delayedRead: PendingReply | undefined;
+  #delayedRead: PendingRequest | undefined;
   #account: ReplyAccount | undefined;
   /** The growth of `heldBytes` that has not been reported to the account. */
   #unreportedBytes = 0;
@@ -170,7 +174,7 @@ export class ReplyQueue {
   }
 
   /** Releases the memory that is reserved for a reply. A request that blocks must not keep it. */
-  endReservation(reply: PendingReply): void {
+  endReservation(reply: PendingRequest): void {
     if (reply.reservedBytes === 0) return;
     this.#account?.reserve(-reply.reservedBytes);
     reply.reservedBytes = 0;
@@ -242,12 +246,12 @@ export class ReplyQueue {
     arrivedMs: number,
     requestBytes: number,
     args = NO_ARGUMENTS,
-  ): PendingReply {
+  ): PendingRequest {
     if (this.#length >= OUTSTANDING_REQUESTS_MAX)
       assert.fail('reply queue: a connection takes no request beyond its limit');
     if (this.#length === this.#ring.length) this.#grow();
     const token = (this.#first + this.#length) & TOKEN_MASK;
-    const reply = this.#ring[token & (this.#ring.length - 1)] as PendingReply;
+    const reply = this.#ring[token & (this.#ring.length - 1)] as PendingRequest;
     reply.token = token;
     reply.name = name;
     reply.route = route;
@@ -270,15 +274,15 @@ export class ReplyQueue {
   }
 
   /** Returns the unsettled request with this token. */
-  at(token: number): PendingReply {
-    const reply = this.#ring[token & (this.#ring.length - 1)] as PendingReply;
+  at(token: number): PendingRequest {
+    const reply = this.#ring[token & (this.#ring.length - 1)] as PendingRequest;
     const isOpen = reply.token === token && ((token - this.#first) & TOKEN_MASK) < this.#length;
     if (!isOpen || reply.done) assert.fail('reply queue: a token is settled once');
     return reply;
   }
 
   /** Records the reply to a request. */
-  settle(reply: PendingReply, value: ClientReply): void {
+  settle(reply: PendingRequest, value: ClientReply): void {
     reply.value = this.isClosed ? NO_REPLY : value;
     // A read in steps holds its arguments until it ends.
     reply.valueBytes = reply.stream === undefined ? memoryOf(reply.value) : reply.requestBytes;
@@ -297,7 +301,7 @@ export class ReplyQueue {
     this.#grew(reply.valueBytes);
   }
 
-  #learn({ name, args, valueBytes }: PendingReply): void {
+  #learn({ name, args, valueBytes }: PendingRequest): void {
     const isLong = valueBytes > WHOLE_REPLY_BYTES_MAX;
     if (!this.isClosed && (isLong || this.#recentBytes < 0))
       this.#account?.longReplies.learn(name, args, isLong ? valueBytes : 0);
@@ -313,7 +317,7 @@ export class ReplyQueue {
   }
 
   /** Keeps later pushes from overtaking this reply, even if earlier replies are still unknown. */
-  keepAheadOfPushes({ token }: PendingReply): void {
+  keepAheadOfPushes({ token }: PendingRequest): void {
     if (((token - this.#first) & TOKEN_MASK) >= this.#repliesAheadOfPushes())
       this.#pushToken = (token + 1) & TOKEN_MASK;
   }
@@ -329,7 +333,7 @@ export class ReplyQueue {
     const isLong = encoded.length > PUSHES_BYTES;
     let last = this.#pushes.at(-1);
     if (last?.token !== this.#pushToken || last.valueBytes >= PUSHES_BYTES || isLong) {
-      last = new PendingReply();
+      last = new PendingRequest();
       last.token = this.#pushToken;
       last.value = new Pushes();
       if (isLong) last.unshare = this.#account?.share(encoded);
@@ -355,22 +359,22 @@ export class ReplyQueue {
   }
 
   /** Returns what is sent next: pushes, or the oldest request if its reply is known. */
-  ready(): PendingReply | undefined {
+  ready(): PendingRequest | undefined {
     if (this.isPushNext) return this.#pushes[0];
     if (this.#length === 0) return undefined;
-    const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
+    const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingRequest;
     return reply.done ? reply : undefined;
   }
 
   /** Removes the record that `ready` returned, after it has been encoded. */
   shift(): void {
     if (this.isPushNext) {
-      const pushes = this.#pushes.shift() as PendingReply;
+      const pushes = this.#pushes.shift() as PendingRequest;
       this.#pushBytes -= pushes.valueBytes;
       pushes.unshare?.();
       return;
     }
-    const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
+    const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingRequest;
     this.#heldBytes -= reply.valueBytes;
     reply.value = NO_REPLY;
     reply.valueBytes = 0;
@@ -378,6 +382,7 @@ export class ReplyQueue {
     reply.stream = undefined;
     reply.bookmark = undefined;
     reply.finish = undefined;
+    reply.resend = undefined;
     this.#first = (this.#first + 1) & TOKEN_MASK;
     this.#length -= 1;
   }
@@ -394,7 +399,7 @@ export class ReplyQueue {
   silenceLastRefusals(): void {
     const unsent = Array.from(
       { length: this.#length },
-      (_, index) => this.#ring[(this.#first + index) & (this.#ring.length - 1)] as PendingReply,
+      (_, index) => this.#ring[(this.#first + index) & (this.#ring.length - 1)] as PendingRequest,
     );
     const lastEffect = unsent.findLastIndex(
       (reply) => !reply.silent && reply.route !== 'server' && reply.route !== 'read' && !isRefusal(reply),
@@ -415,7 +420,7 @@ export class ReplyQueue {
     this.#pushBytes = 0;
   }
 
-  #count(reply: PendingReply, change: 1 | -1): void {
+  #count(reply: PendingRequest, change: 1 | -1): void {
     if (reply.route === 'read') this.#reads += change;
     else if (reply.route === 'write' || reply.route === 'readInLog') this.#writes += change;
     else {
@@ -428,7 +433,7 @@ export class ReplyQueue {
 
   #grow(): void {
     const old = this.#ring;
-    const ring = Array.from({ length: old.length * 2 }, () => new PendingReply());
+    const ring = Array.from({ length: old.length * 2 }, () => new PendingRequest());
     for (const reply of old) ring[reply.token & (ring.length - 1)] = reply;
     this.#ring = ring;
   }

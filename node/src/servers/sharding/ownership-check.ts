@@ -1,0 +1,161 @@
+/**
+ * Refuses, redirects or holds the requests of a direct client in a sharded cluster. It judges by the
+ * state that this replica has applied, so the state machine may still refuse a request that has passed it.
+ * `OvertakenRequests` handles that case.
+ */
+import { containsSlot, type SplitTarget } from '../../../lib/sharding/ownership.ts';
+import { catchUp } from '../replica-as-user.ts';
+import { SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
+import { ErrorReply } from '../../../lib/redis/reply.ts';
+import { mistakesSelfRedirection } from '../resp/client/quirks/redis-py.ts';
+import type { Caller } from '../resp/client/caller.ts';
+import type { CommandEntry } from '../resp/commands/command-entry.ts';
+import type { ConnectionParts } from '../resp/dispatch/connection-parts.ts';
+import { innerRequestOf } from './inner-request.ts';
+import {
+  EVENTS_OF_ONE_SHARD,
+  NOT_TAKEN,
+  ONLY_ON_FIRST_SHARD,
+  unknownOwner,
+} from '../resp/cluster/port-refusals.ts';
+import { HOLD_MS_MAX, type PortShards, servesSlot } from '../resp/cluster/port-shards.ts';
+import type { ShardReadinessCounter } from './shard-readiness-counter.ts';
+import { currentDatabase, type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
+
+/**
+ * After `later`, the request is checked again. A `repeatable` one runs, and is sent again if a split refuses
+ * it.
+ */
+type Verdict = ErrorReply | 'later' | 'repeatable' | undefined;
+
+/** How often a held request looks for a new leader. This is a fraction of the time that an election takes. */
+const ELECTION_POLL_MS = 50;
+
+export class OwnershipCheck {
+  readonly #caller: Caller;
+  readonly #parts: ConnectionParts;
+  readonly #shards: PortShards;
+  readonly #readiness: ShardReadinessCounter;
+  #isHolding = false;
+  /** The requests that arrived together or behind a held one share one catch-up and one deadline. */
+  #arrivedMs = -1;
+  #hasCaughtUp = false;
+  #deadlineMs: number | undefined;
+  #transactionUsesAllKeys = false;
+
+  constructor(caller: Caller, parts: ConnectionParts, shards: PortShards, readiness: ShardReadinessCounter) {
+    this.#caller = caller;
+    this.#parts = parts;
+    this.#shards = shards;
+    this.#readiness = readiness;
+  }
+
+  check(entry: CommandEntry, args: readonly string[], arrivedMs: number): Verdict {
+    const inner = innerRequestOf(entry, args);
+    if (inner !== undefined) return this.check(...inner, arrivedMs);
+    if (arrivedMs !== this.#arrivedMs && !this.#isHolding) {
+      this.#hasCaughtUp = false;
+      this.#deadlineMs = undefined;
+    }
+    this.#arrivedMs = arrivedMs;
+    const place = placeOf(entry, args, currentDatabase(this.#parts));
+    const verdict = this.#judge(entry, args, place);
+    this.#isHolding = verdict === 'later';
+    if (!this.#isHolding) this.#readiness.notePlaced(entry, args, place);
+    return verdict;
+  }
+
+  #judge(entry: CommandEntry, args: readonly string[], place: Place): Verdict {
+    if (this.#caller.server.mode === 'plain')
+      return subscribesToShardedEvents(entry, args) ? EVENTS_OF_ONE_SHARD : this.#onRedisPort(entry, place);
+    if (place instanceof ErrorReply) return place;
+    const { target } = this.#shards.replication;
+    if (target === null)
+      return typeof place === 'number' ? this.#forSlot(entry, place) : this.#withoutSlot(entry);
+    if (typeof place === 'number') return this.#forSlotAtTarget(place, target);
+    const usesStore = entry.kind === 'session' || (entry.data ?? entry.delegate?.(this.#caller, args));
+    return usesStore === undefined ? undefined : (this.#hold() ?? NOT_TAKEN);
+  }
+
+  #onRedisPort({ name, reach }: CommandEntry, place: Place): Verdict {
+    if (place === undefined) return undefined;
+    const { ownership } = this.#shards.replication;
+    if (place === 'otherDatabase') return ownership?.shard === 0 ? undefined : ONLY_ON_FIRST_SHARD;
+    // A cluster with one shard may have disabled sharding again.
+    if (ownership?.shards.length === 1 && !this.#hasCaughtUp) return this.#catchUp();
+    if (reach === 'channels') return this.#shards.redisPortRefusal('shard channels');
+    if (place instanceof ErrorReply && this.#caller.client.database !== 0) return place;
+    return this.#shards.redisPortRefusal(name === 'flushall' ? 'FLUSHALL' : undefined);
+  }
+
+  /** Only the range of a pending split can return, so other redirections need no quorum. */
+  #forSlot(entry: CommandEntry, slot: number): Verdict {
+    const { ownership, isSplitPending } = this.#shards.replication;
+    if (servesSlot(ownership, slot)) return this.#holdForLeader(entry);
+    const mayBeOutdated = isSplitPending || ownership?.needsJoin === true;
+    return mayBeOutdated && !this.#hasCaughtUp ? this.#catchUp() : this.#redirect(slot);
+  }
+
+  /** Jedis and Lettuce do not retry after `CLUSTERDOWN`, so requests wait for the end of an election. */
+  #holdForLeader({ data }: CommandEntry): Verdict {
+    const { client, server } = this.#caller;
+    // The leader may have changed while the request was held.
+    if (!server.topology.awaitsLeader(this.#isHolding ? server.loop.nowMs() : this.#arrivedMs))
+      return undefined;
+    return client.readOnly && data?.access === 'read' ? undefined : this.#hold(ELECTION_POLL_MS);
+  }
+
+  /** The source may have sent the client here, and clients follow only a few redirections. */
+  #forSlotAtTarget(slot: number, { slots, number }: SplitTarget): Verdict {
+    if (!containsSlot(slots, slot)) return this.#redirect(slot);
+    const hasDeclined = (this.#shards.replication.status()?.declined ?? 0) >= number;
+    return (
+      (hasDeclined ? this.#shards.redirectionTo(slot) : undefined) ?? this.#hold() ?? this.#askAgain(slot)
+    );
+  }
+
+  /** Makes the client send its request to this shard again. */
+  #askAgain(slot: number): ErrorReply {
+    if (mistakesSelfRedirection(this.#caller.client)) return NOT_TAKEN;
+    return this.#shards.redirectionHere(slot) ?? NOT_TAKEN;
+  }
+
+  /** A request over all keys is repeated if a split overtakes it, so no later request may run before it. */
+  #withoutSlot(entry: CommandEntry): Verdict {
+    const { open } = this.#parts.transaction;
+    if (entry.transaction === 'multi' && !open) this.#transactionUsesAllKeys = false;
+    if (entry.transaction === 'exec') return open && this.#transactionUsesAllKeys ? 'repeatable' : undefined;
+    if (entry.reach !== 'database') return undefined;
+    if (!open)
+      return this.#shards.replication.isSplitPending ? (this.#hold() ?? SPLIT_PENDING) : 'repeatable';
+    this.#transactionUsesAllKeys = true;
+    return undefined;
+  }
+
+  #redirect(slot: number): Verdict {
+    return this.#shards.redirectionTo(slot) ?? this.#hold() ?? unknownOwner(slot);
+  }
+
+  /** Waits for a change, or for at most `pauseMs`. Returns undefined once the deadline has passed. */
+  #hold(pauseMs = HOLD_MS_MAX): 'later' | undefined {
+    const { server, wait } = this.#parts;
+    const nowMs = server.loop.nowMs();
+    this.#deadlineMs ??= nowMs + HOLD_MS_MAX;
+    if (nowMs >= this.#deadlineMs) return undefined;
+    wait.begin('slot');
+    this.#shards.whenChanged(Math.min(this.#deadlineMs, nowMs + pauseMs), () => wait.resume('slot'));
+    return 'later';
+  }
+
+  /** Without a quorum, the applied state is the best guess, and refusing a request is always safe. */
+  #catchUp(): 'later' {
+    const { server, wait } = this.#parts;
+    this.#deadlineMs ??= server.loop.nowMs() + HOLD_MS_MAX;
+    wait.begin('slot');
+    catchUp(server.replica, 'read', () => {
+      this.#hasCaughtUp = true;
+      wait.resume('slot');
+    });
+    return 'later';
+  }
+}
