@@ -456,6 +456,14 @@ const DIRECT_SLOTS: readonly Mutant[] = [
     why: 'a job is taken for a closed socket',
   },
   {
+    name: 'pop behind a held request outlives its client',
+    file: DISPATCHER,
+    replace: 'this.hasLeftWhileHeld ||= isHeld;',
+    by: '',
+    why: 'a job is taken for a closed socket',
+    seenBy: redirectionTest('a pop behind a held request does not run if its client has left'),
+  },
+  {
     name: 'PXKV.ONCE has no hash slot',
     file: OWNERSHIP_CHECK,
     replace: 'if (inner !== undefined) return this.check(...inner, arrivedMs);',

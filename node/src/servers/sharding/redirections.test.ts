@@ -134,6 +134,22 @@ test('a target holds requests until it takes its range, and drops a pop whose cl
   assert.deepEqual(await replica.called(1), ['write foo 1']);
 });
 
+test('a pop behind a held request does not run if its client has left', async (t) => {
+  const { replica, shards, server, client } = await start(t);
+  shards.target = { shard: 1, number: 1, slots: UPPER_HALF, endpoints: [] };
+  const leaving = await RawClient.open(server.port);
+  await leaving.ask('ping\r\nset {foo}x 1\r\nblpop foo 0\r\n', '+PONG\r\n');
+  leaving.close();
+  // The server reads the end of that input during these round trips.
+  for (let trip = 0; trip < 3; trip += 1) await client.ask('ping\r\n', '+PONG\r\n');
+  shards.target = null;
+  shards.log('reclaim');
+  await replica.called(1);
+  replica.settle(0, OK);
+  await eventually('the client has left', () => server.clients.size === 1);
+  assert.equal(replica.calls.length, 1);
+});
+
 test('PXKV.ONCE is redirected like the command inside it, without entering the log', async (t) => {
   const { replica, shards, client } = await start(t);
   shards.log('drop');

@@ -357,7 +357,7 @@ export abstract class Connection<Hooks extends RequestHooks = RequestHooks>
 
   /** Whether the connection ends instead of running a blocking pop. See `GracefulClose`. */
   protected refusesPops(): boolean {
-    return this.#closing !== undefined;
+    return this.#closing !== undefined || (this.#dispatcher.hasLeftWhileHeld && !this.client.isResumable);
   }
 
   #mayTake(): boolean {

@@ -28,6 +28,10 @@ import { Responder } from './responder.ts';
 
 export class Dispatcher {
   readonly responder: Responder;
+  /**
+   * Whether the client left while its requests were held. Its blocking pops must not take an element later.
+   */
+  hasLeftWhileHeld = false;
   readonly #caller: ConnectionCaller;
   readonly #parts: ConnectionParts;
   readonly #slots: SlotCheck;
@@ -175,8 +179,8 @@ export class Dispatcher {
   /** Stops waiting because the client has closed or half-closed the connection. */
   leave(): void {
     this.responder.leave();
-    // A blocking command that is held until this replica serves it must not take an element later.
     const isHeld = this.#parts.server.isStarting || this.#parts.wait.reason === 'slot';
+    this.hasLeftWhileHeld ||= isHeld;
     if (this.#leavePause === undefined && !(isHeld && this.isBlockingPop)) return;
     this.#parts.connection.kill();
     this.#endPause();
