@@ -30,8 +30,12 @@ export const GENERATORS: readonly FileGenerator[] = [
     generate: async (draft) => [(await import('./paxosctl-page.ts')).paxosctlPage(draft)],
   },
   {
-    name: 'the gateway reference',
+    name: 'the options of the gateway',
     generate: async (draft) => [(await import('./gateway-page.ts')).gatewayPage(draft)],
+  },
+  {
+    name: 'the tables of limits',
+    generate: async (draft) => [(await import('./limits-page.ts')).limitsPage(draft)],
   },
   {
     name: 'the metrics reference',
