@@ -25,11 +25,11 @@ function assertFits(value: unknown, schema: Schema | undefined, where: string): 
 
 test('the OpenAPI document has each route below /v1, with the methods that the route allows', async (t) => {
   const { url } = await runHttpServer(t);
-  for (const [file, text] of shippedSources()) {
-    if (!file.startsWith('src/http/')) continue;
-    for (const [, route = ''] of text.matchAll(/\.(?:route|use)\('(\/v1[^']*)'/g))
-      assert.ok(route.replace(/:(\w+)/, '{$1}') in PATHS, route);
-  }
+  const routes = [...shippedSources()]
+    .filter(([file]) => file.startsWith('src/servers/http/'))
+    .flatMap(([, text]) => [...text.matchAll(/\.(?:route|use)\('(\/v1[^']*)'/g)]);
+  assert.ok(routes.length > 0);
+  for (const [, route = ''] of routes) assert.ok(route.replace(/:(\w+)/, '{$1}') in PATHS, route);
   for (const [route, operations] of Object.entries(PATHS)) {
     const { headers } = await fetch(url(route), { method: 'PATCH' });
     assert.equal(

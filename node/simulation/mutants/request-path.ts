@@ -86,15 +86,15 @@ const SESSIONS: readonly Mutant[] = [
   {
     name: 'request runs before it is admitted',
     file: DISPATCHER,
-    replace: 'admits(entry, args, usesLog)',
+    replace: "admits(entry, args, kind === 'write')",
     by: 'admits(entry, args, false)',
     why: 'a write enters the log without a session, or ahead of an unconfirmed read',
     subject: 'gateways',
   },
   {
     name: 'delegated write needs no session',
-    file: ADMISSION,
-    replace: "entry.delegate?.(caller, args)?.access === 'write' ||",
+    file: RESUMABLE,
+    replace: "entry.delegate?.(this.#caller, args)?.access === 'write' ||",
     by: '',
     why: 'ACL SETUSER enters the log without a session',
     subject: 'gateways',

@@ -53,6 +53,11 @@ export class DirectConnection extends Connection {
     else this.#link.closed();
   }
 
+  /** A client that has left would lose the element. */
+  protected override refusesPops(): boolean {
+    return super.refusesPops() || this.hasLeftWhileHeld;
+  }
+
   #detect(input: Buffer): void {
     const found = detectLink(input);
     const { links } = this.#port;

@@ -11,7 +11,12 @@ import type { PortShards } from '../resp/cluster/port-shards.ts';
 import type { CommandEntry } from '../resp/commands/command-entry.ts';
 import { refuseInClusterMode } from '../resp/commands/select-command.ts';
 import type { ConnectionParts } from '../resp/dispatch/connection-parts.ts';
-import type { CheckedArguments, SlotCheck } from '../resp/dispatch/request-hooks.ts';
+import {
+  type CheckedArguments,
+  OUTCOME_FOLLOWS,
+  type ReviewedOutcome,
+  type SlotCheck,
+} from '../resp/dispatch/request-hooks.ts';
 import type { PendingRequest } from '../resp/output/reply-queue.ts';
 import { OvertakenRequests } from './overtaken-requests.ts';
 import { OwnershipCheck } from './ownership-check.ts';
@@ -41,10 +46,10 @@ export class DirectSlotCheck implements SlotCheck {
     return this.#refusalOfPort(entry, args, arrivedMs) ?? args;
   }
 
-  review(request: PendingRequest, outcome: Outcome, sink: ReplySink): Outcome | undefined {
+  review(request: PendingRequest, outcome: Outcome, sink: ReplySink): ReviewedOutcome {
     if (!isRerouted(outcome)) return outcome;
     this.#overtaken ??= new OvertakenRequests(this.#parts, this.#parts.server.sharding as PortShards);
-    return this.#overtaken.holds(request, outcome, sink) ? undefined : outcome;
+    return this.#overtaken.holds(request, outcome, sink) ? OUTCOME_FOLLOWS : outcome;
   }
 
   #checkInShard(

@@ -182,7 +182,7 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
     return this.#writer.choiceAt(this.#position);
   }
 
-  admits(entry: CommandEntry, args: readonly string[], mayUseLog: boolean): boolean {
+  admits(entry: CommandEntry, args: readonly string[], isWrite: boolean): boolean {
     const { replyMode, tracking } = this.#caller.client;
     const isData = entry.kind === 'data';
     this.#mayChangeState = !isData || replyMode === 'skipNext' || tracking?.isException === true;
@@ -192,12 +192,22 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
     // Otherwise the first EXEC would wait for its session, and lose races that later ones win.
     const opensSession =
       entry.transaction === 'multi' && !hasSession && this.#position > this.#start.answered;
-    if (!mayUseLog && !mustAnnounce && !opensSession) return true;
+    if (!isWrite && !mustAnnounce && !opensSession && !this.#mayUseLog(entry, args)) return true;
     if (this.holder.refusal !== undefined && this.#writer.isAnnounced) return true;
     if (hasSession && this.#writer.isAnnounced && this.#writer.confirmedPosition >= this.#barrier)
       return true;
     this.#parts.wait.begin('checkpoint');
     return false;
+  }
+
+  /** Whether a request that the replica does not admit as a write may still enter the log. */
+  #mayUseLog(entry: CommandEntry, args: readonly string[]): boolean {
+    const { replies, transaction } = this.#parts;
+    if (transaction.open) return false;
+    return (
+      entry.delegate?.(this.#caller, args)?.access === 'write' ||
+      (entry.transaction === 'select' && replies.writes > 0)
+    );
   }
 
   opened(request: PendingRequest, handling: Handling): void {

@@ -357,7 +357,11 @@ export abstract class Connection<Hooks extends RequestHooks = RequestHooks>
 
   /** Whether the connection ends instead of running a blocking pop. See `GracefulClose`. */
   protected refusesPops(): boolean {
-    return this.#closing !== undefined || (this.#dispatcher.hasLeftWhileHeld && !this.client.isResumable);
+    return this.#closing !== undefined;
+  }
+
+  protected get hasLeftWhileHeld(): boolean {
+    return this.#dispatcher.hasLeftWhileHeld;
   }
 
   #mayTake(): boolean {

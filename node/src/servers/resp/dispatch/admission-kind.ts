@@ -2,7 +2,6 @@
  * Decides in which queue of the replica a request waits for admission. Requests that need no peer, such as
  * `PING`, `INFO` and stale reads, never wait there, so they are answered even when the cluster is stalled.
  */
-import type { Caller } from '../client/caller.ts';
 import type { Client } from '../client/client.ts';
 import type { ReplyQueue } from '../output/reply-queue.ts';
 import type { CommandEntry } from '../commands/command-entry.ts';
@@ -22,19 +21,4 @@ export function admissionKind(
   return readOnly && data?.access === 'read' && data.walk === undefined && !entry.isPubSub
     ? undefined
     : 'read';
-}
-
-/** Whether a request that needs no admission may still enter the log, depending on its arguments. */
-export function mayUseLog(
-  entry: CommandEntry,
-  replies: Pick<ReplyQueue, 'writes'>,
-  transaction: Pick<Transaction, 'open'>,
-  caller: Caller,
-  args: readonly string[],
-): boolean {
-  if (transaction.open) return false;
-  return (
-    entry.delegate?.(caller, args)?.access === 'write' ||
-    (entry.transaction === 'select' && replies.writes > 0)
-  );
 }

@@ -8,7 +8,7 @@ import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Failure } from '../../../replica/replica-api.ts';
 import { subscriberOf } from '../client/client-subscriber.ts';
 import { fullName } from '../commands/connection-command.ts';
-import { admissionKind, mayUseLog } from './admission-kind.ts';
+import { admissionKind } from './admission-kind.ts';
 import type { CommandEntry } from '../commands/command-entry.ts';
 import {
   isHttp,
@@ -28,9 +28,7 @@ import { Responder } from './responder.ts';
 
 export class Dispatcher {
   readonly responder: Responder;
-  /**
-   * Whether the client left while its requests were held. Its blocking pops must not take an element later.
-   */
+  /** Whether the client left while this replica was starting, or did not serve a hash slot yet. */
   hasLeftWhileHeld = false;
   readonly #caller: ConnectionCaller;
   readonly #parts: ConnectionParts;
@@ -135,8 +133,7 @@ export class Dispatcher {
     if (this.#parts.server.pause.mode !== undefined && this.#waitsForPause(entry, args)) return false;
     if (entry.isPubSub && !transaction.open && this.#waitsForSubscription(entry)) return false;
     const kind = admissionKind(entry, replies, transaction, this.#caller.client);
-    const usesLog = kind === 'write' || mayUseLog(entry, replies, transaction, this.#caller, args);
-    if (!this.#resumption.admits(entry, args, usesLog)) return false;
+    if (!this.#resumption.admits(entry, args, kind === 'write')) return false;
     const isRead = entry.data?.access === 'read' && !entry.isPubSub && !transaction.open;
     if ((isRead || kind === 'write') && !replies.hasRoomFor(entry.name, args, isRead)) return false;
     return kind === undefined || backpressure.isAdmitted(kind, this.#expectedCost);

@@ -1,6 +1,6 @@
 /**
  * The two ways in which other parts take part in a request. `servers/sharding` and `servers/gateway`
- * implement them. For a direct client of a cluster without shards, neither changes anything.
+ * implement them. For a direct client of the Redis port in a cluster without shards, neither changes a reply.
  */
 import type { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Outcome, ReplySink } from '../../../replica/replica-api.ts';
@@ -16,17 +16,26 @@ export interface RequestHooks {
 /** The arguments with which a request runs, or its refusal. After `later`, it may be dispatched again. */
 export type CheckedArguments = readonly string[] | ErrorReply | 'later';
 
+/** See `SlotCheck.review`. */
+export const OUTCOME_FOLLOWS = Symbol('outcome follows');
+
+export type ReviewedOutcome = Outcome | typeof OUTCOME_FOLLOWS | undefined;
+
 /** Decides whether this replica serves the hash slot of a request. */
 export interface SlotCheck {
   /** Called last before the current request runs. */
   check(entry: CommandEntry, args: readonly string[], arrivedMs: number): CheckedArguments;
-  /** Whether `review` may have to send the current request again. If so, it gets a `resend` function. */
+  /**
+   * Whether `review` may have to send the current request again, which then gets a `resend` function. `check`
+   * sets it, so it holds until the next request is dispatched.
+   */
   readonly mayResend: boolean;
   /**
    * Called with the replica's outcome, because a hash slot may have moved since `check`. Returns what the
-   * client gets. After undefined, either `sink` gets another outcome later, or the connection ends.
+   * client gets. After `OUTCOME_FOLLOWS`, `sink` gets another outcome later. After undefined, the connection
+   * ends without a reply.
    */
-  review(request: PendingRequest, outcome: Outcome, sink: ReplySink): Outcome | undefined;
+  review(request: PendingRequest, outcome: Outcome, sink: ReplySink): ReviewedOutcome;
 }
 
 /** What became of a request. One that is `skipped` has no reply, like an empty line or `CLIENT REPLY OFF`. */
@@ -48,7 +57,7 @@ export interface Resumption {
   /** Called before the current request has any effect, and again each time it has waited. */
   begin(): void;
   /** Whether the current request may proceed. If not, the connection is resumed later. */
-  admits(entry: CommandEntry, args: readonly string[], mayUseLog: boolean): boolean;
+  admits(entry: CommandEntry, args: readonly string[], isWrite: boolean): boolean;
   /** Called when the current request gets its entry in the reply queue. */
   opened(request: PendingRequest, handling: Handling): void;
   /** Called when `XREAD` has resolved `$`. `resolved` ends with the ids after which it waits. */

@@ -21,7 +21,7 @@ import type { CommandEntry, QueuedEntry, Submit, TransactionEntry } from '../com
 import { commandEntry } from '../commands/command-table.ts';
 import type { ConnectionCaller } from './connection-caller.ts';
 import type { ConnectionParts } from './connection-parts.ts';
-import type { RequestHooks, Resumption, SlotCheck } from './request-hooks.ts';
+import { OUTCOME_FOLLOWS, type RequestHooks, type Resumption, type SlotCheck } from './request-hooks.ts';
 import type { Responder } from './responder.ts';
 import { queuedSelect, selectAtOnce } from '../commands/select-command.ts';
 
@@ -110,7 +110,7 @@ export class RequestRouter {
     const request = this.#responder.open(name, 'server');
     const outcome = this.#access.replica.readStale(code, args, this.#responder, request.token);
     const shown = this.#slots.review(request, outcome, this.#responder);
-    if (shown === undefined) return;
+    if (shown === undefined || shown === OUTCOME_FOLLOWS) return;
     this.#responder.settleExecuted(request, shown);
     this.#parts.replies.keepAheadOfPushes(request);
     this.#caller.client.tracking?.answeredAtOnce(name, given, outcome);

@@ -10,7 +10,13 @@ import type { PendingRequest, Route } from '../output/reply-queue.ts';
 import { type ClientReply, type CommandResult, LaterReply, NO_REPLY } from '../wire/client-reply.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
 import type { ConnectionParts } from './connection-parts.ts';
-import type { Handling, RequestHooks, Resumption, SlotCheck } from './request-hooks.ts';
+import {
+  type Handling,
+  OUTCOME_FOLLOWS,
+  type RequestHooks,
+  type Resumption,
+  type SlotCheck,
+} from './request-hooks.ts';
 
 const QUEUED = new Status('QUEUED');
 
@@ -111,11 +117,12 @@ export class Responder implements ReplySink {
     const { replies, backpressure, server, connection } = this.#parts;
     if (this.#blocked?.token === token) this.#endBlock();
     const request = replies.at(token);
+    const shown = this.#slots.review(request, outcome, this);
+    if (shown === OUTCOME_FOLLOWS) return;
     const { route } = request;
     backpressure.replied();
     backpressure.executed(route);
     this.#endLargeWrite(token);
-    const shown = this.#slots.review(request, outcome, this);
     if (shown === undefined) return;
     if (route === 'read' || route === 'readInLog') server.diagnostics.countRead(outcome);
     this.settleExecuted(request, request.finish === undefined ? shown : request.finish(shown), endMs);

@@ -174,19 +174,19 @@ export class ReplyQueue {
   }
 
   /** Releases the memory that is reserved for a reply. A request that blocks must not keep it. */
-  endReservation(reply: PendingRequest): void {
-    if (reply.reservedBytes === 0) return;
-    this.#account?.reserve(-reply.reservedBytes);
-    reply.reservedBytes = 0;
+  endReservation(request: PendingRequest): void {
+    if (request.reservedBytes === 0) return;
+    this.#account?.reserve(-request.reservedBytes);
+    request.reservedBytes = 0;
   }
 
   /** Whether the replica must wait before it executes this request, because its reply may not fit. */
   mustWait(token: number): boolean {
-    const reply = this.at(token);
-    if (!reply.mayBeLong) return false;
-    if (reply.route !== 'read') return this.#account?.mustWait(true) === true;
-    if (this.#delayedRead !== undefined && this.#delayedRead !== reply) return true;
-    this.#delayedRead = this.#account?.mustWait(false) === true ? reply : undefined;
+    const request = this.at(token);
+    if (!request.mayBeLong) return false;
+    if (request.route !== 'read') return this.#account?.mustWait(true) === true;
+    if (this.#delayedRead !== undefined && this.#delayedRead !== request) return true;
+    this.#delayedRead = this.#account?.mustWait(false) === true ? request : undefined;
     return this.#delayedRead !== undefined;
   }
 
@@ -251,54 +251,54 @@ export class ReplyQueue {
       assert.fail('reply queue: a connection takes no request beyond its limit');
     if (this.#length === this.#ring.length) this.#grow();
     const token = (this.#first + this.#length) & TOKEN_MASK;
-    const reply = this.#ring[token & (this.#ring.length - 1)] as PendingRequest;
-    reply.token = token;
-    reply.name = name;
-    reply.route = route;
-    reply.protocol = protocol;
-    reply.arrivedMs = arrivedMs;
-    reply.requestBytes = requestBytes;
-    reply.done = false;
-    reply.finish = undefined;
+    const request = this.#ring[token & (this.#ring.length - 1)] as PendingRequest;
+    request.token = token;
+    request.name = name;
+    request.route = route;
+    request.protocol = protocol;
+    request.arrivedMs = arrivedMs;
+    request.requestBytes = requestBytes;
+    request.done = false;
+    request.finish = undefined;
     this.#length += 1;
     this.#unsettled += 1;
-    reply.args = args;
-    reply.mayBeLong = mayBeLong(name, args, route);
-    if (reply.mayBeLong) {
+    request.args = args;
+    request.mayBeLong = mayBeLong(name, args, route);
+    if (request.mayBeLong) {
       this.#long += 1;
-      reply.reservedBytes = this.#bytesToReserve(name, args);
-      if (reply.reservedBytes > 0) this.#account?.reserve(reply.reservedBytes);
+      request.reservedBytes = this.#bytesToReserve(name, args);
+      if (request.reservedBytes > 0) this.#account?.reserve(request.reservedBytes);
     }
-    if (route !== 'server') this.#count(reply, 1);
-    return reply;
+    if (route !== 'server') this.#count(request, 1);
+    return request;
   }
 
   /** Returns the unsettled request with this token. */
   at(token: number): PendingRequest {
-    const reply = this.#ring[token & (this.#ring.length - 1)] as PendingRequest;
-    const isOpen = reply.token === token && ((token - this.#first) & TOKEN_MASK) < this.#length;
-    if (!isOpen || reply.done) assert.fail('reply queue: a token is settled once');
-    return reply;
+    const request = this.#ring[token & (this.#ring.length - 1)] as PendingRequest;
+    const isOpen = request.token === token && ((token - this.#first) & TOKEN_MASK) < this.#length;
+    if (!isOpen || request.done) assert.fail('reply queue: a token is settled once');
+    return request;
   }
 
   /** Records the reply to a request. */
-  settle(reply: PendingRequest, value: ClientReply): void {
-    reply.value = this.isClosed ? NO_REPLY : value;
+  settle(request: PendingRequest, value: ClientReply): void {
+    request.value = this.isClosed ? NO_REPLY : value;
     // A read in steps holds its arguments until it ends.
-    reply.valueBytes = reply.stream === undefined ? memoryOf(reply.value) : reply.requestBytes;
-    reply.done = true;
-    this.#heldBytes += reply.valueBytes;
+    request.valueBytes = request.stream === undefined ? memoryOf(request.value) : request.requestBytes;
+    request.done = true;
+    this.#heldBytes += request.valueBytes;
     this.#unsettled -= 1;
-    if (reply.route !== 'server') this.#count(reply, -1);
-    if (reply.mayBeLong) {
+    if (request.route !== 'server') this.#count(request, -1);
+    if (request.mayBeLong) {
       this.#long -= 1;
-      this.#longBytes = Math.max(reply.valueBytes, Math.floor(this.#longBytes / 2));
-      this.#learn(reply);
-      this.endReservation(reply);
-      if (reply === this.#delayedRead) this.#delayedRead = undefined;
+      this.#longBytes = Math.max(request.valueBytes, Math.floor(this.#longBytes / 2));
+      this.#learn(request);
+      this.endReservation(request);
+      if (request === this.#delayedRead) this.#delayedRead = undefined;
     }
-    reply.args = NO_ARGUMENTS;
-    this.#grew(reply.valueBytes);
+    request.args = NO_ARGUMENTS;
+    this.#grew(request.valueBytes);
   }
 
   #learn({ name, args, valueBytes }: PendingRequest): void {
@@ -362,8 +362,8 @@ export class ReplyQueue {
   ready(): PendingRequest | undefined {
     if (this.isPushNext) return this.#pushes[0];
     if (this.#length === 0) return undefined;
-    const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingRequest;
-    return reply.done ? reply : undefined;
+    const request = this.#ring[this.#first & (this.#ring.length - 1)] as PendingRequest;
+    return request.done ? request : undefined;
   }
 
   /** Removes the record that `ready` returned, after it has been encoded. */
@@ -374,15 +374,15 @@ export class ReplyQueue {
       pushes.unshare?.();
       return;
     }
-    const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingRequest;
-    this.#heldBytes -= reply.valueBytes;
-    reply.value = NO_REPLY;
-    reply.valueBytes = 0;
-    reply.stream?.close();
-    reply.stream = undefined;
-    reply.bookmark = undefined;
-    reply.finish = undefined;
-    reply.resend = undefined;
+    const request = this.#ring[this.#first & (this.#ring.length - 1)] as PendingRequest;
+    this.#heldBytes -= request.valueBytes;
+    request.value = NO_REPLY;
+    request.valueBytes = 0;
+    request.stream?.close();
+    request.stream = undefined;
+    request.bookmark = undefined;
+    request.finish = undefined;
+    request.resend = undefined;
     this.#first = (this.#first + 1) & TOKEN_MASK;
     this.#length -= 1;
   }
@@ -402,39 +402,40 @@ export class ReplyQueue {
       (_, index) => this.#ring[(this.#first + index) & (this.#ring.length - 1)] as PendingRequest,
     );
     const lastEffect = unsent.findLastIndex(
-      (reply) => !reply.silent && reply.route !== 'server' && reply.route !== 'read' && !isRefusal(reply),
+      (request) =>
+        !request.silent && request.route !== 'server' && request.route !== 'read' && !isRefusal(request),
     );
-    const first = unsent.findIndex((reply, index) => index > lastEffect && isRefusal(reply));
-    if (first >= 0) for (const reply of unsent.slice(first)) reply.silent = true;
+    const first = unsent.findIndex((request, index) => index > lastEffect && isRefusal(request));
+    if (first >= 0) for (const request of unsent.slice(first)) request.silent = true;
   }
 
   /** Called when the connection closes. Drops its replies, and cancels its reads in steps. */
   close(): void {
     this.isClosed = true;
-    for (const reply of [...this.#ring, ...this.#pushes.splice(0)]) {
-      reply.stream?.close();
-      reply.unshare?.();
-      this.endReservation(reply);
-      reply.value = NO_REPLY;
+    for (const request of [...this.#ring, ...this.#pushes.splice(0)]) {
+      request.stream?.close();
+      request.unshare?.();
+      this.endReservation(request);
+      request.value = NO_REPLY;
     }
     this.#pushBytes = 0;
   }
 
-  #count(reply: PendingRequest, change: 1 | -1): void {
-    if (reply.route === 'read') this.#reads += change;
-    else if (reply.route === 'write' || reply.route === 'readInLog') this.#writes += change;
+  #count(request: PendingRequest, change: 1 | -1): void {
+    if (request.route === 'read') this.#reads += change;
+    else if (request.route === 'write' || request.route === 'readInLog') this.#writes += change;
     else {
       this.#messages += change;
-      if (reply.route === 'message') this.#reads += change;
+      if (request.route === 'message') this.#reads += change;
       else this.#writes += change;
     }
-    this.#requestBytes += change * reply.requestBytes;
+    this.#requestBytes += change * request.requestBytes;
   }
 
   #grow(): void {
     const old = this.#ring;
     const ring = Array.from({ length: old.length * 2 }, () => new PendingRequest());
-    for (const reply of old) ring[reply.token & (ring.length - 1)] = reply;
+    for (const request of old) ring[request.token & (ring.length - 1)] = request;
     this.#ring = ring;
   }
 }
