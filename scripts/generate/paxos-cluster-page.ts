@@ -3,7 +3,7 @@
  * operator and its definition use.
  */
 import { wordWrap } from '../../node/lib/cli/word-wrap.ts';
-import type { Field, Node } from '../../operator/src/resource/schema/description.ts';
+import type { Field, Fields, Node } from '../../operator/src/resource/schema/description.ts';
 import { SPEC } from '../../operator/src/resource/spec/spec.ts';
 import { STATUS } from '../../operator/src/resource/status/status.ts';
 import type { GeneratedFile } from './draft.ts';
@@ -25,53 +25,94 @@ const COLUMNS_MAX = 110;
 const PLAIN_RULE = /^(?:self\.matches|isQuantity|self\.all\(key, key\.matches)/;
 
 interface Row {
+  /** The path below `spec` or `status`, such as `users[].name`. */
   readonly field: string;
   readonly type: string;
   readonly default: string;
   readonly meaning: string;
+  /** The path of an earlier object with the same fields, which are not repeated for this one. */
+  readonly sameAs?: string;
 }
 
-const SPEC_COLUMNS = ['field', 'type', 'default', 'meaning'] as const;
+type Column = Exclude<keyof Row, 'sameAs'>;
+
+const SPEC_COLUMNS: readonly Column[] = ['field', 'type', 'default', 'meaning'];
+const STATUS_COLUMNS: readonly Column[] = ['field', 'type', 'meaning'];
 
 export function paxosClusterPage(): GeneratedFile {
-  const status = Object.entries(STATUS.fields as Readonly<Record<string, Field>>);
   const sections = [
     INTRODUCTION,
     '## spec',
     specTables(),
     '## status',
     'The operator writes the status. A field is absent while its value is unknown.',
-    table(
-      ['field', 'type', 'meaning'],
-      status.flatMap(([name, field]) => rowsOf(name, field)),
-    ),
+    table(STATUS_COLUMNS, distinctRows('status', STATUS.fields)),
   ];
   return { path: 'docs/reference/paxoscluster.md', text: `${sections.join('\n\n')}\n` };
 }
 
 /** One table of the fields outside of sections, and one table for each section. */
 function specTables(): string {
-  const fields = Object.entries(SPEC.fields as Readonly<Record<string, Field>>);
+  const rows = distinctRows('spec', SPEC.fields);
   const alone: Row[] = [];
   const sections: string[] = [];
-  for (const [name, field] of fields) {
-    const [first, ...rows] = rowsOf(name, field);
+  for (const [name, field] of Object.entries(SPEC.fields)) {
+    const own = rows.filter((row) => row.field === name);
+    const inner = rowsBelow(name, rows);
     if (field.node.kind === 'record') {
       const meaning = wordWrap(`${meaningOf(field.node)}${ownDefault(field)}`, COLUMNS_MAX);
-      const own = field.node.fields;
-      const [model] = fields.find(([, { node }]) => node.kind === 'record' && node.fields === own) ?? [];
-      const body =
-        model === name ? table(SPEC_COLUMNS, rows) : `It has the same fields as \`spec.${model}\`.`;
+      const sameAs = own[0]?.sameAs;
+      const body = sameAs === undefined ? table(SPEC_COLUMNS, inner) : sameFields(sameAs);
       sections.push(`### spec.${name}\n\n${meaning}\n\n${body}`);
-    } else if (first !== undefined) alone.push(first, ...rows);
+    } else alone.push(...own, ...inner);
   }
   return [table(SPEC_COLUMNS, alone), ...sections].join('\n\n');
 }
 
-function table(columns: readonly (keyof Row)[], rows: readonly Row[]): string {
-  return [columns, columns.map(() => '---'), ...rows.map((row) => columns.map((column) => row[column]))]
-    .map((cells) => `| ${cells.join(' | ')} |`)
-    .join('\n');
+/**
+ * Returns the rows of all fields, with the fields of each shared type only at its first use. Types are
+ * compared by their rows, so two uses that differ in a default, a limit or a description are both listed.
+ */
+function distinctRows(root: string, fields: Fields): Row[] {
+  const rows = Object.entries(fields).flatMap(([name, field]) => rowsOf(name, field));
+  const firstUses = new Map<string, string>();
+  const repeated = new Set<Row>();
+  const distinct: Row[] = [];
+  for (const row of rows) {
+    if (repeated.has(row)) continue;
+    const inner = rowsBelow(row.field, rows);
+    const shape = JSON.stringify(
+      inner.map((each) => ({ ...each, field: each.field.slice(row.field.length) })),
+    );
+    const sameAs = firstUses.get(shape);
+    if (sameAs === undefined) {
+      if (inner.length > 0) firstUses.set(shape, `${root}.${row.field}`);
+      distinct.push(row);
+    } else {
+      for (const each of inner) repeated.add(each);
+      distinct.push({ ...row, sameAs });
+    }
+  }
+  return distinct;
+}
+
+function rowsBelow(path: string, rows: readonly Row[]): Row[] {
+  return rows.filter(({ field }) => field.startsWith(`${path}.`) || field.startsWith(`${path}[]`));
+}
+
+function sameFields(path: string): string {
+  return `It has the same fields as \`${path}\`.`;
+}
+
+function table(columns: readonly Column[], rows: readonly Row[]): string {
+  const body = rows.map((row) => columns.map((column) => cellOf(row, column)));
+  return [columns, columns.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
+
+function cellOf(row: Row, column: Column): string {
+  if (column === 'field') return `\`${row.field}\``;
+  if (column === 'meaning' && row.sameAs !== undefined) return `${row.meaning} ${sameFields(row.sameAs)}`;
+  return row[column];
 }
 
 function rowsOf(path: string, { node, presence, fallback }: Field): Row[] {
@@ -80,11 +121,11 @@ function rowsOf(path: string, { node, presence, fallback }: Field): Row[] {
   const ruleOf = node.kind === 'record' ? new Map(rulesOf(node).map(([must, at]) => [at, must])) : new Map();
   const inner = isDocumentedByKubernetes(node) ? [] : innerFields(path, node);
   return [
-    { field: `\`${path}\``, type: typeOf(node), default: shown, meaning: meaningOf(node) },
+    { field: path, type: typeOf(node), default: shown, meaning: meaningOf(node) },
     ...inner
       .flatMap(([name, field]) => rowsOf(name, field))
       .map((row) => {
-        const must: unknown = ruleOf.get(row.field.slice(`\`${path}.`.length, -1));
+        const must: unknown = ruleOf.get(row.field.slice(`${path}.`.length));
         return typeof must === 'string' ? { ...row, meaning: `${row.meaning} ${sentence(must)}` } : row;
       }),
   ];
