@@ -134,7 +134,7 @@ const ALL_CLIENTS: readonly Row[] = [
     '[`CLUSTERDOWN` or `UNKNOWNOUTCOME`](commands.md#errors) (HTTP 503 or 504)',
   ],
   [
-    'time to finish requests during shutdown ([longer if a replica is busy](../operate/operations.md#stopping-a-replica-and-restarting-all-of-them))',
+    'time to finish requests during shutdown ([longer if a replica is busy](../operate/restarts.md#the-steps-of-a-shutdown))',
     time(IN_FLIGHT_MS_MAX),
     '`UNKNOWNOUTCOME` (HTTP 504)',
   ],

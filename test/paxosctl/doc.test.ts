@@ -1,4 +1,4 @@
-/** docs/reference/paxosctl.md and docs/operate/operations.md show what paxosctl prints. */
+/** The reference of paxosctl and the guides to operating a cluster show what paxosctl prints. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -91,12 +91,21 @@ function moved(text: string, distance: number): string {
   });
 }
 
-for (const name of ['reference/paxosctl', 'operate/operations']) {
-  test(`the examples of docs/${name}.md print what they show`, async (t) => {
+/** The pages of a story run in order, and each continues with the cluster that the previous one left. */
+const STORIES = [['reference/paxosctl'], ['operate/operations', 'operate/backups', 'operate/recovery']];
+
+for (const names of STORIES) {
+  const pages = names.map((name) => `docs/${name}.md`);
+  test(`the examples of ${pages.join(', ')} print what they show`, async (t) => {
     const reader = new Reader(t);
     await reader.start();
     const { run, act } = reader;
-    const count = await tryDocument({ file: path.join(root, `docs/${name}.md`), run, act });
-    assert.ok(count > 10, `only ${count} commands were found`);
+    let total = 0;
+    for (const page of pages) {
+      const count = await tryDocument({ file: path.join(root, page), run, act });
+      assert.ok(count > 0, `no command was found in ${page}`);
+      total += count;
+    }
+    assert.ok(total > 10, `only ${total} commands were found`);
   });
 }

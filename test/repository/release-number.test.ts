@@ -27,7 +27,7 @@ test('a new release number replaces the current one in packages, programs, chart
 test('no manifest, chart or manual page names an image or a package of another release', () => {
   const files = globSync('{README.md,{charts,deploy,docs,manifests}/**/*.{md,yaml,json,tpl,txt,service}}', {
     cwd: root,
-  }).filter((file) => file !== 'docs/operate/upgrades.md');
+  });
   const stated = files.flatMap((file) =>
     [
       ...read(file).matchAll(

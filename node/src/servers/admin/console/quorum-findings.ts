@@ -30,7 +30,7 @@ export function lostQuorum({ here, voters, votersAlive, quorum, replicas }: Clus
       level: 'critical',
       sentence: `No quorum: this replica reaches ${votersAlive} of ${groupedCount(voters, 'voter')} (quorum: ${quorum}). It refuses writes and serves only stale reads.`,
       advice: `First look at the console of another replica (${consoles}): if it shows a quorum, only this replica is cut off. If ${namesOf(away)} ${away.length === 1 ? 'is' : 'are'} down, ${silenceAdvice(away)}; no data is lost in the meantime. Recover by force only if a majority is permanently lost.`,
-      document: 'operate/operations.md#recovering-from-a-lost-quorum',
+      document: 'operate/recovery.md',
     },
   ];
 }
