@@ -1,6 +1,6 @@
 /**
  * A client's own test suite, against redis-server and against three replicas:
- * `docs/internals/client-suites.md`.
+ * `test/client-suites/README.md`.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

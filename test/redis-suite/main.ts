@@ -1,6 +1,6 @@
 /**
  * Redis's own test suite, against the leader of three real replicas and against redis-server:
- * `docs/internals/redis-suite.md`.
+ * `test/redis-suite/README.md`.
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';

@@ -64,7 +64,7 @@ test('no command depends on the cluster version except through a rule', () => {
   assert.ok(files.includes('kv/commands/string/strings.ts'));
   const faults = files.flatMap((file) =>
     faultsOf(file, readFileSync(path.join(sources, file), 'utf8')).map(
-      (fault) => `${file} ${fault}: use a rule, as docs/internals/adding-a-command.md describes`,
+      (fault) => `${file} ${fault}: use a rule, as node/src/kv/commands/README.md describes`,
     ),
   );
   assert.deepEqual(faults, []);

@@ -179,7 +179,7 @@ for (const release of RELEASES) {
 }
 
 function readDesign(): string {
-  return ['architecture', 'adding-a-command', 'consensus', 'storage', 'invariants']
+  return ['architecture', 'consensus', 'storage', 'invariants']
     .map((name) => read(`docs/internals/${name}.md`))
     .join('\n');
 }
