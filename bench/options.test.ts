@@ -41,7 +41,8 @@ test('parseBenchOptions() measures a fixed set of loads with --record', () => {
     [options.record, options.queues, options.outages],
     [true, ['bullmq', 'sidekiq'], ['restart', 'failover']],
   );
-  assert.deepEqual([options.rounds, options.runSeconds], [3, 1.5]);
+  assert.deepEqual([options.standby, options.shards], [true, true]);
+  assert.deepEqual([options.rounds, options.runSeconds, options.standbySeconds], [3, 1.5, 4]);
   assert.throws(() => parsed('--record', '--only', 'put'), /--only cannot be combined with --record/);
   assert.throws(() => parsed('--record', '--quick'), /--record measures a fixed set of loads/);
 });

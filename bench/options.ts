@@ -24,6 +24,8 @@ export interface BenchOptions {
   readonly start: boolean;
   /** Measures the lag and the cost of a standby cluster. */
   readonly standby: boolean;
+  /** The duration of one run with a standby. `--record` does not shorten it, because lags vary widely. */
+  readonly standbySeconds: number;
   /** Measures how the throughput grows with the number of shards. */
   readonly shards: boolean;
   readonly queues: readonly Queue[];
@@ -91,7 +93,7 @@ const DEFAULT_ONLY = 'put,get,follower,put_c50_1MiB,bullmq,restart';
 const SHORTCUTS = {
   quick: QUICK_LOADS.map(({ name }) => name),
   types: ['types'],
-  record: [...RECORDED_LOADS.map(({ name }) => name), ...QUEUES, ...OUTAGES],
+  record: [...RECORDED_LOADS.map(({ name }) => name), ...QUEUES, ...OUTAGES, 'standby', 'shards'],
 };
 
 const ABOUT = `Compares PaxosKV with etcd, Valkey and redis-server: npm run bench -- [options]
@@ -126,7 +128,7 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'seconds',
     value: 'N',
-    help: `duration of a run; ${SHORT_RUN_SECONDS} with --quick or --record, ${SCENARIO_SECONDS} in shards, overload and fairness`,
+    help: `duration of a run; ${SHORT_RUN_SECONDS} with --quick or --record (except in standby), ${SCENARIO_SECONDS} in shards, overload and fairness`,
     fallback: '4',
   },
   {
@@ -181,6 +183,7 @@ export function parseBenchOptions(
     record,
     start: names.includes('start'),
     standby: names.includes('standby'),
+    standbySeconds: secondsOf(line.text('seconds')),
     shards: names.includes('shards'),
     curve: names.includes('curve'),
     keys,

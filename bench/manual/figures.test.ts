@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RECORDED_LOADS } from '../load.ts';
 import type { Measurement } from '../measure.ts';
+import type { StandbyFigures } from '../standby/figures.ts';
 import { performanceChart, performanceParts, readmeParts } from './figures.ts';
 import type { RecordedRun } from './recorded-run.ts';
 
@@ -86,4 +87,54 @@ test('the README gives the rate of BullMQ as a share of that on Valkey', () => {
   };
   assert.match(readmeParts({ ...RUN, measurements })['bullmq'] ?? '', /\s10%[^]*\s25%/);
   assert.equal(readmeParts(RUN)['bullmq'], '');
+});
+
+test('without figures for a standby or for shards, one sentence says how to measure them', () => {
+  const discarded = [{ load: 'writes', count: 2, one: [100], shards: [null], independent: [200] }];
+  for (const run of [RUN, { ...RUN, scaling: discarded }]) {
+    const { standby = '', shards = '' } = performanceParts(run);
+    assert.match(standby, /^To measure[^|]*--only\sstandby/);
+    assert.match(shards, /^To measure[^|]*--only\sshards/);
+  }
+});
+
+test('the figures of a standby have their own tables', () => {
+  const times = { p50Ms: 10, p99Ms: 20, maxMs: 30 };
+  const standby: StandbyFigures = {
+    seedMs: 1,
+    lags: [{ distance: 'nearby', pace: 'steady', jobsPerSecond: 300, ...times }],
+    catchUp: { p50Ms: undefined, p99Ms: undefined, maxMs: undefined },
+    leaderCpu: [{ pace: 'full speed', alone: [100, 100, 100], followed: [110, 100, 150] }],
+    switchoverPause: { ...times, maxMs: 1_500 },
+  };
+  assert.deepEqual(
+    performanceParts({ ...RUN, standby })
+      ['standby']?.split('\n\n')
+      .slice(1),
+    [
+      `| Milliseconds | Median | 99th percentile | Longest |
+| --- | ---: | ---: | ---: |
+| Lag, nearby, steady | 10 | 20 | 30 |
+| Pause of a switchover | 10 | 20 | 1,500 |`,
+      `| CPU time of the primary's leader | Ratio to no standby |
+| --- | ---: |
+| Jobs, full speed | 1.10 (1.00 to 1.50) |`,
+    ],
+  );
+});
+
+test('the table of shards leaves out the rounds that were discarded', () => {
+  const scaling = [
+    {
+      load: 'writes',
+      count: 2,
+      one: [100, 100, 100],
+      shards: [180, null, 200],
+      independent: [200, 200, null],
+    },
+  ];
+  assert.match(
+    performanceParts({ ...RUN, scaling })['shards'] ?? '',
+    /\| Pipelined writes, 2 shards \| 1\.90 \(1\.80 to 2\.00\) \| 0\.90 \(0\.90 to 0\.90\) \|$/,
+  );
 });

@@ -1,5 +1,4 @@
 /** Turns the recorded run into the manual's tables and chart. Performs no I/O. */
-import { wordWrap } from '../../node/lib/cli/word-wrap.ts';
 import { drawCurves } from '../curve-chart.ts';
 import { curvesOf } from '../curves.ts';
 import { LOAD_GROUPS, VALUE_BYTES } from '../load.ts';
@@ -8,10 +7,9 @@ import type { Outage } from '../outage.ts';
 import { medianOf } from '../ratios.ts';
 import { format } from '../report.ts';
 import type { SystemName } from '../system.ts';
-import { type Column, markdownTable } from './markdown.ts';
+import { shardsPart, standbyPart } from './group-figures.ts';
+import { type Column, introduced, markdownTable, paragraph } from './markdown.ts';
 import { measurementsOf, type RecordedRun } from './recorded-run.ts';
-
-const PAGE_COLUMNS = 110;
 
 const TITLES = {
   paxoskv: 'PaxosKV',
@@ -70,11 +68,10 @@ function bullmqComparison(run: RecordedRun): string {
     return ours === undefined || !theirs ? undefined : Math.round((100 * ours) / theirs);
   });
   if (cold === undefined || warm === undefined) return '';
-  return wordWrap(
+  return paragraph(
     `Scripts cost more, because every replica executes them. BullMQ reaches ${cold}% of its rate on three ` +
       `Valkeys when the servers have just started, and ${warm}% once they have warmed up. Unlike ` +
       'PaxosKV, Valkey acknowledges these jobs before it has replicated them.',
-    PAGE_COLUMNS,
   );
 }
 
@@ -107,6 +104,8 @@ export function performanceParts(run: RecordedRun): Record<string, string> {
     ),
     failover: outageTable(run, 'failover', "The leader's process is killed"),
     restart: outageTable(run, 'restart', `All servers restart with ${count(run.restartKeys)} keys`),
+    standby: standbyPart(run),
+    shards: shardsPart(run),
     method: method(run),
   };
 }
@@ -185,10 +184,6 @@ function method({ machine, versions = {}, keys, rounds, runSeconds }: RecordedRu
     `| Data | ${count(keys)} keys with values of ${VALUE_BYTES} bytes |`,
     `| Duration | ${rounds} rounds of about ${runSeconds} s for each workload and system |`,
   ].join('\n');
-}
-
-function introduced(introduction: string, table: string): string {
-  return table === '' ? '' : `${wordWrap(introduction, PAGE_COLUMNS)}\n\n${table}`;
 }
 
 function count(value: number): string {

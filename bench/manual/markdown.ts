@@ -1,4 +1,7 @@
-/** Builds Markdown tables. */
+/** Builds Markdown tables and paragraphs. */
+import { wordWrap } from '../../node/lib/cli/word-wrap.ts';
+
+const PAGE_COLUMNS = 110;
 
 export interface Column<Row> {
   readonly title: string;
@@ -27,4 +30,13 @@ export function markdownTable<Row extends string>(
   ]
     .map((cells) => `| ${cells.join(' | ')} |`)
     .join('\n');
+}
+
+export function paragraph(text: string): string {
+  return wordWrap(text, PAGE_COLUMNS);
+}
+
+/** Returns the empty string if the table is empty. */
+export function introduced(introduction: string, table: string): string {
+  return table === '' ? '' : `${paragraph(introduction)}\n\n${table}`;
 }

@@ -3,11 +3,24 @@ import path from 'node:path';
 import type { Measurement, Measurements } from '../measure.ts';
 import type { Outage } from '../outage.ts';
 import type { Queue } from '../queues.ts';
+import type { StandbyFigures } from '../standby/figures.ts';
 import type { SystemName } from '../system.ts';
 
 export const RECORDED_FILE = path.join(import.meta.dirname, '../results/recorded.json');
 
 type BySystem<T> = Readonly<Partial<Record<SystemName, readonly T[]>>>;
+
+/** One value for each round. JSON has null where a round was discarded. */
+export type RecordedRates = readonly (number | null)[];
+
+/** `ScalingFigures` as they are read from JSON. */
+export interface RecordedScaling {
+  readonly load: string;
+  readonly count: number;
+  readonly one: RecordedRates;
+  readonly shards: RecordedRates;
+  readonly independent: RecordedRates;
+}
 
 /** The fields of `bench/results/recorded.json` that the manual uses. */
 export interface RecordedRun {
@@ -26,6 +39,8 @@ export interface RecordedRun {
   /** Indexed by the name of the load, with one measurement for each round. */
   readonly measurements: Readonly<Record<string, BySystem<Measurement>>>;
   readonly outagesMs: Readonly<Partial<Record<Outage, BySystem<number>>>>;
+  readonly standby?: StandbyFigures;
+  readonly scaling?: readonly RecordedScaling[];
 }
 
 /** Returns the measurements of the given systems only. */

@@ -84,7 +84,7 @@ export class StandbyBenchmark {
   }
 
   async #lags(distance: Distance): Promise<LagFigures[]> {
-    const durationMs = this.#options.rounds * this.#options.runSeconds * 1_000;
+    const durationMs = this.#options.rounds * this.#options.standbySeconds * 1_000;
     const figures: LagFigures[] = [];
     for (const pace of PACES) {
       await this.#pair.caughtUp();
@@ -124,7 +124,7 @@ export class StandbyBenchmark {
 
   /** The rounds alternate their order, so that the replicators stop or start only once in each. */
   async #leaderCpu(link: DistantLink): Promise<CpuFigures[]> {
-    const { rounds, runSeconds } = this.#options;
+    const { rounds, standbySeconds } = this.#options;
     const { primary } = this.#pair;
     const figures = PACES.map((pace): CpuFigures => ({ pace, alone: [], followed: [] }));
     let previous = 'followed';
@@ -137,7 +137,7 @@ export class StandbyBenchmark {
           await pause(SETTLE_MS);
           const leader = [primary.pids()[await primary.leader()] as number];
           const before = cpuSeconds(leader) ?? Number.NaN;
-          const jobs = await this.#run(each.pace, runSeconds * 1_000);
+          const jobs = await this.#run(each.pace, standbySeconds * 1_000);
           const costUs = (1e6 * ((cpuSeconds(leader) ?? Number.NaN) - before)) / jobs;
           each[kind].push(costUs);
           this.#progress(
