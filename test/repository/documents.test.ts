@@ -178,10 +178,9 @@ for (const release of RELEASES) {
   );
 }
 
+/** The pages that describe the source: the internals, the decisions, and the READMEs beside the code. */
 function readDesign(): string {
-  return ['architecture', 'consensus', 'storage', 'invariants']
-    .map((name) => read(`docs/internals/${name}.md`))
-    .join('\n');
+  return filesOf('{README.md,docs/internals/**/*.md,{node,operator,bench}/**/README.md}').map(read).join('\n');
 }
 
 /**
@@ -190,7 +189,7 @@ function readDesign(): string {
  */
 test('every file that the pages about the design name exists', () => {
   const names = [...readDesign().matchAll(/`([\w./-]+\.ts)`/g)].map((match) => match[1] ?? '');
-  const files = filesOf('{node,operator,test}/**/*.ts');
+  const files = filesOf('{node,operator,test,scripts,bench}/**/*.ts');
   const missing = names.filter((name) => !files.some((file) => file === name || file.endsWith(`/${name}`)));
   assert.deepEqual(missing, []);
   const scenarios = [...readDesign().matchAll(/scenarios? `([\w-]+)`(?:, `([\w-]+)`)*/gi)];

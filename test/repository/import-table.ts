@@ -57,7 +57,7 @@ const REQUEST_PATH_IMPORTS = [
 
 /**
  * The architecture as a table: folder → what its files may import besides their own folder. Dependencies
- * point one way, and `docs/internals/architecture.md` explains why. Tests and contract suites are exempt.
+ * point one way, and `node/src/README.md` shows the layers. Tests and contract suites are exempt.
  *
  * An entry that ends with `/` is a folder with everything below it. An entry that ends with `:` is all
  * built-in modules of Node.js, and any other entry is one file or one package. The prefix `type ` allows only
