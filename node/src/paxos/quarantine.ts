@@ -1,6 +1,6 @@
 /**
  * Limits the votes of a replica whose directory is a copy, and may therefore have forgotten promises and
- * accepted entries (invariant CopyIsQuarantined, docs/internals/decisions/0027).
+ * accepted entries (invariant CopyIsQuarantined, docs/internals/consensus.md).
  *
  * - Forgotten promises: the replica votes on nothing until every other voter has reported its promised
  *   ballot. A candidate stores its ballot before it asks for promises, so no forgotten promise is higher than
