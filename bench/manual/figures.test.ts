@@ -107,20 +107,16 @@ test('the figures of a standby have their own tables', () => {
     leaderCpu: [{ pace: 'full speed', alone: [100, 100, 100], followed: [110, 100, 150] }],
     switchoverPause: { ...times, maxMs: 1_500 },
   };
-  assert.deepEqual(
-    performanceParts({ ...RUN, standby })
-      ['standby']?.split('\n\n')
-      .slice(1),
-    [
-      `| Milliseconds | Median | 99th percentile | Longest |
+  const part = performanceParts({ ...RUN, standby })['standby'] ?? '';
+  assert.deepEqual(part.split('\n\n').slice(1), [
+    `| Milliseconds | Median | 99th percentile | Longest |
 | --- | ---: | ---: | ---: |
 | Lag, nearby, steady | 10 | 20 | 30 |
 | Pause of a switchover | 10 | 20 | 1,500 |`,
-      `| CPU time of the primary's leader | Ratio to no standby |
+    `| CPU time of the primary's leader | Ratio to no standby |
 | --- | ---: |
 | Jobs, full speed | 1.10 (1.00 to 1.50) |`,
-    ],
-  );
+  ]);
 });
 
 test('the table of shards leaves out the rounds that were discarded', () => {

@@ -180,7 +180,9 @@ for (const release of RELEASES) {
 
 /** The pages that describe the source: the internals, the decisions, and the READMEs beside the code. */
 function readDesign(): string {
-  return filesOf('{README.md,docs/internals/**/*.md,{node,operator,bench}/**/README.md}').map(read).join('\n');
+  return filesOf('{README.md,docs/internals/**/*.md,{node,operator,bench}/**/README.md}')
+    .map(read)
+    .join('\n');
 }
 
 /**
