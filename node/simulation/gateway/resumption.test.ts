@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Failure, type ReplicaApi } from '../../src/replica/replica-api.ts';
 import { OLDER_BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';
+import { ClientIds } from '../../src/servers/resp/client/client-ids.ts';
 import { LoneReplica } from './testing/lone-replica.ts';
 
 const failRead: ReplicaApi['read'] = (_code, _args, sink, token) =>
@@ -34,6 +35,16 @@ test('input without a reply is reported as answered, so that the gateway can dro
     assert.equal(connection.send(line), '');
     assert.equal(connection.checkpoint?.answered, connection.position, JSON.stringify(line));
   }
+});
+
+test('a new connection does not get the id of a resumed one, although a wrong clock yields it again', (t) => {
+  const lone = new LoneReplica();
+  const resumed = lone.connectWithSession().move();
+  const reply = resumed.send('CLIENT ID');
+  // The link of the new connection draws an id too.
+  t.mock.method(ClientIds.prototype, 'next', () => Number(reply.slice(1)), { times: 2 });
+  assert.notEqual(lone.connect().send('CLIENT ID'), reply);
+  assert.equal(resumed.send('CLIENT ID'), reply);
 });
 
 // --- Requests that are sent again -----------------------------------------------------------------

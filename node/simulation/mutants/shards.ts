@@ -401,8 +401,8 @@ const GATEWAYS: readonly Mutant[] = [
     why: 'a new client replaces the resumed one in the list of clients, so its request is never released',
     // An id must recur while its replica is still starting, which few seeds reach.
     seenBy: {
-      file: 'simulation/shards/run.test.ts',
-      name: 'a resumed connection is served although its restarted replica would assign its id again',
+      file: 'simulation/gateway/resumption.test.ts',
+      name: 'a new connection does not get the id of a resumed one, although a wrong clock yields it again',
     },
   },
 ];

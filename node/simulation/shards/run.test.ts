@@ -39,8 +39,3 @@ test('a seed with shards and gateways repeats exactly, with or without a readabl
     result,
   );
 });
-
-// The mutant "id of a resumed connection assigned again" survives if this seed no longer reaches the case.
-test('a resumed connection is served although its restarted replica would assign its id again', () => {
-  assert.doesNotThrow(() => runShardsSeed(1521));
-});

@@ -144,7 +144,7 @@ test('a pop behind a held request does not run if its client has left', async (t
   for (let trip = 0; trip < 3; trip += 1) await client.ask('ping\r\n', '+PONG\r\n');
   shards.target = null;
   shards.log('reclaim');
-  await replica.called(1);
+  assert.deepEqual(await replica.called(1), ['write {foo}x 1']);
   replica.settle(0, OK);
   await eventually('the client has left', () => server.clients.size === 1);
   assert.equal(replica.calls.length, 1);
