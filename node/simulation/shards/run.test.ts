@@ -39,3 +39,7 @@ test('a seed with shards and gateways repeats exactly, with or without a readabl
     result,
   );
 });
+
+test('the final audit waits for a replica that has just restarted', () => {
+  assert.doesNotThrow(() => runShardsSeed(85_031));
+});
