@@ -17,7 +17,7 @@ export function routeTableFile(): GeneratedFile {
   const commands = commandPagesOf(COMMAND_TABLE);
   const all = commands.flatMap((page) => [page, ...page.subcommands]);
   const text = `/** Generated from the declarations of the commands by \`npm run generate\`. Do not edit. */
-import type { CommandRoute, Merge } from './command-route.ts';
+import type { CommandRoute, Division, Merge } from './command-route.ts';
 
 /** Other commands have the route \`BY_FIRST_ARGUMENT\`, and other subcommands that of their command. */
 export const ROUTES: ReadonlyMap<string, CommandRoute> = new Map([
@@ -37,6 +37,21 @@ ${all
   .toSorted()
   .join('\n')}
 ]);
+
+/** The commands that a gateway divides by hash slot, unless they are part of a transaction. */
+export const DIVIDED_COMMANDS: ReadonlyMap<string, Division> = new Map([
+${commands.flatMap(divisionRows).toSorted().join('\n')}
+]);
+
+/** The data commands that may block. */
+export const BLOCKING_COMMANDS: ReadonlySet<string> = new Set([
+${commands.filter(mayBlock).map(nameRow).toSorted().join('\n')}
+]);
+
+/** The blocking commands that take something from a key. */
+export const BLOCKING_POPS: ReadonlySet<string> = new Set([
+${commands.filter(isBlockingPop).map(nameRow).toSorted().join('\n')}
+]);
 `;
   return { path: 'node/lib/gateway-protocol/route-table.ts', text };
 }
@@ -47,6 +62,22 @@ function isOfDatabase({ routing }: CommandPage): boolean {
 
 function mergeRows({ name, routing: { merge } }: CommandPage): string[] {
   return merge === undefined ? [] : [`  ['${name}', '${merge}'],`];
+}
+
+function divisionRows({ name, routing: { division } }: CommandPage): string[] {
+  return division === undefined ? [] : [`  ['${name}', '${division}'],`];
+}
+
+function mayBlock(command: CommandPage): boolean {
+  return isBlockingPop(command) || command.entry.data?.blockingRead !== undefined;
+}
+
+function isBlockingPop({ entry }: CommandPage): boolean {
+  return entry.data?.blockingWrite !== undefined;
+}
+
+function nameRow({ name }: CommandPage): string {
+  return `  '${name}',`;
 }
 
 function routeRows(command: CommandPage): string[] {

@@ -106,6 +106,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/kv/state': [
     ...KV_BASICS,
+    'node/lib/sharding/gateway-settings.ts',
     'node/src/kv/dump/dump-format.ts',
     'type node/src/kv/sharding/owned-slots.ts',
     'node/src/kv/keyspace/',

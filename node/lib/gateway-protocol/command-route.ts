@@ -4,6 +4,16 @@
 export type Merge = 'last' | 'sum' | 'concatenation' | 'conjunction' | 'any';
 
 /**
+ * How a command with keys in several hash slots is divided, and how the replies of its parts become one.
+ *
+ * - `values`: each key has one element of the reply.
+ * - `pairs`: each key is followed by its value, and the reply is `OK`.
+ * - `removal`: the parts write, and their replies are added up.
+ * - `count`: the parts only read, and their replies are added up.
+ */
+export type Division = 'values' | 'pairs' | 'removal' | 'count';
+
+/**
  * - `key`: the shard of the key at `position`.
  * - `countedKey`: the shard of the key that follows the number of keys at `position`, unless that is 0.
  * - `stream`: the shard of the key that follows `STREAMS`, which is at `position` or later.

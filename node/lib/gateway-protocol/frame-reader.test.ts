@@ -58,6 +58,7 @@ const FROM_GATEWAY: RecordedFrame[] = [
   ],
   ...CREDIT,
   ['locate', { ip: '10.0.0.1', port: 6379 }],
+  ['slowed'],
   ['ping'],
   ['goodbye'],
 ];
@@ -84,6 +85,9 @@ const FROM_REPLICA: RecordedFrame[] = [
   ['redirect', 5, 16_383],
   ['covered', 6, 8191],
   ['status', STATUS],
+  ['status', { ...STATUS, version: 5, canLocate: true }],
+  ['status', { ...STATUS, version: 6, canLocate: true, ordersBySlot: true }],
+  ['status', { ...STATUS, version: 6, canLocate: true, dividesCommands: true }],
   [
     'status',
     {

@@ -8,6 +8,7 @@ import {
   type Checkpoint,
   type ConnectionRange,
   type CommonFrames,
+  DIVISION_FLAG_VERSION,
   FRAME_TYPE,
   type GatewayFrames,
   HEADER_BYTES,
@@ -130,6 +131,9 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         return handler.answers(body.last(body.list((): Answer => [body.number(), body.number()])));
       case FRAME_TYPE.locate:
         return handler.locate(body.last(readLocation(body)));
+      case FRAME_TYPE.slowed:
+        body.expectEnd();
+        return handler.slowed();
       case FRAME_TYPE.ping:
         body.expectEnd();
         return handler.ping();
@@ -268,18 +272,24 @@ function readRanges(body: FrameBody, highestConnection: number): ConnectionRange
 
 function readStatus(body: FrameBody): LinkStatus {
   const flags = body.byte();
-  return {
+  const head = {
     id: body.number(),
     cluster: readName(body, 'cluster'),
     role: readRole(body),
     lineage: readName(body, 'lineage'),
     term: { promotions: body.number(), handover: body.number() },
     version: body.number(),
+  };
+  const canDivide = head.version >= DIVISION_FLAG_VERSION;
+  return {
+    ...head,
     leader: (flags & STATUS_FLAG.hasLeader) === 0 ? undefined : body.number(),
     ballot: { round: body.number(), replica: body.number() },
     isServing: (flags & STATUS_FLAG.isServing) !== 0,
     hasQuorum: (flags & STATUS_FLAG.hasQuorum) !== 0,
-    ...((flags & STATUS_FLAG.canLocate) !== 0 && { canLocate: true }),
+    ...((canDivide || (flags & STATUS_FLAG.canLocate) !== 0) && { canLocate: true }),
+    ...(canDivide && (flags & STATUS_FLAG.dividesCommands) !== 0 && { dividesCommands: true }),
+    ...((flags & STATUS_FLAG.ordersBySlot) !== 0 && { ordersBySlot: true }),
     ...((flags & STATUS_FLAG.isNearlyFull) !== 0 && { isNearlyFull: true }),
     busyPeers: body.list(() => body.number()),
     ...((flags & STATUS_FLAG.hasShard) !== 0 && { shard: readShard(body) }),

@@ -3,6 +3,7 @@ import {
   type Answer,
   type Checkpoint,
   type ConnectionRange,
+  DIVISION_FLAG_VERSION,
   FRAME_TYPE,
   type GatewayFrames,
   type LinkStatus,
@@ -134,6 +135,10 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
     this.frame(FRAME_TYPE.locate, location(dialed));
   }
 
+  slowed(): void {
+    this.frame(FRAME_TYPE.slowed, '');
+  }
+
   ping(): void {
     this.frame(FRAME_TYPE.ping, '');
   }
@@ -179,10 +184,12 @@ export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
 
   status(status: LinkStatus): void {
     const { leader, ballot, shard, members } = status;
+    const sharedFlag = status.version < DIVISION_FLAG_VERSION ? 'canLocate' : 'dividesCommands';
     const flags =
       (status.isServing ? STATUS_FLAG.isServing : 0) |
       (status.hasQuorum ? STATUS_FLAG.hasQuorum : 0) |
-      (status.canLocate === true ? STATUS_FLAG.canLocate : 0) |
+      (status[sharedFlag] === true ? STATUS_FLAG[sharedFlag] : 0) |
+      (status.ordersBySlot === true ? STATUS_FLAG.ordersBySlot : 0) |
       (status.isNearlyFull === true ? STATUS_FLAG.isNearlyFull : 0) |
       (leader === undefined ? 0 : STATUS_FLAG.hasLeader) |
       (shard === undefined ? 0 : STATUS_FLAG.hasShard) |

@@ -97,6 +97,10 @@ export interface LinkStatus {
   readonly canLocate?: boolean;
   /** Set near the limit on clients. The remaining room is meant for direct clients and for links. */
   readonly isNearlyFull?: boolean;
+  /** Set if `pipeline-order` is `slot`. It needs cluster version 6. */
+  readonly ordersBySlot?: boolean;
+  /** Set if `cross-slot-commands` is `divide`. It needs cluster version 6. */
+  readonly dividesCommands?: boolean;
   /** The members that are known to be alive although they do not answer. */
   readonly busyPeers: readonly number[];
   /** Absent unless the cluster is sharded. */
@@ -147,6 +151,8 @@ export interface GatewayFrames<Bytes = string> extends CommonFrames {
   answers(answers: readonly Answer[]): void;
   /** Asks for `locations`. `dialed` is the address that the gateway has connected to. */
   locate(dialed: MemberLocation): void;
+  /** The order `connection` has recently slowed pipelines down. It needs cluster version 6. */
+  slowed(): void;
   ping(): void;
   /** The gateway stops, and all its sessions end. */
   goodbye(): void;
@@ -208,6 +214,7 @@ export const FRAME_TYPE = {
   locate: 26,
   locations: 27,
   answers: 28,
+  slowed: 29,
 } as const;
 
 export const OUTPUT_FLAG = {
@@ -225,6 +232,16 @@ export const STATUS_FLAG = {
   hasLeader: 4,
   hasMembers: 8,
   hasShard: 16,
+  /** Only before `DIVISION_FLAG_VERSION`. */
   canLocate: 32,
+  /** Only from `DIVISION_FLAG_VERSION` on. */
+  dividesCommands: 32,
   isNearlyFull: 64,
+  ordersBySlot: 128,
 } as const;
+
+/**
+ * Gateways of release 0.4.0 reject a longer status, so all flags must fit into one byte. Every replica at
+ * this cluster version understands `locate`, which frees that bit.
+ */
+export const DIVISION_FLAG_VERSION = 6;

@@ -1,5 +1,5 @@
 /** Generated from the declarations of the commands by `npm run generate`. Do not edit. */
-import type { CommandRoute, Merge } from './command-route.ts';
+import type { CommandRoute, Division, Merge } from './command-route.ts';
 
 /** Other commands have the route `BY_FIRST_ARGUMENT`, and other subcommands that of their command. */
 export const ROUTES: ReadonlyMap<string, CommandRoute> = new Map([
@@ -115,4 +115,41 @@ export const CLUSTER_MERGES: ReadonlyMap<string, Merge> = new Map([
   ['script|exists', 'conjunction'],
   ['script|flush', 'last'],
   ['script|load', 'last'],
+]);
+
+/** The commands that a gateway divides by hash slot, unless they are part of a transaction. */
+export const DIVIDED_COMMANDS: ReadonlyMap<string, Division> = new Map([
+  ['del', 'removal'],
+  ['exists', 'count'],
+  ['mget', 'values'],
+  ['mset', 'pairs'],
+  ['touch', 'count'],
+  ['unlink', 'removal'],
+]);
+
+/** The data commands that may block. */
+export const BLOCKING_COMMANDS: ReadonlySet<string> = new Set([
+  'blmove',
+  'blmpop',
+  'blpop',
+  'brpop',
+  'brpoplpush',
+  'bzmpop',
+  'bzpopmax',
+  'bzpopmin',
+  'xread',
+  'xreadgroup',
+]);
+
+/** The blocking commands that take something from a key. */
+export const BLOCKING_POPS: ReadonlySet<string> = new Set([
+  'blmove',
+  'blmpop',
+  'blpop',
+  'brpop',
+  'brpoplpush',
+  'bzmpop',
+  'bzpopmax',
+  'bzpopmin',
+  'xreadgroup',
 ]);

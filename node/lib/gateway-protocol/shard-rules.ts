@@ -2,6 +2,12 @@
 import type { Merge } from './command-route.ts';
 import { CLUSTER_MERGES, DATABASE_MERGES } from './route-table.ts';
 
+export type { Division } from './command-route.ts';
+export { DIVIDED_COMMANDS } from './route-table.ts';
+
+/** A gateway counts a pipeline as slowed when it has waited this often for a change of shard. */
+export const SLOW_PIPELINE_WAITS = 32;
+
 /** Takes a full name, such as `script|load`. Returns undefined unless the command visits all shards. */
 export function mergeOf(command: string, database: number): Merge | undefined {
   return CLUSTER_MERGES.get(command) ?? (database === 0 ? DATABASE_MERGES.get(command) : undefined);

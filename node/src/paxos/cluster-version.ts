@@ -95,6 +95,8 @@ export const SINCE = {
   standbyTimes: 6,
   /** A primary records its standbys, and holds writes after a restart until it has news of them. */
   standbyRoster: 6,
+  /** `pipeline-order` and `cross-slot-commands` are settings, and gateways report slowed pipelines. */
+  gatewaySettings: 6,
 } as const;
 
 /**

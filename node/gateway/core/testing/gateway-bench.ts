@@ -139,6 +139,7 @@ export class PlayedReplica implements LinkSocket {
     invalidate: (number, keys) => this.stream(number).signals.push(`invalidate ${keys?.join(' ') ?? 'all'}`),
     renew: (highest, ranges) => this.renewals.push([highest, ranges]),
     answers: (answers) => this.answers.push(answers),
+    slowed: () => undefined,
     ping: () => undefined,
     goodbye: () => undefined,
   };

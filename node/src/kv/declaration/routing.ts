@@ -2,7 +2,7 @@
  * The part of a command's declaration that says where its requests go in a sharded cluster. A command that
  * uses only the keys that it declares needs none of it.
  */
-import type { Merge } from '../../../lib/gateway-protocol/command-route.ts';
+import type { Division, Merge } from '../../../lib/gateway-protocol/command-route.ts';
 
 type RequestPolicy = 'all_nodes' | 'all_shards' | 'multi_shard' | 'special';
 type ResponsePolicy =
@@ -36,6 +36,8 @@ export interface RoutingDeclaration {
   readonly shard?: 'any' | 'first';
   /** A gateway sends the command to all shards, and merges their replies in this way. */
   readonly merge?: Merge;
+  /** Outside transactions and scripts, a gateway divides the command by hash slot in this way. */
+  readonly division?: Division;
   /** The command counts, lists or deletes keys that it does not name. The executor's checks depend on it. */
   readonly allKeysOf?: 'selectedDatabase' | 'everyDatabase';
   /** The two arguments are databases that exchange their keys. The executor's checks depend on it. */
@@ -53,6 +55,6 @@ export type Routing = {
 
 /** Every result has the same fields in the same order, which keeps property accesses monomorphic. */
 export function routingOf(declaration: RoutingDeclaration): Routing {
-  const { tips, shardedTips, shard, merge, allKeysOf, swapsDatabases, shardChannels } = declaration;
-  return { tips, shardedTips, shard, merge, allKeysOf, swapsDatabases, shardChannels };
+  const { tips, shardedTips, shard, merge, division, allKeysOf, swapsDatabases, shardChannels } = declaration;
+  return { tips, shardedTips, shard, merge, division, allKeysOf, swapsDatabases, shardChannels };
 }

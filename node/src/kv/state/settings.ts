@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { DUMP_FORMAT_SETTING, DUMP_FORMATS } from '../dump/dump-format.ts';
+import type { Rules } from '../keyspace/keyspace.ts';
 import { type ReadonlyDefinitions, settingsReader } from './definitions.ts';
 import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import {
@@ -20,6 +21,12 @@ import {
   SAMPLES_SETTING,
 } from './eviction-settings.ts';
 import { parseInteger } from '../../../lib/redis/integer.ts';
+import {
+  CROSS_SLOT_POLICIES,
+  CROSS_SLOT_SETTING,
+  PIPELINE_ORDER_SETTING,
+  PIPELINE_ORDERS,
+} from '../../../lib/sharding/gateway-settings.ts';
 import {
   DATABASES_DEFAULT,
   DATABASES_MAX,
@@ -39,6 +46,11 @@ export interface Setting {
   /** The first cluster version of each value that was added later than the setting. */
   readonly laterValues?: ReadonlyMap<string, number>;
   readonly initial: string;
+  /**
+   * The value that is in effect before `since`, if the upgrade replaces it with `initial`. CONFIG SET refuses
+   * both until then, because one would not last, and the other would not take effect.
+   */
+  readonly untilUpgrade?: string;
   /** Returns the value as CONFIG GET shows it, or the rule that the text violates. */
   readonly parse: (text: string) => string | { readonly rule: string };
 }
@@ -111,6 +123,10 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ]),
   ...settingsSince(SINCE.topology, [
     [TOPOLOGY_SETTING, oneOf('auto', 'standalone', 'single-master', 'multi-master')],
+  ]),
+  ...settingsSince(SINCE.gatewaySettings, [
+    [PIPELINE_ORDER_SETTING, oneOf(...PIPELINE_ORDERS)],
+    [CROSS_SLOT_SETTING, { ...oneOf(...CROSS_SLOT_POLICIES), untilUpgrade: 'refuse' }],
   ]),
   ...settingsSince(SINCE.tuningSettings, [
     [IDLE_TIME_SETTING, oneOf('no', 'yes')],
@@ -214,6 +230,16 @@ export function settingOf(definitions: ReadonlyDefinitions, name: string): strin
 export const databaseCountOf: (definitions: ReadonlyDefinitions) => number = settingsReader((texts) =>
   Number(texts.get(DATABASES_SETTING) ?? findSetting(DATABASES_SETTING)?.initial),
 );
+
+export function ordersBySlot(definitions: ReadonlyDefinitions): boolean {
+  return definitions.get('setting', PIPELINE_ORDER_SETTING) === 'slot';
+}
+
+/** Gateways divide no command until the cluster version lets users forbid it. */
+export function dividesCommands(definitions: ReadonlyDefinitions, rules: Rules | undefined): boolean {
+  const isAgreed = rules?.supports(SETTINGS.get(CROSS_SLOT_SETTING) as Setting) === true;
+  return isAgreed && definitions.get('setting', CROSS_SLOT_SETTING) !== 'refuse';
+}
 
 type Values = Omit<Setting, 'since'>;
 

@@ -20,6 +20,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     flags: ['write'],
     keys: [keysFrom(1, 'RM delete')],
     shardedTips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
+    division: 'removal',
     run: deleteKeys,
   }),
   command({
@@ -32,6 +33,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     flags: ['write', 'fast'],
     keys: [keysFrom(1, 'RM delete')],
     shardedTips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
+    division: 'removal',
     run: deleteKeys,
   }),
   command({
@@ -43,6 +45,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     flags: ['readonly', 'fast'],
     keys: [keysFrom(1, 'RO')],
     shardedTips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
+    division: 'count',
     run: countExisting,
   }),
   command({
@@ -54,6 +57,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     flags: ['readonly', 'fast'],
     keys: [keysFrom(1, 'RO')],
     tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
+    division: 'count',
     run: countExisting,
   }),
   command({

@@ -168,6 +168,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     flags: ['readonly', 'fast'],
     keys: [keysFrom(1, 'RO access')],
     shardedTips: ['request_policy:multi_shard'],
+    division: 'values',
     run(keyspace, keys) {
       keyspace.chargeWork(keys.length / 4);
       return answerStrings(keyspace, keys);
@@ -182,6 +183,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     flags: ['write', 'denyoom'],
     keys: [keysFrom(1, 'OW update', { step: 2 })],
     shardedTips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
+    division: 'pairs',
     event: 'set',
     run(keyspace, args) {
       putAll(keyspace, parsePairs(keyspace, args, 'mset'));

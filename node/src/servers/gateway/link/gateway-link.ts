@@ -24,6 +24,7 @@ import type { LinkHost, StreamConnection } from './link-host.ts';
 import type { LinkMemory } from './link-memory.ts';
 import { LinkOutput } from './link-output.ts';
 import { LinkStream } from './link-stream.ts';
+import type { SlowedGateways } from './slowed-gateways.ts';
 
 const GATEWAY_ID_DIGITS = 32;
 
@@ -37,6 +38,7 @@ export interface LinkOwner {
   readonly host: LinkHost;
   readonly memory: LinkMemory;
   readonly sessions: SessionsApi;
+  readonly slowedGateways: SlowedGateways;
   readonly acceptsStreams: boolean;
   /** The number of members of this replica's group. */
   readonly memberCount: number;
@@ -51,6 +53,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   readonly remoteHost: string;
   readonly #transport: ClientTransport;
   readonly #owner: LinkOwner;
+  readonly #name: string;
   readonly #description: string;
   readonly #gateway: string;
   readonly #timeoutMs: number;
@@ -76,6 +79,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     this.#transport = transport;
     this.#owner = owner;
     this.remoteHost = address.replace(/:\d+$/, '');
+    this.#name = request.name;
     this.#description = `${request.name} at ${address}`;
     this.#gateway = gatewayId(request.key);
     this.#timeoutMs = request.timeoutMs;
@@ -277,6 +281,11 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
 
   locate(dialed: MemberLocation): void {
     this.#dialed ??= dialed;
+  }
+
+  slowed(): void {
+    const { host, slowedGateways } = this.#owner;
+    if (this.isAuthenticated || !host.needsPassword) slowedGateways.note(this.#name);
   }
 
   ping(): void {

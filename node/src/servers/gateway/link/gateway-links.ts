@@ -9,20 +9,26 @@ import type {
 } from '../../../../lib/gateway-protocol/frames.ts';
 import { LINK_ACCEPTED, type LinkRequest } from '../../../../lib/gateway-protocol/handshake.ts';
 import { STATUS_INTERVAL_MS } from '../../../../lib/gateway-protocol/limits.ts';
+import { agreedRules } from '../../../kv/rules/selection.ts';
+import { dividesCommands, ordersBySlot } from '../../../kv/state/settings.ts';
 import type { RoutingApi } from '../../../replica/replica-api.ts';
 import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
 import { GatewayLink, type LinkOwner } from './gateway-link.ts';
 import { NEARLY_FULL_SHARE } from './limits.ts';
 import type { LinkHost } from './link-host.ts';
 import { LinkMemory } from './link-memory.ts';
+import { SlowedGateways } from './slowed-gateways.ts';
 
 const STOPPING = 'this replica is shutting down';
 const ROLE_CHANGED = 'the role of this cluster has changed';
+
+type SettingFlags = Pick<LinkStatus, 'ordersBySlot' | 'dividesCommands'>;
 
 export class GatewayLinks implements LinkOwner {
   readonly host: LinkHost;
   readonly memory: LinkMemory;
   readonly sessions: LinkOwner['sessions'];
+  readonly slowedGateways: SlowedGateways;
   readonly #routing: RoutingApi;
   /** The oldest link comes first. */
   readonly #links = new Set<GatewayLink>();
@@ -30,6 +36,7 @@ export class GatewayLinks implements LinkOwner {
   #locations: readonly MemberLocation[] = [];
   /** The term in which the streams were accepted. Undefined while the cluster is not the primary. */
   #servedTerm: LinkStatus['term'] | undefined;
+  #sentSettings: SettingFlags | undefined;
   #isTicking = false;
   #isClosed = false;
 
@@ -37,11 +44,16 @@ export class GatewayLinks implements LinkOwner {
     this.host = host;
     this.memory = new LinkMemory(host.memory);
     this.sessions = sessions;
+    this.slowedGateways = new SlowedGateways(() => host.loop.nowMs());
     this.#routing = routing;
     const report = (): void => this.#sendStatus(this.#links);
     routing.onChange(report);
     host.sharding?.replication.onOwnershipChange(report);
     host.sharding?.directory.onChange(report);
+    host.replica.definitions.onChange('setting', () => {
+      if (this.#links.size > 0 && !isDeepStrictEqual(this.#settings(), this.#sentSettings))
+        host.atEndOfTurn(report);
+    });
   }
 
   get acceptsStreams(): boolean {
@@ -136,7 +148,16 @@ export class GatewayLinks implements LinkOwner {
     for (const link of this.#links) link.detachStreams(ROLE_CHANGED);
   }
 
+  #settings(): SettingFlags {
+    const { replica } = this.host;
+    return {
+      ordersBySlot: ordersBySlot(replica.definitions),
+      dividesCommands: dividesCommands(replica.definitions, agreedRules(replica.limitInputs())),
+    };
+  }
+
   #status(): LinkStatus {
+    this.#sentSettings = this.#settings();
     const status = this.host.replica.status();
     const members = status.members.map(({ id, addresses }) => ({
       id,
@@ -166,6 +187,7 @@ export class GatewayLinks implements LinkOwner {
       hasQuorum: this.#routing.hasQuorum,
       canLocate: true,
       isNearlyFull: this.host.clients.size >= NEARLY_FULL_SHARE * this.host.clientsMax,
+      ...this.#sentSettings,
       busyPeers: this.#routing.busyPeers,
       shard,
       members: this.#members,

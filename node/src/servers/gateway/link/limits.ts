@@ -22,3 +22,9 @@ export const LINK_REQUEST_BYTES_MAX = 512;
  * At this share of its clients, a replica asks gateways to use the others, so that it can still be reached.
  */
 export const NEARLY_FULL_SHARE = 0.95;
+
+/** A slowed gateway reports every 5 s. It stays in the status for this long, which covers a lost report. */
+export const SLOWED_REPORT_MS = 15_000;
+
+/** The status names at most this many slowed gateways, so that it stays short. */
+export const SLOWED_GATEWAYS_MAX = 32;

@@ -147,7 +147,9 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
 function shownValue(definitions: ReadonlyDefinitions, name: string, rules: Rules): string {
   const setting = findSetting(name);
   const isAgreed = setting === undefined || rules.supports(setting);
-  return (isAgreed ? undefined : olderValueOf(name)) ?? settingOf(definitions, name);
+  return (
+    (isAgreed ? undefined : (setting.untilUpgrade ?? olderValueOf(name))) ?? settingOf(definitions, name)
+  );
 }
 
 function get(caller: Caller, args: readonly string[]): ClientReply {
@@ -181,7 +183,7 @@ function delegate(caller: Caller, args: readonly string[]): Command | undefined 
     const name = settingName(given);
     const setting = findSetting(name);
     if (setting === undefined) return false;
-    if (rules?.supports(setting) === true) return true;
+    if (rules?.supports(setting) === true || setting.untilUpgrade !== undefined) return true;
     return name !== QUOTA_SETTING && setting.parse(value) !== (olderValueOf(name) ?? setting.initial);
   });
   return isNeeded ? CONFIGURE : undefined;
