@@ -29,7 +29,7 @@ test('the ports follow a cluster from no shards to two', async (t) => {
   await t.test('the Redis port refuses what would cover one shard', () => enable(t, cluster));
   await t.test('a request may use only one hash slot', () => crossSlots(cluster));
   await t.test('a target holds requests for a limited time, and a range can return', () => reclaim(cluster));
-  await t.test('a split redirects or disconnects the clients of its range', () => handOver(t, cluster));
+  await t.test('a split redirects the clients of its range', () => handOver(t, cluster));
   await t.test('each shard describes the whole cluster and its own keys', () => describe(cluster));
   await t.test('a shard that restarts while another is down still has a complete map', () =>
     restart(cluster),
@@ -123,7 +123,8 @@ async function handOver(t: TestContext, cluster: ShardedCluster): Promise<void> 
     await client.ask(...requests);
     return client;
   };
-  const [moving, staying] = [await open('SSUBSCRIBE foo'), await open('SSUBSCRIBE bar')];
+  const subscriber = await open('SSUBSCRIBE foo', 'SSUBSCRIBE bar');
+  subscriber.keepsUnsubscriptions = true;
   const [cache, transaction] = [await open('CLIENT TRACKING ON', 'GET foo'), await open('MULTI', 'INCR foo')];
   const subscribing = await open('MULTI', 'SSUBSCRIBE foo');
   const blocked = ['BLPOP {foo}list 0', 'XREAD BLOCK 0 STREAMS {foo}stream $'].map((each) =>
@@ -143,10 +144,12 @@ async function handOver(t: TestContext, cluster: ShardedCluster): Promise<void> 
     "EVAL redis.call('INCR','foo') 0",
   ])
     assert.equal(await ask(source, request), moved, request);
-  await moving.closed();
   await cache.through('invalidate all');
   assert.equal(await ask(source, 'SPUBLISH bar hello'), '1');
-  await staying.through('smessage bar hello');
+  assert.deepEqual(await subscriber.through('smessage bar hello'), [
+    'sunsubscribe foo 1',
+    'smessage bar hello',
+  ]);
   await split.finish();
   assert.equal(await ask(target, 'INCR foo'), '2');
 }

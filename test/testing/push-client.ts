@@ -8,6 +8,8 @@ export class PushClient {
   readonly connection: RespConnection;
   /** Each push as its words separated by spaces. Nil is shown as `all`. */
   readonly pushes: string[] = [];
+  /** Whether `sunsubscribe` counts as a push, and not as the reply to a request. */
+  keepsUnsubscriptions = false;
 
   static async open(context: TestContext, port: number): Promise<PushClient> {
     const connection = await RespConnection.open(port);
@@ -20,7 +22,8 @@ export class PushClient {
     this.connection = connection;
     connection.takesPush = (raw) => {
       const words = (valueOf(raw) as (string | string[] | null)[]).flat().map((word) => word ?? 'all');
-      if (words[0]?.endsWith('subscribe') === true) return false;
+      const isKept = this.keepsUnsubscriptions && words[0] === 'sunsubscribe';
+      if (!isKept && words[0]?.endsWith('subscribe') === true) return false;
       this.pushes.push(words.join(' '));
       return true;
     };

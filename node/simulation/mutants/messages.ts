@@ -43,6 +43,17 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     },
   },
   {
+    name: 'message accepted after its shard channel has moved',
+    file: 'src/pubsub/broker.ts',
+    replace: 'if (this.#hasMoved(message)) return new NotOwned(keySlot(message.channel));',
+    by: '',
+    why: 'the publisher counts subscribers that have been told to leave, and never get the message',
+    seenBy: {
+      file: 'src/replica/pubsub/pending-messages.test.ts',
+      name: 'a message that a split has overtaken is redirected, and reaches no subscriber here',
+    },
+  },
+  {
     name: 'message bypasses the log while logging is on',
     file: 'src/replica/pubsub/message-relay.ts',
     replace: 'if (logged.isOn) return this.#pending.cancelled(batch);',

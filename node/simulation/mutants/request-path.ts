@@ -474,10 +474,12 @@ const DIRECT_SLOTS: readonly Mutant[] = [
   {
     name: 'subscriber stays after its channel has moved',
     file: 'src/servers/sharding/displaced-clients.ts',
-    replace: 'if (hasShrunk) leaveRange(connection, to.slots);',
+    replace: 'if (hasShrunk) leaveRange(connection, to.slots, server);',
     by: '',
     why: 'the subscriber misses all further messages without noticing it',
-    seenBy: redirectionTest('a subscriber is disconnected when its shard channel moves, and only then'),
+    seenBy: redirectionTest(
+      'a subscriber loses only the shard channels that move, after their last messages',
+    ),
   },
 ];
 

@@ -5,6 +5,8 @@
 import { SUBSCRIPTION_KINDS, type SubscriptionKind } from '../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Effect } from '../kv/database/changes/effects.ts';
+import { NotOwned } from '../kv/sharding/refusals.ts';
+import { keySlot } from '../../lib/redis/key-slot.ts';
 import { eventClassesOf } from '../kv/state/event-classes.ts';
 import { type RelayGap, relayGapsOf } from '../kv/state/relay-cursors.ts';
 import { settingOf } from '../kv/state/settings.ts';
@@ -116,10 +118,22 @@ export class Broker {
 
   /** Returns true if a client of this replica has received the message. */
   deliver(message: ChannelMessage): boolean {
+    if (this.#hasMoved(message)) return false;
     const deliveries = this.subscriptions.deliver(message);
     this.counts.messages += 1;
     this.counts.deliveries += deliveries;
     return deliveries > 0;
+  }
+
+  /** Returns the publisher's reply. Call it at the message's position among the slots of the log. */
+  replyTo(message: ChannelMessage): number | NotOwned {
+    if (this.#hasMoved(message)) return new NotOwned(keySlot(message.channel));
+    return this.subscriptions.receivers(message);
+  }
+
+  /** A split has overtaken the message. Its subscribers are leaving, so it must follow them. */
+  #hasMoved({ isSharded, channel }: ChannelMessage): boolean {
+    return isSharded && this.#store.state.shard?.ownsKey(channel) === false;
   }
 
   missedMessages(): void {

@@ -72,7 +72,7 @@ export class DeliveryQueue {
     return true;
   }
 
-  /** Called when the slot that is being applied has delivered a message to a subscriber. */
+  /** Called when the slot that is being applied has delivered a message, or has moved shard channels. */
   noteMessageFromLog(): void {
     this.#lastFromLog = { applied: this.#log.applied, epoch: this.#log.epoch };
   }

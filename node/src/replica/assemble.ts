@@ -110,7 +110,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     requests.proposer.noteRoleChange();
     clients.noteRoleChange();
   });
-  state.replication.onOwnershipChange(() => layers.relay.broker.noteOwnershipChange());
+  state.replication.onOwnershipChange((change) => layers.relay.noteOwnershipChange(change));
   const flowMonitor = new FlowMonitor(layers.flow, { ...layers, applier, pendingWrites, links, clock });
   const gatewayExpiry = new GatewayExpiry({
     core: base.core,

@@ -20,7 +20,7 @@ import { Sequencer } from '../../pubsub/sequencer.ts';
 import type { Outbox } from '../peers/outbox.ts';
 import { PendingMessages } from './pending-messages.ts';
 import type { Readiness } from '../health/readiness.ts';
-import { Failure, type ReplicaApi, type ReplySink } from '../replica-api.ts';
+import { Failure, type OwnershipChange, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 import type { ReplicaOptions } from '../replica-options.ts';
 
 export interface RelayOptions extends Pick<
@@ -89,6 +89,12 @@ export class MessageRelay {
     // A client that has subscribed to its own channel gets the reply first.
     this.#pending.delivered(batch);
     for (const message of batch.messages) this.broker.deliver(message);
+  }
+
+  noteOwnershipChange({ from, to }: OwnershipChange): void {
+    this.broker.noteOwnershipChange();
+    // A batch that arrives too late would be judged by another range than on the other replicas.
+    if (from !== null && from.slots.last !== to?.slots.last) this.deliveries.noteMessageFromLog();
   }
 
   #isSupportedByCluster(): boolean {

@@ -140,7 +140,7 @@ export class PendingMessages {
       const settle = (_token: number, outcome: Outcome): void => {
         this.#inLog -= 1;
         this.#bytes -= messageBytes(message);
-        sink.settle(token, outcome === 0 ? this.#broker.subscriptions.receivers(message) : outcome);
+        sink.settle(token, outcome === 0 ? this.#broker.replyTo(message) : outcome);
       };
       this.#inLog += 1;
       const { isSharded, channel, payload } = message;
@@ -186,7 +186,7 @@ export class PendingMessages {
   #answer(count: number, outcome: Outcome | undefined): void {
     for (const { message, sink, token } of this.#requests.splice(0, count)) {
       this.#bytes -= messageBytes(message);
-      sink.settle(token, outcome ?? this.#broker.subscriptions.receivers(message));
+      sink.settle(token, outcome ?? this.#broker.replyTo(message));
     }
   }
 }

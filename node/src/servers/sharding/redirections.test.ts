@@ -158,16 +158,42 @@ test('PXKV.ONCE is redirected like the command inside it, without entering the l
   await client.expect(MOVED);
 });
 
-test('a subscriber is disconnected when its shard channel moves, and only then', async (t) => {
-  const shards = new ScriptedShards();
-  const server = await runServer(t, new StoreReplica(), { mode: 'cluster', sharding: shards.sharding });
-  const [moving, staying] = [await RawClient.open(server.port), await RawClient.open(server.port)];
-  await moving.ask('ssubscribe foo\r\n', '*3\r\n$10\r\nssubscribe\r\n$3\r\nfoo\r\n:1\r\n');
-  await staying.ask('ssubscribe bar\r\n', '*3\r\n$10\r\nssubscribe\r\n$3\r\nbar\r\n:1\r\n');
+/** Subscribes to `bar`, `foo` and `{foo}2`, and gives `foo` away while a message to it is still unsent. */
+async function splitUnderSubscriber(t: TestContext, handshake: string): Promise<RawClient> {
+  const [replica, shards] = [new StoreReplica(), new ScriptedShards()];
+  const server = await runServer(t, replica, { mode: 'cluster', sharding: shards.sharding });
+  const client = await RawClient.open(server.port);
+  client.send(`${handshake}\r\nssubscribe bar\r\nssubscribe foo {foo}2\r\n`);
+  await client.expectMatch(/\{foo\}2\r\n:3\r\n$/);
+  replica.broker.deliver({ isSharded: true, channel: 'foo', payload: 'last' });
   shards.log('give');
-  const pong = '*2\r\n$4\r\npong\r\n$0\r\n\r\n';
-  await staying.ask('ping\r\n', pong);
-  await assert.rejects(moving.ask('ping\r\n', pong));
+  return client;
+}
+
+const LAST_MESSAGE = '3\r\n$8\r\nsmessage\r\n$3\r\nfoo\r\n$4\r\nlast\r\n';
+
+test('a subscriber loses only the shard channels that move, after their last messages', async (t) => {
+  for (const [handshake, push, pong] of [
+    ['hello 2', '*', '*2\r\n$4\r\npong\r\n$0\r\n\r\n'],
+    ['hello 3', '>', '+PONG\r\n'],
+  ] as const) {
+    const client = await splitUnderSubscriber(t, handshake);
+    const notice = `${push}3\r\n$12\r\nsunsubscribe\r\n`;
+    await client.expect(`${push}${LAST_MESSAGE}${notice}$3\r\nfoo\r\n:2\r\n${notice}$6\r\n{foo}2\r\n:1\r\n`);
+    await client.ask('ping\r\n', pong);
+  }
+});
+
+test('a library that follows a shard channel only by reconnecting is disconnected instead', async (t) => {
+  for (const handshake of [
+    'client setinfo lib-name ioredis',
+    'client setinfo lib-name redis-py(django-redis_v7)',
+    'client setname ioredis-cluster(ssubscriber)',
+  ]) {
+    const client = await splitUnderSubscriber(t, handshake);
+    await client.expect(`*${LAST_MESSAGE}`);
+    await client.expectClosed();
+  }
 });
 
 test('the Redis port of a shard refuses database 0, and serves the others', async (t) => {
