@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Gateway } from './gateway.ts';
-import { GatewayBench, PlayedReplica } from './testing/gateway-bench.ts';
+import { GatewayBench, PlayedApplication, PlayedReplica } from './testing/gateway-bench.ts';
 
 /** It has the same replica id as the primary's leader. */
 const STANDBY = { id: 1, cluster: 'far', role: 'standby' } as const;
@@ -160,4 +160,58 @@ test('the id of a cluster selects it, although a recovered copy of the same line
   );
   copy?.report({});
   assert.equal(bench.gateway.shards.first.replicas.preferred, original?.link);
+});
+
+const SHARDS = [
+  { number: 0, slots: { first: 0, last: 8_191 }, count: 2 },
+  { number: 1, slots: { first: 8_192, last: 16_383 }, count: 2 },
+] as const;
+
+/** The played replicas are never endpoints, and `b` is a key of shard 0. */
+function twoShards(clusterId?: string) {
+  const gateway = newGateway(clusterId);
+  const start = (cluster: string, number: 0 | 1, hasQuorum = true): PlayedReplica =>
+    new PlayedReplica(gateway, { id: 1, cluster, shard: SHARDS[number], hasQuorum }, false);
+  const used = (number: 0 | 1): string | undefined =>
+    gateway.shards.get(number).replicas.preferred?.lastStatus?.cluster;
+  return { gateway, start, used, groups: [start('ours', 0), start('second', 1)] as const };
+}
+
+for (const number of [0, 1] as const) {
+  test(`a restored shard ${number} is used at once, and the group that it has replaced never again`, () => {
+    for (const clusterId of [undefined, 'ours']) {
+      const { start, used, groups } = twoShards(clusterId);
+      const old = used(number) ?? '';
+      groups[number].report({ hasQuorum: false });
+      start('leftover', number, false);
+      const restored = start('restored', number);
+      assert.equal(used(number), 'restored');
+      restored.link.closed();
+      start(old, number);
+      assert.equal(used(number), undefined);
+    }
+  });
+
+  test(`a copy of shard ${number} that has run beside it does not replace it`, () => {
+    const { start, used, groups } = twoShards();
+    start('drill', number);
+    groups[number].link.closed();
+    start('drill', number);
+    assert.equal(used(number), undefined);
+  });
+}
+
+test('a restore of shard 0 closes only the connections that have used its data', () => {
+  const { gateway, start, groups } = twoShards();
+  const applications = ['PING\r\n', 'GET a\r\n', 'GET b\r\n'].map((request) => {
+    const application = new PlayedApplication(gateway);
+    application.connection.receive(request);
+    return application;
+  });
+  groups[0].link.closed();
+  start('restored', 0);
+  assert.deepEqual(
+    applications.map(({ isClosed }) => isClosed),
+    [false, false, true],
+  );
 });

@@ -15,6 +15,8 @@ export interface Encounter {
    * Whether the replica has another lineage, while a standby or a shard of the gateway's own has a quorum.
    */
   readonly isLineageAlive: boolean;
+  /** Whether the gateway has a usable replica of the shard that this one claims to be. */
+  readonly isShardAvailable: boolean;
 }
 
 export class ClusterIdentity {
@@ -105,6 +107,8 @@ export class ClusterIdentity {
 
   /** Called for a serving replica that is not included. Returns true if the gateway now uses its lineage. */
   adopts(status: LinkStatus, encounter: Encounter): boolean {
+    if (status.lineage === this.#lineage && status.shard !== undefined)
+      return this.#adoptsSuccessor(status, encounter);
     const isFirst = this.#lineage === undefined;
     if (!isFirst && (this.#unavailableMs === 0 || encounter.isLineageAlive))
       this.#foreign.add(status.cluster);
@@ -113,17 +117,34 @@ export class ClusterIdentity {
     if (isFirst ? !this.#matches(status) : !mayReplace) return false;
     this.#candidates.set(status.cluster, status);
     if (!this.#mayAdopt(status, encounter)) return false;
-    this.#candidates.clear();
-    this.#lineage = status.lineage;
-    this.#term = status.term;
-    this.#primary = status.role === 'primary' ? status.cluster : undefined;
-    this.#unavailableMs = 0;
+    this.#use(status);
     return true;
   }
 
   /** Whether the gateway may yet use this cluster, although it has not chosen a lineage. */
   awaits(status: LinkStatus): boolean {
     return this.#lineage === undefined && this.#matches(status);
+  }
+
+  /**
+   * A restored or recovered shard serves only after it has joined the others, which is a person's decision.
+   * The gateway therefore has nothing to wait for, and never returns to the group that was replaced.
+   */
+  #adoptsSuccessor(status: LinkStatus, { isShardAvailable }: Encounter): boolean {
+    if (isShardAvailable) this.#foreign.add(status.cluster);
+    const isPinned = this.#fixedId !== undefined && this.#fixedId !== status.lineage;
+    if (isPinned || !status.hasQuorum || this.#foreign.has(status.cluster)) return false;
+    if (this.#primary !== undefined) this.#foreign.add(this.#primary);
+    this.#use(status);
+    return true;
+  }
+
+  #use({ cluster, lineage, role, term }: LinkStatus): void {
+    this.#candidates.clear();
+    this.#lineage = lineage;
+    this.#term = term;
+    this.#primary = role === 'primary' ? cluster : undefined;
+    this.#unavailableMs = 0;
   }
 
   #matches({ cluster, lineage }: LinkStatus): boolean {

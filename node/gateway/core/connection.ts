@@ -105,6 +105,11 @@ export class Connection implements RoutedConnection, BufferUser {
     return (this.#reachedShards & (1 << number)) !== 0;
   }
 
+  /** Whether it may have seen or changed the shard's data. Every connection reaches shard 0 at its start. */
+  hasUsed(shard: Shard): boolean {
+    return this.hasReached(shard) && (shard.number > 0 || this.#router?.hasUsedFirstShard !== false);
+  }
+
   get hasUnanswered(): boolean {
     return this.#buffers.input.end > this.#checkpoint.answered;
   }

@@ -178,6 +178,7 @@ export class Gateway implements LinkListener {
       isEarly: this.isStarting,
       isLineageAlive:
         status.lineage !== lineage && this.shards.all.some(({ replicas }) => replicas.hasQuorumIn(lineage)),
+      isShardAvailable: shard.isAvailable,
     };
     if (!identity.adopts(status, encounter)) {
       if (!identity.awaits(status))
@@ -203,7 +204,7 @@ export class Gateway implements LinkListener {
   /** Ends the connections that may have seen writes which are now lost. */
   #endConnections(shards: readonly Shard[], reason: string): void {
     for (const connection of this.connections) {
-      if (shards.some((shard) => connection.hasReached(shard))) connection.end('not_resumable', reason);
+      if (shards.some((shard) => connection.hasUsed(shard))) connection.end('not_resumable', reason);
     }
   }
 

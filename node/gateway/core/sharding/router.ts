@@ -17,6 +17,8 @@ import { FanOut } from './fan-out.ts';
 
 const USES_WATCHES: ReadonlySet<string> = new Set(['watch', 'unwatch', 'multi', ...ENDS_TRANSACTION]);
 const USES_SUBSCRIPTIONS = /^(?:[ps]?(?:un)?subscribe|reset)$/;
+/** The commands with which clients set up and check a connection, and which neither read nor change data. */
+const USES_NO_DATA = /^(?:hello|auth|ping|echo|select|info|(?:client|command)\b.*)$/;
 
 interface Redirection {
   /** The position before the request. */
@@ -30,6 +32,7 @@ interface Redirection {
 export class Router {
   readonly upstreams: Upstreams;
   fanOut: FanOut | undefined;
+  hasUsedFirstShard: boolean;
   readonly #parts: RoutingParts;
   #scanner: RequestScanner;
   /** The first request that is held back, and the one after it if the first is `MULTI`. */
@@ -44,6 +47,7 @@ export class Router {
   constructor(parts: RoutingParts, sentEnd: number) {
     this.#parts = parts;
     this.upstreams = new Upstreams(parts);
+    this.hasUsedFirstShard = sentEnd > 0;
     this.#scanner = this.#scanUnanswered();
     parts.buffers.input.released = sentEnd;
   }
@@ -245,6 +249,7 @@ export class Router {
   }
 
   #noteSent({ name, key }: NamedRequest, shard: Shard): void {
+    if (shard.number === 0) this.hasUsedFirstShard ||= !USES_NO_DATA.test(name);
     if (USES_WATCHES.has(name)) this.upstreams.watching = shard;
     if (ENDS_TRANSACTION.has(name)) this.#transaction = 'none';
     else if (this.#transaction === 'none' && name === 'multi') this.#transaction = 'keyless';
