@@ -1,7 +1,7 @@
 /**
- * Tracks which keys each client of this replica may have cached. A key is added in the same call that answers
- * its read. It is removed with an invalidation when it changes, when the table is full, or when this replica
- * can no longer tell whether it has changed.
+ * Tracks which keys each client of this replica may have cached. A key is added when its read is answered,
+ * before the next command runs. It is removed with an invalidation when it changes, when the table is full,
+ * or when this replica can no longer tell whether it has changed.
  */
 import type { Effect } from '../kv/database/changes/effects.ts';
 import { CUT_OFF_MS, ENTRY_BYTES, TRACKED_BYTES_MAX } from './limits.ts';
@@ -32,6 +32,8 @@ export class TrackingTable {
   /** The oldest first. */
   readonly #byKey = new Map<string, Set<Cache>>();
   readonly #byPrefix = new Map<string, Set<Cache>>();
+  /** The keys that the current command has read after changing them. */
+  readonly #laterReads: (readonly [Cache, readonly string[]])[] = [];
   readonly #clientsChanged: () => void;
   #bytes = 0;
   #items = 0;
@@ -97,6 +99,14 @@ export class TrackingTable {
     this.#evict();
   }
 
+  /**
+   * Like `remember`, for keys that the current command has read after its last change of them. That change
+   * invalidates only what was read before it, so the keys are added once `takeEffects` has handled it.
+   */
+  rememberAfterEffects(cache: Cache, keys: readonly string[]): void {
+    this.#laterReads.push([cache, keys]);
+  }
+
   #evict(): void {
     if (this.#fits(1)) return;
     // Evict many keys at once, because finding the first entry of a map has to skip all deleted entries
@@ -115,7 +125,12 @@ export class TrackingTable {
   takeEffects(effects: readonly Effect[]): void {
     const { author } = this;
     this.author = undefined;
-    if (this.#interests.size === 0) return;
+    if (this.#interests.size > 0) this.#invalidateChanged(effects, author);
+    if (this.#laterReads.length === 0) return;
+    for (const [cache, keys] of this.#laterReads.splice(0)) for (const key of keys) this.remember(cache, key);
+  }
+
+  #invalidateChanged(effects: readonly Effect[], author: Cache | undefined): void {
     this.#evict();
     const changed = new Set<string>();
     for (const effect of effects) {

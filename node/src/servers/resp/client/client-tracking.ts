@@ -1,7 +1,5 @@
 /** Client-side caching of one connection: which of its reads are tracked, and where its invalidations go. */
-import type { Command } from '../../../kv/declaration/command.ts';
-import { commandByName, knownCommand } from '../../../kv/execution/registry.ts';
-import type { Effect } from '../../../kv/database/changes/effects.ts';
+import { commandByName } from '../../../kv/execution/registry.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Broker } from '../../../pubsub/broker.ts';
 import type { Cache } from '../../../pubsub/tracking-table.ts';
@@ -11,9 +9,7 @@ import type { Caller } from './caller.ts';
 import { encodePush } from '../wire/encoder.ts';
 import type { TrackingMode, TrackingOptions } from './push-modes.ts';
 import type { PendingRequest } from '../output/reply-queue.ts';
-import { keysOfCommand } from '../../../kv/acl/catalog.ts';
-import { runsScript } from '../../../kv/wrappers/internal-codes.ts';
-import { SCRIPT_NAMES } from '../../../kv/commands/client-commands.ts';
+import { keysRead, readsWithin, runsCommands } from './tracked-reads.ts';
 
 export class ClientTracking implements Cache, TrackingMode {
   options: TrackingOptions = { mode: 'default', noLoop: false, redirect: 0 };
@@ -68,10 +64,14 @@ export class ClientTracking implements Cache, TrackingMode {
     this.#reads.set(token, keysRead(command, args));
   }
 
-  /** Called synchronously after the replica has executed the request and its reply has been queued. */
-  answered({ token, name }: PendingRequest, outcome: Outcome): void {
+  /**
+   * Called synchronously after the replica has executed the request and its reply has been queued. A request
+   * that was unblocked or has failed may instead be answered during another client's command.
+   */
+  answered({ token, name }: PendingRequest, outcome: Outcome, wasUnblocked: boolean): void {
     const { tracking, effects } = this.#broker;
-    if (this.options.noLoop && effects.some((effect) => 'key' in effect)) tracking.author = this;
+    const hasRun = !wasUnblocked && !(outcome instanceof Failure);
+    if (this.options.noLoop && hasRun && effects.some((effect) => 'key' in effect)) tracking.author = this;
     // A transaction has enabled tracking, but its reads were not tracked.
     if (this.#isWanted === undefined) this.invalidate(null);
     const keys = this.#reads.get(token);
@@ -111,31 +111,16 @@ export class ClientTracking implements Cache, TrackingMode {
   #remember(name: string, named: readonly string[], outcome: Outcome): void {
     if (outcome instanceof Failure) return;
     const { tracking, effects } = this.#broker;
-    const keys = runsCommands(name) && !(outcome instanceof ErrorReply) ? keysReadWithin(effects) : named;
-    if (tracking.isCutOff && keys.length > 0) this.invalidate(keys);
-    else if (this.options.mode !== 'bcast') for (const key of keys) tracking.remember(this, key);
+    const { beforeChanges, afterChanges } =
+      runsCommands(name) && !(outcome instanceof ErrorReply)
+        ? readsWithin(effects)
+        : { beforeChanges: named, afterChanges: [] };
+    if (tracking.isCutOff) {
+      const keys = [...beforeChanges, ...afterChanges];
+      if (keys.length > 0) this.invalidate(keys);
+    } else if (this.options.mode !== 'bcast') {
+      for (const key of beforeChanges) tracking.remember(this, key);
+      if (afterChanges.length > 0) tracking.rememberAfterEffects(this, afterChanges);
+    }
   }
-}
-
-/** As in Redis, a script that reads any key counts as having read all of its declared keys too. */
-function keysReadWithin(effects: readonly Effect[]): string[] {
-  const executed = effects
-    .filter((effect) => effect.kind === 'command')
-    .map(({ code, args }) => ({ command: knownCommand(code), args }));
-  const read = executed.flatMap(({ command, args }) => keysRead(command, args));
-  const scripts = read.length === 0 ? [] : executed.filter(({ command }) => runsScript(command.code));
-  return [
-    ...read,
-    ...scripts.flatMap(({ command, args }) => keysOfCommand(command.name, args).map(({ key }) => key)),
-  ];
-}
-
-function keysRead(command: Command | undefined, args: readonly string[]): string[] {
-  if (command?.access !== 'read' || runsScript(command.code)) return [];
-  return keysOfCommand(command.name, args).map(({ key }) => key);
-}
-
-/** Whether the request executes other commands, whose reads are then tracked. `name` is in lower case. */
-function runsCommands(name: string): boolean {
-  return name === 'exec' || name === 'pxkv.once' || SCRIPT_NAMES.has(name);
 }

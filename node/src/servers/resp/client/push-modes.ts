@@ -36,7 +36,7 @@ export interface TrackingMode {
   isException: boolean;
   configure(options: TrackingOptions, prefixes: readonly string[]): void;
   opened(reply: PendingRequest, args: readonly string[], isInTransaction: boolean): void;
-  answered(reply: PendingRequest, outcome: Outcome): void;
+  answered(reply: PendingRequest, outcome: Outcome, wasUnblocked: boolean): void;
   /** Null invalidates all keys. */
   invalidate(keys: readonly string[] | null): void;
   answeredAtOnce(name: string, args: readonly string[], outcome: Outcome): void;

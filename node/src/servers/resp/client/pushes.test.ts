@@ -116,6 +116,22 @@ test("with NOLOOP a key stays tracked after the client's own write", async (t) =
   await client.expect(invalidation('a'));
 });
 
+test('a key that a transaction reads after its own flush stays tracked', async (t) => {
+  const [client, writer] = await clientsOf(t, new StoreReplica(), 'client tracking on');
+  await client.ask('multi\r\nflushall\r\nget a\r\n', '+OK\r\n+QUEUED\r\n+QUEUED\r\n');
+  await client.ask('exec\r\nping\r\n', `*2\r\n+OK\r\n_\r\n${INVALIDATION_OF_ALL}+PONG\r\n`);
+  await writer.ask('incr a\r\n', ':1\r\n');
+  await client.expect(invalidation('a'));
+});
+
+test("a script's declared key is tracked, and is not invalidated by that script's write", async (t) => {
+  const [client, writer] = await clientsOf(t, new StoreReplica(), 'client tracking on');
+  const script = "redis.call('get', KEYS[1]) return redis.call('incr', KEYS[2])";
+  await client.ask(`${request('eval', script, '2', 'a', 'b')}ping\r\n`, ':1\r\n+PONG\r\n');
+  await writer.ask('incr b\r\n', ':2\r\n');
+  await client.expect(invalidation('b'));
+});
+
 test('a full table invalidates the oldest key, and a closed connection leaves nothing', async (t) => {
   const replica = new StoreReplica();
   const [client] = await clientsOf(t, replica, 'client tracking on\r\nconfig set tracking-table-max-keys 2');

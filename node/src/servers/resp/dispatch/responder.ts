@@ -113,7 +113,7 @@ export class Responder implements ReplySink {
 
   // --- Called by the replica --------------------------------------------------------------------
 
-  settle(token: number, outcome: Outcome, endMs?: number): void {
+  settle(token: number, outcome: Outcome, endMs?: number, wasUnblocked = false): void {
     const { replies, backpressure, server, connection } = this.#parts;
     if (this.#blocked?.token === token) this.#endBlock();
     const request = replies.at(token);
@@ -128,7 +128,7 @@ export class Responder implements ReplySink {
     this.settleExecuted(request, request.finish === undefined ? shown : request.finish(shown), endMs);
     if (this.#client.tracking !== undefined) {
       replies.keepAheadOfPushes(request);
-      this.#client.tracking.answered(request, outcome);
+      this.#client.tracking.answered(request, outcome, wasUnblocked);
     }
     this.#resumption.answered(request);
     connection.replied();
@@ -195,7 +195,7 @@ export class Responder implements ReplySink {
     if (!connection.isStillRead) return connection.kill();
     connection.endAfterReplies();
     replies.at(blocked.token).silent = true;
-    this.settle(blocked.token, NULL_ARRAY);
+    this.settle(blocked.token, NULL_ARRAY, undefined, true);
   }
 
   /** See `ClientHandle`. */
@@ -203,7 +203,7 @@ export class Responder implements ReplySink {
     const wait = this.#blocked;
     if (wait === undefined || wait.isTaking?.() === true) return false;
     wait.leave();
-    this.settle(wait.token, reply);
+    this.settle(wait.token, reply, undefined, true);
     return true;
   }
 
