@@ -137,11 +137,18 @@ async function testClosing(suite: TestContext, cluster: RealCluster): Promise<vo
     const clients = await Promise.all(ports.map(logIn));
     const caller = await logIn(cluster.address(0).redisPort);
     assert.equal(await caller.ask(`CLIENT KILL USER ${user} TYPE pubsub`), 0);
+    assert.equal(await caller.ask(`CLIENT KILL USER ${user} MAXAGE 3600`), 0);
     assert.equal(await caller.ask(`CLIENT KILL USER ${user}`), 6);
     for (const client of clients) await closed(client);
     assert.equal(await caller.ask(`CLIENT KILL USER ${user} SKIPME no`), 1);
     await closed(caller);
     assert.equal(await names(a), 'a b c');
+  });
+
+  await suite.test('close a client of another replica once it is old enough', async (t) => {
+    const [a, b] = await connectToAll(t, cluster);
+    await eventually('it is killed', async () => (await a.ask(`CLIENT KILL ID ${b.id} MAXAGE 1`)) === 1);
+    await closed(b);
   });
 
   await suite.test('stay on one replica with any other filter', async (t) => {

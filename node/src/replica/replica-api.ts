@@ -402,6 +402,8 @@ export interface ReplicaStatus {
   readonly expiredKeys: number;
   /** The keys that this process has evicted. */
   readonly evictedKeys: number;
+  /** The scripts of `EVAL` that this process has evicted. */
+  readonly evictedScripts: number;
   readonly data: DataStatus;
   /** Set while this replica refuses writes that add data for lack of room. */
   readonly refusal?: WriteRefusal | undefined;

@@ -97,3 +97,13 @@ test('as in Redis 8: keyspace notifications of the deletion policies', needs('Re
   );
   assert.deepEqual(ours, theirs);
 });
+
+compareWith(
+  'Redis 8',
+  'XREAD with +',
+  requestsIn(`
+    XREAD STREAMS s +; XADD s 1 f a; XADD s 2 f b; XADD s 3 f c; XADD t 0-1 f d; SET text x
+    XREAD STREAMS s +; XREAD COUNT 2 BLOCK 0 STREAMS s nothing t + + +; XREAD STREAMS s t 1 +
+    XREAD STREAMS text +; XDEL s 3; XREAD STREAMS s +; MULTI; XADD s 4 f e; XREAD STREAMS s +; EXEC
+    XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s +; XTRIM s MAXLEN 0; XREAD STREAMS s +`),
+);

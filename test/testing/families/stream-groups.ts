@@ -62,7 +62,11 @@ function timeless(reply: string): string {
 export const STREAM_GROUPS: Family = {
   unordered: [],
   prepare: (requests) => [...STREAMS_WITH_GROUPS, ...requests.flatMap(withConsumer)],
-  difference: (_, ours, redis) => (timeless(ours) === timeless(redis) ? 'the clocks differ' : undefined),
+  difference: (_, ours, redis) => {
+    if (ours.startsWith('-ERR The + ID') && redis.startsWith('-ERR Invalid stream ID'))
+      return 'Redis 7.4 has an error of its own for this ID';
+    return timeless(ours) === timeless(redis) ? 'the clocks differ' : undefined;
+  },
   requests: fc.oneof(
     { arbitrary: words('XADD', key, '1-*', 'f', 'v'), weight: 3 },
     words('XDEL', key, id),

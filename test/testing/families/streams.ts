@@ -36,9 +36,9 @@ const fields = fc
   .array(words(one('f', 'g', ''), one('1', 'text', '\xff\r\n', '')), { minLength: 1, maxLength: 3 })
   .map((pairs) => pairs.flat());
 
-/** As many keys as ids, most of the time. */
+/** As many keys as ids, most of the time. Redis 7.0 does not know the ID `+`. */
 const streams = fc
-  .array(fc.tuple(keyArbitrary, fc.oneof({ arbitrary: id, weight: 8 }, one('$', '>', '+'))), {
+  .array(fc.tuple(keyArbitrary, fc.oneof({ arbitrary: id, weight: 8 }, one('$', '>'))), {
     minLength: 1,
     maxLength: 3,
   })

@@ -47,7 +47,7 @@ export interface CommandTexts<Syntax extends string = string> {
   readonly syntax: Syntax;
   /** What the command does, in the imperative and without a period. */
   readonly summary: string;
-  /** How the command differs from Redis 7.2, if it does. */
+  /** How the command differs from Redis 7.4, if it does. */
   readonly difference?: string;
 }
 

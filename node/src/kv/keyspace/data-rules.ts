@@ -116,6 +116,8 @@ export interface DataRules<Keyspace> {
   readonly streamEntryBytesMax: number;
   /** Whether `XADD` and `XTRIM` accept this deletion policy. */
   readonly isTrimPolicy: (keyword: string) => boolean;
+  /** Whether `+` means the last entry to `XREAD`, and has an error of its own in `XREADGROUP`. */
+  readonly knowsLastEntryId: boolean;
   /** The entries that one command delivers to a consumer. The next command gets the rest. */
   readonly deliveredEntriesMax: (keyspace: Keyspace) => number;
   readonly deliveredBytesMax: (keyspace: Keyspace) => number;

@@ -42,6 +42,7 @@ import {
   WORK_BUDGET_SETTING,
 } from '../limits.ts';
 import type { StoreRules } from '../scope/store-scope.ts';
+import { VERSION_FIELDS } from '../scripts/redis-library.ts';
 import { endRunaway, scriptBudget } from '../scripts/run-script.ts';
 import { executeInScript, isAllowedWhenFull } from '../scripts/script-client.ts';
 import { createScriptGlobals, serverVariables } from '../scripts/script-globals.ts';
@@ -116,6 +117,7 @@ export const CURRENT_RULES: StoreRules = {
   readChoice,
   streamEntryBytesMax: STREAM_ENTRY_BYTES_MAX,
   isTrimPolicy: isDeletionPolicy,
+  knowsLastEntryId: true,
   deliveredEntriesMax,
   deliveredBytesMax,
 
@@ -146,6 +148,7 @@ export const CURRENT_RULES: StoreRules = {
 
   // Scripts.
   scriptGlobals: createScriptGlobals(serverVariables),
+  scriptingVersion: VERSION_FIELDS.REDIS_VERSION,
   loadedScriptsLimits,
   scriptBudget,
   scriptFootprintBytesMax: agreedScriptMemory,

@@ -30,6 +30,7 @@ import type { ReadSteps } from '../work/long-work.ts';
 import { textBytes } from '../work/reply-size.ts';
 import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
 import type { Commands } from '../wrappers/multi-exec.ts';
+import { REDIS_72_FIELDS } from './version-5.ts';
 
 const FIXED_LIMITS: FixedLimits = {
   costAtOnce: costLimit(524_288),
@@ -163,7 +164,10 @@ export const VERSION_3: Partial<StoreRules> = {
   scriptStepsRemedy: 'do the work in parts',
 
   // Scripts have neither `server` nor `os`, may not call blocking commands, and see no subscribers.
-  scriptGlobals: createScriptGlobals((fields) => ({ api: { redis: tableOf(fields) }, libraries: {} })),
+  scriptGlobals: createScriptGlobals((fields) => ({
+    api: { redis: tableOf({ ...fields, ...REDIS_72_FIELDS }) },
+    libraries: {},
+  })),
   isAllowedInScript: ({ name }) => !NOT_IN_SCRIPTS.has(name),
   refuseScriptOptions: refuseBlockOption,
   countReceivers: () => 0,

@@ -3,7 +3,15 @@
  * rules, so no value or text here may ever change.
  */
 import type { StoreRules } from '../scope/store-scope.ts';
+import { createScriptGlobals, serverVariables } from '../scripts/script-globals.ts';
+
+export const REDIS_72_FIELDS = { REDIS_VERSION: '7.2.0', REDIS_VERSION_NUM: 0x07_02_00 };
 
 export const VERSION_5: Partial<StoreRules> = {
   gatewayFairShare: 1,
+
+  // Scripts see Redis 7.2, whose `XREAD` has no `+`.
+  scriptGlobals: createScriptGlobals((fields) => serverVariables({ ...fields, ...REDIS_72_FIELDS })),
+  scriptingVersion: REDIS_72_FIELDS.REDIS_VERSION,
+  knowsLastEntryId: false,
 };

@@ -42,6 +42,8 @@ export interface ExecutionRules<Store> extends KeyCountRules {
   // Scripts.
 
   readonly scriptGlobals: ScriptGlobals;
+  /** The Redis version in the reply of `INFO`, which is also that in `scriptGlobals`. */
+  readonly scriptingVersion: string;
   /** Returns the limits of all scripts of `SCRIPT LOAD` together. */
   readonly loadedScriptsLimits: (memoryBudgetBytes: number) => StoredScriptsLimits;
   readonly scriptBudget: (store: Store, name: string, stepsMax: number, nowMs: number) => ScriptBudget;

@@ -24,6 +24,8 @@ export class ScriptEnvironment {
   onLog: ((text: string) => void) | undefined;
   /** Whether the outermost command is a read, which only this replica executes. The executor sets it. */
   isReading = true;
+  /** The scripts of `EVAL` that this process has dropped to make room for newer ones. */
+  evictedScripts = 0;
   /** The subscribers as this replica knows them now. Only reads may use them. */
   liveSubscribers: SubscriberCounts | undefined;
   /** It belongs to the current script or transaction. The executor clears it before each write. */

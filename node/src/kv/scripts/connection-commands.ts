@@ -13,16 +13,12 @@ import type { StoreRules } from '../scope/store-scope.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { MEMORY_USAGE_CODE, refuseUsageOptions } from './memory-usage.ts';
 
-/** The Redis version that scripts see. They can read it, so it may change only with the cluster version. */
-export const SCRIPTING_VERSION = { text: '7.2.0', number: 0x07_02_00 } as const;
-
 export const NOT_ALLOWED = new ErrorReply('ERR This Redis command is not allowed from script');
 
 /** Connection commands have no code, because they are never logged. */
 const NO_CODE = 0;
 
 const PONG = new Status('PONG');
-const INFO = `# Server\r\nredis_version:${SCRIPTING_VERSION.text}\r\n\r\n# Replication\r\nrole:master\r\n`;
 
 const REFUSED =
   'ACL ASKING AUTH CLIENT CLUSTER COMMAND CONFIG DEBUG DISCARD EXEC HELLO LATENCY MEMORY MONITOR MULTI PSUBSCRIBE PUBSUB ' +
@@ -43,7 +39,7 @@ const COMMANDS: ReadonlyMap<string, StandIn> = new Map(
     standIn('PING [message]', SINCE.scripts, ping),
     standIn('ECHO message', SINCE.scripts, ([message]) => message as string),
     standIn('SELECT index', SINCE.scripts, (args, execute, rules) => rules.selectInScript(args, execute)),
-    standIn('INFO [section ...]', SINCE.scripts, () => INFO),
+    standIn('INFO [section ...]', SINCE.scripts, (_args, _execute, rules) => info(rules)),
     ...REFUSED.split(' ').map((name) => standIn(`${name} [arg ...]`, SINCE.scripts)),
   ].map((each) => [each.command.name, each]),
 );
@@ -89,6 +85,10 @@ function pubsub(subcommand: string, ...parameters: string[]): [string, StandIn] 
 
 function askPubsub(args: readonly string[], execute: ExecuteInScript): Reply {
   return execute(INTERNAL.pubsub, args);
+}
+
+function info({ scriptingVersion }: StoreRules): Reply {
+  return `# Server\r\nredis_version:${scriptingVersion}\r\n\r\n# Replication\r\nrole:master\r\n`;
 }
 
 function ping(args: readonly string[]): Reply {

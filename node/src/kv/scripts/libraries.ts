@@ -2,7 +2,6 @@
  * The function libraries of the cluster. Each is stored as a line of JSON that lists its functions, followed
  * by its code. So a replica that starts from a snapshot compiles a library only when it is called.
  */
-import assert from 'node:assert/strict';
 import { BudgetExceeded } from '../lua/budget.ts';
 import { LuaError } from '../lua/call-stack.ts';
 import { call } from '../lua/calls.ts';
@@ -15,6 +14,7 @@ import { CompiledChunks, refuseLength, TooComplex } from './compiled-chunks.ts';
 import type { ReadonlyDefinitions } from '../state/definitions.ts';
 import { type FunctionInfo, runBody } from './library-body.ts';
 import { COMPILED_BYTES, FUNCTIONS_MAX, LIBRARIES_BYTES_MAX, LOAD_STEPS_MAX } from './limits.ts';
+import { raise } from './redis-library.ts';
 import { errorText, excessText, runningClient, type Script, withinBudget } from './run-script.ts';
 import { LimitReached, ScriptClient } from './script-client.ts';
 import { parseLibraryName } from './shebang.ts';
@@ -29,6 +29,8 @@ export interface Library {
 export type LoadPolicy = 'APPEND' | 'REPLACE' | 'FLUSH';
 
 const NOT_FOUND = new ErrorReply('ERR Function not found');
+const NOT_REGISTERED =
+  'ERR the library no longer registers this function at the current cluster version, load it again with FUNCTION LOAD REPLACE';
 /** All loads count as one script when they run away. No function can have this name. */
 const LOADER = { name: 'FUNCTION LOAD', globals: 'functions', stepsMax: LOAD_STEPS_MAX } as const;
 
@@ -175,10 +177,8 @@ function indexFunctions(texts: ReadonlyMap<string, string>): Map<string, Script>
       const lower = name.toLowerCase();
       const run: Script['run'] = (keys, args) => {
         const registration = runBody(chunkOfLoaded(code), 'call').get(lower);
-        assert(
-          registration !== undefined,
-          'library-is-constant: a library registers the same functions each time',
-        );
+        // The body may depend on what a cluster version changes, such as `redis.REDIS_VERSION`.
+        if (registration === undefined) raise(NOT_REGISTERED);
         return call(registration.callback, [keys, args]);
       };
       index.set(lower, { name, flags, globals: 'functions', run });

@@ -45,7 +45,7 @@ export const LOADING_FIELDS: Library = {
 
 /**
  * Returns the functions by lower-case name. A body cannot read data, the time or random numbers, so it
- * registers the same functions each time.
+ * registers the same functions each time, until the cluster version changes.
  */
 export function runBody(chunk: Chunk, occasion: 'load' | 'call'): ReadonlyMap<string, Registration> {
   const { whileLoading, afterLoading } = runningClient().store.rules.scriptGlobals;

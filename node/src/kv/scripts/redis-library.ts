@@ -6,7 +6,6 @@ import { cut } from '../lua/shared-strings.ts';
 import { type LuaValue, NO_RESULTS, type Results } from '../lua/values.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { sha1 } from './compiled-chunks.ts';
-import { SCRIPTING_VERSION } from './connection-commands.ts';
 import { luaOfReply, tagged } from './conversions.ts';
 import { runningClient } from './run-script.ts';
 
@@ -22,6 +21,9 @@ const SHA1_STEPS = 400;
 const SHA1_BYTES = 64;
 const REPL_ALL = 3;
 
+/** The Redis version that scripts see. They can read it, so it may change only with the cluster version. */
+export const VERSION_FIELDS = { REDIS_VERSION: '7.4.0', REDIS_VERSION_NUM: 0x07_04_00 };
+
 /** The fields that are also available while a library is being loaded. */
 export const BASIC_FIELDS = {
   log,
@@ -29,8 +31,7 @@ export const BASIC_FIELDS = {
   LOG_VERBOSE: 1,
   LOG_NOTICE,
   LOG_WARNING,
-  REDIS_VERSION: SCRIPTING_VERSION.text,
-  REDIS_VERSION_NUM: SCRIPTING_VERSION.number,
+  ...VERSION_FIELDS,
 };
 
 export const FUNCTION_FIELDS = {

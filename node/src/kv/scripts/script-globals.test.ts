@@ -53,6 +53,32 @@ describe('the variable server', () => {
   });
 });
 
+describe('the version of Redis', () => {
+  it('becomes 7.4.0 with version 6, also for a script and a library that ran before', () => {
+    const caller = callerOf(3);
+    const body =
+      "return {redis.REDIS_VERSION, redis.REDIS_VERSION_NUM, redis.call('INFO'):match('version:([%d.]+)')";
+    const library = `local loaded = redis.REDIS_VERSION
+      redis.register_function('f', function() ${body}, loaded} end)`;
+    assert.equal(load(caller, library), 'mine');
+    for (const version of [3, 4, 5, 6]) {
+      caller.store.state.agreedVersion = version;
+      const [text, number] = version < 6 ? ['7.2.0', 459_264] : ['7.4.0', 459_776];
+      assert.deepEqual(run(caller, `${body}}`), [text, number, text]);
+      assert.deepEqual(caller.call('FCALL f 0'), [text, number, text, text]);
+    }
+  });
+
+  it('may keep a library from registering a function, whose call then fails', () => {
+    const caller = callerOf(5);
+    const body = "redis.register_function(redis.REDIS_VERSION == '7.2.0' and 'old' or 'new', function() end)";
+    assert.equal(load(caller, body), 'mine');
+    assert.equal(caller.call('FCALL old 0'), null);
+    caller.store.state.agreedVersion = 6;
+    assert.match(messageOf(caller.call('FCALL old 0')), /^ERR the library no longer registers this function/);
+  });
+});
+
 describe('os.clock', () => {
   it('ends a loop that waits for it, at 100,000,000 steps to the second', () => {
     assert.equal(waiting(0.0099), 1);

@@ -69,6 +69,7 @@ export function addScript(store: StoreScope, kind: ScriptKind, text: string): Sc
   for (const oldest of definitions.all(kind).keys()) {
     if (refuseScript(store, kind, text) === undefined) break;
     definitions.delete(kind, oldest);
+    store.scripts.evictedScripts += 1;
   }
   definitions.delete('evaluated', sha);
   definitions.set(kind, sha, copy);

@@ -169,6 +169,7 @@ export class Applier {
     store.state.timeMs = saved?.data.timeMs ?? state.stampMs;
     store.state.shard = saved && ownedSlotsOf(saved);
     store.evictor.evictedKeys = previous.evictor.evictedKeys;
+    store.scripts.evictedScripts = previous.scripts.evictedScripts;
     store.scripts.onLog = previous.scripts.onLog;
     store.scripts.host = previous.scripts.host;
     store.state.definitions.replace(previous.state.definitions);

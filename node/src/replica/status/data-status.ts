@@ -40,7 +40,10 @@ export function gatewayStatus({ state: { gateways }, units }: Store): GatewaySta
 
 export function keyCounts(
   store: Store,
-): Pick<ReplicaStatus, 'keys' | 'keysByType' | 'expiringKeys' | 'expiredKeys' | 'evictedKeys' | 'databases'> {
+): Pick<
+  ReplicaStatus,
+  'keys' | 'keysByType' | 'expiringKeys' | 'expiredKeys' | 'evictedKeys' | 'evictedScripts' | 'databases'
+> {
   const keysByType: Record<string, number> = {};
   const databases: DatabaseStatus[] = [];
   let expiringKeys = 0;
@@ -61,5 +64,14 @@ export function keyCounts(
     });
   }
   const { evictedKeys } = store.evictor;
-  return { keys: store.databases.size, keysByType, expiringKeys, expiredKeys, evictedKeys, databases };
+  const { evictedScripts } = store.scripts;
+  return {
+    keys: store.databases.size,
+    keysByType,
+    expiringKeys,
+    expiredKeys,
+    evictedKeys,
+    evictedScripts,
+    databases,
+  };
 }

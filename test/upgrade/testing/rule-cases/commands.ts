@@ -132,6 +132,22 @@ function scriptEnvironment(machines: StateMachines): void {
     );
 }
 
+function additionsOfRedis74(machines: StateMachines): void {
+  const fields =
+    "local all = {} for name, value in pairs(redis) do all[#all + 1] = name .. ' ' .. type(value) end";
+  machines.apply(
+    script(`${fields} return all`),
+    ['XADD', 'last', '1', 'f', 'v'],
+    ['XGROUP', 'CREATE', 'last', 'g', '0'],
+  );
+  for (const text of ['redis.REDIS_VERSION', "redis.call('INFO')"])
+    assertChange(machines, [script(`return ${text}`)], 6, /7\.2\.0/, /7\.4\.0/);
+  assertChange(machines, [script('return redis.REDIS_VERSION_NUM')], 6, /^459264$/, /^459776$/);
+  assertChange(machines, inEachUnit(['XREAD', 'STREAMS', 'last', '+']), 6, /Invalid stream ID/, /1-0/);
+  const groupRead = ['XREADGROUP', 'GROUP', 'g', 'c', 'STREAMS', 'last', '+'] as const;
+  assertChange(machines, inEachUnit(groupRead), 6, /Invalid stream ID/, /meaningless/);
+}
+
 function usersAndSettings(machines: StateMachines): void {
   machines.apply(setUser('changing', 'reset on nopass ~* +@all -xgroup'));
   for (const command of inEachUnit(['XGROUP', 'NONSENSE', 'a'])) machines.apply(asUser('changing', command));
@@ -168,6 +184,7 @@ export const COMMAND_CASES: readonly RuleCase[] = [
   { name: 'DUMP and RESTORE', since: 3, run: dumpsAndRestores },
   { name: 'payloads of Redis', since: 3, run: redisPayloads },
   { name: 'the variables and commands that scripts can use', since: 3, run: scriptEnvironment },
+  { name: 'the version and the stream ID of Redis 7.4', since: 3, run: additionsOfRedis74 },
   { name: 'ACL rules and settings', since: 3, run: usersAndSettings },
   { name: 'long elements of collections', since: 3, run: longElements },
 ];

@@ -21,7 +21,6 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HEXPIRE key seconds [NX|XX|GT|LT] FIELDS numfields field ...',
     summary: 'Set the TTL of fields in seconds',
-    difference: 'From Redis 7.4',
     group: 'hash',
     code: 272,
     since: 3,
@@ -34,7 +33,6 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HPEXPIRE key milliseconds [NX|XX|GT|LT] FIELDS numfields field ...',
     summary: 'Set the TTL of fields in milliseconds',
-    difference: 'From Redis 7.4',
     group: 'hash',
     code: 273,
     since: 3,
@@ -47,7 +45,6 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HEXPIREAT key unix-seconds [NX|XX|GT|LT] FIELDS numfields field ...',
     summary: 'Set the expiry time of fields in seconds',
-    difference: 'From Redis 7.4',
     group: 'hash',
     code: 274,
     since: 3,
@@ -60,7 +57,6 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HPEXPIREAT key unix-milliseconds [NX|XX|GT|LT] FIELDS numfields field ...',
     summary: 'Set the expiry time of fields in milliseconds',
-    difference: 'From Redis 7.4',
     group: 'hash',
     code: 275,
     since: 3,
@@ -73,7 +69,6 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HTTL key FIELDS numfields field ...',
     summary: 'Return the TTL of fields in seconds',
-    difference: 'From Redis 7.4',
     group: 'hash',
     code: 276,
     since: 3,
@@ -85,7 +80,6 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HPTTL key FIELDS numfields field ...',
     summary: 'Return the TTL of fields in milliseconds',
-    difference: 'From Redis 7.4',
     group: 'hash',
     code: 277,
     since: 3,
@@ -97,7 +91,6 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HEXPIRETIME key FIELDS numfields field ...',
     summary: 'Return the expiry time of fields in seconds',
-    difference: 'From Redis 7.4',
     group: 'hash',
     code: 278,
     since: 3,
@@ -108,7 +101,6 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HPEXPIRETIME key FIELDS numfields field ...',
     summary: 'Return the expiry time of fields in milliseconds',
-    difference: 'From Redis 7.4',
     group: 'hash',
     code: 279,
     since: 3,
@@ -119,7 +111,6 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HPERSIST key FIELDS numfields field ...',
     summary: 'Remove the expiry time of fields',
-    difference: 'From Redis 7.4',
     group: 'hash',
     code: 280,
     since: 3,

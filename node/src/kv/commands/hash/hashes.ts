@@ -238,7 +238,6 @@ export const HASH_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HSCAN key cursor [MATCH pattern] [COUNT count] [NOVALUES]',
     summary: 'List fields incrementally',
-    difference: 'NOVALUES is from Redis 7.4',
     group: 'hash',
     code: 271,
     since: 3,

@@ -44,9 +44,11 @@ export const GROUP_READ_COMMANDS: readonly Command[] = [
 ];
 
 const NO_GROUP_OPTION = new ErrorReply('ERR Missing GROUP option for XREADGROUP');
-const LAST_ID_IN_GROUP = new ErrorReply(
-  'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',
-);
+function meaninglessId(id: string): ErrorReply {
+  return new ErrorReply(
+    `ERR The ${id} ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The ${id} ID would just return an empty result set.`,
+  );
+}
 
 /**
  * The most entries that are reserved for one blocked consumer. It may take more. The number is part of the
@@ -116,7 +118,7 @@ function deliver(
   // Everything that can refuse the command comes before the first change.
   const starts = streams.map(({ key, after }) => {
     const { stream, group } = openGroup(keyspace, key, groupName, ' in XREADGROUP with GROUP option');
-    return { key, stream, group, start: parseStart(after) };
+    return { key, stream, group, start: parseStart(keyspace, after) };
   });
   requireRoomForConsumer(keyspace, starts, consumerName);
   const lacksRoom = needsAcknowledgment && pendingEntriesLeft(keyspace) === 0;
@@ -144,8 +146,8 @@ function deliver(
  * Returns the lowest ID of the pending entries that are requested, or undefined if new entries are. As in
  * Redis, the highest possible ID means the same as `>`.
  */
-function parseStart(text: string): StreamId | undefined {
-  if (text === '$') refuse(LAST_ID_IN_GROUP);
+function parseStart({ rules }: Keyspace, text: string): StreamId | undefined {
+  if (text === '$' || (text === '+' && rules.knowsLastEntryId)) refuse(meaninglessId(text));
   return text === '>' ? undefined : idAfter(idArgument(text));
 }
 

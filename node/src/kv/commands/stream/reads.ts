@@ -47,6 +47,7 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
   command({
     syntax: 'XREAD [COUNT count] [BLOCK milliseconds] STREAMS key ... id ...',
     summary: 'Return the entries after an ID, or block until there are some',
+    difference: 'The ID `+`, which selects the last entry, needs cluster version 6',
     group: 'stream',
     code: 406,
     since: 3,
@@ -120,6 +121,8 @@ function readStreams(keyspace: Keyspace, args: readonly string[]): Reply | LongW
   const starts = streams.map(({ key, after }) => {
     const stream = new Stream(keyspace, key);
     if (after === '>') refuse(ID_NEEDS_GROUP);
+    // `+` selects the last entry. A blocked request keeps it, and so gets one entry when it runs again.
+    if (after === '+' && keyspace.rules.knowsLastEntryId) return { key, stream, id: undefined };
     return { key, stream, id: after === '$' ? stream.lastId : idArgument(after) };
   });
   keyspace.chargeWork(streams.length);
@@ -127,7 +130,7 @@ function readStreams(keyspace: Keyspace, args: readonly string[]): Reply | LongW
   let entries = 0;
   let bytes = 0;
   for (const { key, stream, id } of starts) {
-    const position = stream.countThrough(id);
+    const position = id === undefined ? Math.max(0, stream.length - 1) : stream.countThrough(id);
     const length = Math.min(stream.length - position, count === 0 ? Number.POSITIVE_INFINITY : count);
     if (length === 0) continue;
     entries += length;

@@ -139,6 +139,23 @@ describe('streams', () => {
     assert.equal(client.call('XREAD STREAMS b 1'), NULL_ARRAY);
   });
 
+  it('take + for the last entry from version 6 on', () => {
+    const client = new Caller();
+    addMany(client, 's', 1, 5);
+    client.call('XDEL s 4');
+    assert.deepEqual(
+      client.call('XREAD COUNT 9 STREAMS s nothing + +'),
+      new KeyedReply([['s', [['3-0', ['n', '3']]]]]),
+    );
+    client.store.state.agreedVersion = 5;
+    client.call('XGROUP CREATE s g 0');
+    for (const line of ['XREAD STREAMS s +', 'XREADGROUP GROUP g c STREAMS s +'])
+      assert.deepEqual(
+        client.call(line),
+        new ErrorReply('ERR Invalid stream ID specified as stream command argument'),
+      );
+  });
+
   it('answer with at most 32,768 entries in version 3', () => {
     const client = new Caller();
     client.store.state.agreedVersion = 3;

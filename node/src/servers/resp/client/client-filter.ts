@@ -1,6 +1,6 @@
 /** The conditions by which CLIENT KILL and CLIENT LIST select clients. */
 import type { Client } from './client.ts';
-import { typeOf } from './client-line.ts';
+import { ageSeconds, typeOf } from './client-line.ts';
 
 /** A client must meet all conditions that are defined. */
 export interface ClientFilter {
@@ -10,15 +10,18 @@ export interface ClientFilter {
   /** In lower case. */
   readonly type?: string | undefined;
   readonly user?: string | undefined;
+  readonly ageSecondsMin?: number | undefined;
 }
 
-export function matches({ id, address, localAddress, type, user }: ClientFilter, client: Client): boolean {
+export function matches(filter: ClientFilter, client: Client, nowMs: number): boolean {
+  const { id, address, localAddress, type, user, ageSecondsMin } = filter;
   return (
     (id === undefined || id === client.id) &&
     (address === undefined || address === client.remoteAddress) &&
     (localAddress === undefined || localAddress === client.localAddress) &&
     (type === undefined || type === typeOf(client)) &&
-    (user === undefined || user === client.login.user)
+    (user === undefined || user === client.login.user) &&
+    (ageSecondsMin === undefined || ageSeconds(client, nowMs) >= ageSecondsMin)
   );
 }
 
@@ -32,12 +35,16 @@ export function filterWords(filter: ClientFilter): string[] {
 export function filterOfWords(words: readonly string[]): ClientFilter {
   const valueOf = (name: keyof ClientFilter): string | undefined =>
     words.find((_, index) => index % 2 === 1 && words[index - 1] === name);
-  const id = valueOf('id');
+  const numberOf = (name: keyof ClientFilter): number | undefined => {
+    const text = valueOf(name);
+    return text === undefined ? undefined : Number(text);
+  };
   return {
-    id: id === undefined ? undefined : Number(id),
+    id: numberOf('id'),
     address: valueOf('address'),
     localAddress: valueOf('localAddress'),
     type: valueOf('type'),
     user: valueOf('user'),
+    ageSecondsMin: numberOf('ageSecondsMin'),
   };
 }

@@ -8,7 +8,7 @@ import type { Client, ClientHandle } from './client.ts';
 export function clientLine(handle: ClientHandle, nowMs: number): string {
   const { client } = handle;
   const usage = handle.usage();
-  const age = Math.max(0, Math.floor((nowMs - client.connectedAtMs) / 1000));
+  const age = ageSeconds(client, nowMs);
   const idle = Math.max(0, Math.floor((nowMs - client.lastRequestAtMs) / 1000));
   const { transaction, subscriber, tracking } = client;
   const [sub, psub, ssub] = (['channel', 'pattern', 'shard'] as const).map(
@@ -37,6 +37,10 @@ export function clientLine(handle: ClientHandle, nowMs: number): string {
 /** Returns the id in a line that `clientLine` has made. */
 export function idInLine(line: string): number {
   return Number(line.slice('id='.length, line.indexOf(' ')));
+}
+
+export function ageSeconds({ connectedAtMs }: Client, nowMs: number): number {
+  return Math.max(0, Math.floor((nowMs - connectedAtMs) / 1000));
 }
 
 export function typeOf({ subscriber }: Client): string {

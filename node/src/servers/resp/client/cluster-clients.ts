@@ -7,6 +7,7 @@
  *     list · after id · filter              lines · [the id after which the next page begins]
  *     lines · id ...                        lines
  *     kill · filter                         number of clients, or nothing if none matches
+ *     kill-aged · filter with an age        the same; release 0.4.0 would ignore the age in a `kill`
  *     unblock · id · `timeout` or `error`   number of clients, or nothing if the client is not there
  *     delay-jobs                            nothing
  */
@@ -65,7 +66,7 @@ export class ClusterClients {
 
   /** Closes the matching clients of the other replicas. The filter must name an id, an address or a user. */
   killRemote(filter: ClientFilter, done: (count: number) => void): void {
-    const words = ['kill', ...filterWords(filter)];
+    const words = [filter.ageSecondsMin === undefined ? 'kill' : 'kill-aged', ...filterWords(filter)];
     if (words.some((word) => word.length > QUERIED_FILTER_BYTES_MAX)) return done(0);
     // Connections to different replicas can come from the same address.
     this.#count(words, filter.id !== undefined, done);
@@ -94,11 +95,12 @@ export class ClusterClients {
       return lastId === undefined ? [text] : [text, String(lastId)];
     });
     this.#queries.handle('lines', (ids) => [ids.map((id) => local.line(Number(id))).join('')]);
-    this.#queries.handle('kill', (filter, answer) => {
-      const handles = local.matching(filterOfWords(filter));
-      killAll(handles, () => answer(handles.length === 0 ? [] : [String(handles.length)]));
-      return 'later';
-    });
+    for (const name of ['kill', 'kill-aged'])
+      this.#queries.handle(name, (filter, answer) => {
+        const handles = local.matching(filterOfWords(filter));
+        killAll(handles, () => answer(handles.length === 0 ? [] : [String(handles.length)]));
+        return 'later';
+      });
     this.#queries.handle('unblock', ([id, how]) =>
       local.has(Number(id)) ? [String(local.unblock(Number(id), how === 'error' ? 'error' : 'timeout'))] : [],
     );

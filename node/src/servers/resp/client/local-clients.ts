@@ -44,7 +44,8 @@ export class LocalClients {
   matching(filter: ClientFilter): ClientHandle[] {
     const { id } = filter;
     const candidates = id === undefined ? [...this.#handles.values()] : [this.#handles.get(id) ?? []].flat();
-    return candidates.filter(({ client }) => matches(filter, client));
+    const nowMs = this.#clock();
+    return candidates.filter(({ client }) => matches(filter, client, nowMs));
   }
 
   /** Returns the client's line of CLIENT LIST, or an empty string if it is not connected here. */
@@ -61,7 +62,7 @@ export class LocalClients {
     const lines: string[] = [];
     let length = 0;
     for (const [id, handle] of this.#handles) {
-      if (id <= afterId || !matches(filter, handle.client)) continue;
+      if (id <= afterId || !matches(filter, handle.client, nowMs)) continue;
       const line = `${clientLine(handle, nowMs)}\n`;
       lines.push(line);
       length += line.length;

@@ -27,6 +27,8 @@ import {
 
 const INVALID_ID = new ErrorReply('ERR Invalid client ID');
 const ID_NOT_POSITIVE = new ErrorReply('ERR client-id should be greater than 0');
+const AGE_NOT_AN_INTEGER = new ErrorReply('ERR maxage is not an integer or out of range');
+const AGE_NOT_POSITIVE = new ErrorReply('ERR maxage should be greater than 0');
 const NO_SUCH_CLIENT = new ErrorReply('ERR No such client');
 
 export const CLIENT_COMMAND = containerCommand({
@@ -73,7 +75,7 @@ export const CLIENT_COMMAND = containerCommand({
     }),
     subcommand({
       syntax:
-        'KILL ip:port|[ID id] [ADDR ip:port] [LADDR ip:port] [TYPE type] [USER username] [SKIPME (YES|NO)]',
+        'KILL ip:port|[ID id] [ADDR ip:port] [LADDR ip:port] [TYPE type] [USER username] [SKIPME (YES|NO)] [MAXAGE seconds]',
       summary: 'Close connections',
       difference:
         'With ID, ADDR or a bare ip:port, it finds the client on any replica. With USER, it covers all replicas. Otherwise, it covers only the replica and port that receive the command',
@@ -186,8 +188,9 @@ function kill(caller: Caller, args: readonly string[]): CommandResult {
     namesClient || user !== undefined
       ? clusterClients.local.matching(id === undefined ? { address } : { id })
       : [...clients.values()];
+  const nowMs = caller.server.clock();
   const chosen = candidates.filter(
-    ({ client }) => !(skipsCaller && client === caller.client) && matches(filter, client),
+    ({ client }) => !(skipsCaller && client === caller.client) && matches(filter, client, nowMs),
   );
   const others = chosen.filter(({ client }) => client !== caller.client);
   if (others.length < chosen.length) caller.endAfterReplies();
@@ -205,7 +208,7 @@ function parseKill(
   { server }: Caller,
   words: readonly string[],
 ): { filter: ClientFilter; skipsCaller: boolean } {
-  const { ID, ADDR, LADDR, TYPE, USER, SKIPME } = new ArgumentReader(words).options({
+  const { ID, ADDR, LADDR, TYPE, USER, SKIPME, MAXAGE } = new ArgumentReader(words).options({
     ID: (reader) => clientId(reader.next(), ID_NOT_POSITIVE),
     ADDR: readText,
     LADDR: readText,
@@ -216,9 +219,13 @@ function parseKill(
       return exists ? user : refuse(new ErrorReply(`ERR No such user '${quotable(user)}'`));
     },
     SKIPME: (reader) => reader.keyword(['YES', 'NO']),
+    MAXAGE: (reader) => {
+      const seconds = Number(parseInteger(reader.next()) ?? refuse(AGE_NOT_AN_INTEGER));
+      return seconds > 0 ? seconds : refuse(AGE_NOT_POSITIVE);
+    },
   });
   return {
-    filter: { id: ID, address: ADDR, localAddress: LADDR, type: TYPE, user: USER },
+    filter: { id: ID, address: ADDR, localAddress: LADDR, type: TYPE, user: USER, ageSecondsMin: MAXAGE },
     skipsCaller: SKIPME !== 'NO',
   };
 }

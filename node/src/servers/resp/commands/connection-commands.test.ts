@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TestContext } from 'node:test';
+import { STORED_SCRIPTS_MAX } from '../../../kv/scripts/limits.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { NOW_MS, runServer } from '../testing/running-server.ts';
 import { member, OTHER, SELF, StoreReplica } from '../../../replica/testing/store-replica.ts';
@@ -37,7 +38,7 @@ test('INFO has the fields that clients read', async (context) => {
   client.send('info\r\n');
   const text = await client.expectMatch(/ready:1\r\n\r\n$/);
   for (const line of [
-    'redis_version:7.2.0',
+    'redis_version:7.4.0',
     'redis_mode:standalone',
     'connected_clients:2',
     'loading:0',
@@ -72,7 +73,7 @@ test('MEMORY STATS returns what the keys take, and PURGE is accepted', async (co
 test('MEMORY MALLOC-STATS describes the heap, and LOLWUT names the version of Redis', async (context) => {
   const { client } = await connected(context);
   client.send('memory malloc-stats\r\nlolwut version 5\r\n');
-  await client.expectMatch(/\nused_heap_size: \d+\n[^]*PaxosKV .* Redis ver\. 7\.2\.0\n\r\n$/);
+  await client.expectMatch(/\nused_heap_size: \d+\n[^]*PaxosKV .* Redis ver\. 7\.4\.0\n\r\n$/);
 });
 
 test('text for people is a verbatim string in RESP3', async (context) => {
@@ -116,6 +117,35 @@ test('CLIENT KILL closes other connections at once, and its own after the reply'
   client.send('client kill type normal skipme no\r\n');
   await client.expectMatch(/^:1\r\n$/);
   await client.expectClosed();
+});
+
+test('CLIENT KILL MAXAGE closes the connections that have reached that age', async (context) => {
+  let nowMs = NOW_MS;
+  const { port } = await runServer(context, new StoreReplica(), { clock: () => nowMs });
+  const old = await RawClient.open(port);
+  await old.ask('ping\r\n', '+PONG\r\n');
+  nowMs += 10_000;
+  const client = await RawClient.open(port);
+  await client.ask('client kill maxage 11 skipme no\r\n', ':0\r\n');
+  await client.ask('client kill maxage 9223372036854775807\r\n', ':0\r\n');
+  await client.ask('client kill maxage 0\r\n', '-ERR maxage should be greater than 0\r\n');
+  await client.ask('client kill maxage 1.5\r\n', '-ERR maxage is not an integer or out of range\r\n');
+  await client.ask('client kill maxage 10 skipme no\r\n', ':1\r\n');
+  await old.expectClosed();
+});
+
+test('INFO counts the watched keys and the evicted scripts', async (context) => {
+  const { client, other } = await connected(context);
+  await other.ask('watch a b\r\n', '+OK\r\n');
+  const scripts = Array.from(
+    { length: STORED_SCRIPTS_MAX + 3 },
+    (_, index) => `eval "return ${index}" 0\r\n`,
+  );
+  client.send(`${scripts.join('')}info\r\n`);
+  assert.match(
+    await client.expectMatch(/ready:1\r\n\r\n$/),
+    /\ntotal_watched_keys:2\r[^]*\nevicted_scripts:3\r/,
+  );
 });
 
 test('CONFIG GET accepts patterns, and CONFIG SET only present values', async (context) => {

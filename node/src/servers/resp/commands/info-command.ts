@@ -106,6 +106,7 @@ function serverFields(server: ServerContext, status: ReplicaStatus, details: Rep
 function clientsFields(server: ServerContext, _status: ReplicaStatus, details: ReplicaDetails): Fields {
   let subscribers = 0;
   let watchers = 0;
+  let watchedKeys = 0;
   let inputMax = 0;
   let outputMax = 0;
   for (const handle of server.clients.values()) {
@@ -115,6 +116,7 @@ function clientsFields(server: ServerContext, _status: ReplicaStatus, details: R
     outputMax = Math.max(outputMax, output);
     if (client.subscriber?.isSubscribed === true) subscribers += 1;
     if (client.transaction.watchedKeys > 0) watchers += 1;
+    watchedKeys += client.transaction.watchedKeys;
   }
   return {
     connected_clients: server.clients.size,
@@ -127,6 +129,7 @@ function clientsFields(server: ServerContext, _status: ReplicaStatus, details: R
     tracking_clients: server.replica.broker.tracking.clients,
     pubsub_clients: subscribers,
     watching_clients: watchers,
+    total_watched_keys: watchedKeys,
     clients_in_timeout_table: details.timedWaits,
     paused_actions: server.pause.mode ?? 'none',
     paused_timeout_milliseconds: server.pause.remainingMs,
@@ -292,6 +295,7 @@ function statsFields(
     acl_access_denied_key: diagnostics.denials.counts.key,
     acl_access_denied_channel: diagnostics.denials.counts.channel,
     evicted_keys: status.evictedKeys,
+    evicted_scripts: status.evictedScripts,
     total_eviction_exceeded_time: 0,
     current_eviction_exceeded_time: 0,
     total_forks: 0,
