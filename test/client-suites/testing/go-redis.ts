@@ -17,6 +17,9 @@ const OMITTED_FILES = /\/(osscluster|ring|sentinel|tls|json|search|timeseries|pr
 /** The tests in other files that need them. */
 const OMITTED_TESTS = /cluster races|on ClusterClient|on Ring|connect to failover servers/;
 
+/** It needs `FUNCTION KILL` to end an endless function, which would keep the following tests waiting. */
+const ENDLESS_TEST = /Shows function stats/;
+
 /** The part of Ginkgo's JSON report that is needed here. */
 interface SpecReport {
   readonly ContainerHierarchyTexts: readonly string[] | null;
@@ -75,7 +78,7 @@ export const GO_REDIS: Suite = {
       '-ginkgo.seed=1',
       `-ginkgo.json-report=${file}`,
       `-ginkgo.skip-file=${OMITTED_FILES.source}`,
-      `-ginkgo.skip=${OMITTED_TESTS.source}`,
+      `-ginkgo.skip=${OMITTED_TESTS.source}|${ENDLESS_TEST.source}`,
       ...(only === undefined ? [] : [`-ginkgo.focus=${only}`]),
     ];
     // The suite skips the tests of later releases than this one.

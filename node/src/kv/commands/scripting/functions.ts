@@ -70,6 +70,7 @@ export const FUNCTION_SUBCOMMANDS = {
   stats: storeCommand({
     syntax: 'kv.function.stats STATS',
     summary: 'Count libraries and functions',
+    difference: 'Never shows a running function',
     group: 'internal',
     code: 589,
     since: 3,
