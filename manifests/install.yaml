@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: fda1f72899b5ed5fb58db43e333fe1b5cbb7a9321234b5ca02c57538449175f4
+# sha256 of the chart's files: e0bde296abd524ada7d2ece69a78e89bb5c6100ff2d44b8ed1e5bf88eb207b49
 ---
 apiVersion: v1
 kind: Namespace
@@ -220,6 +220,22 @@ spec:
                   format: int32
                   minimum: 1
                   maximum: 16
+                routing:
+                  description: How gateways serve pipelines and commands that span several shards. A change restarts no pod. CONFIG SET cannot override these settings.
+                  type: object
+                  properties:
+                    pipelineOrder:
+                      description: With connection, the default, the requests of a connection take effect in order, which costs a round trip at each change of shard. With slot, they run concurrently, and in order only within each hash slot.
+                      type: string
+                      enum:
+                        - connection
+                        - slot
+                    crossSlotCommands:
+                      description: With divide, the default, MGET, MSET, DEL, UNLINK, EXISTS and TOUCH may span hash slots, but are atomic only within each. With refuse, they fail with CROSSSLOT instead.
+                      type: string
+                      enum:
+                        - divide
+                        - refuse
                 image:
                   description: The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
                   type: string
@@ -4717,13 +4733,13 @@ spec:
                         format: date-time
                         maxLength: 40
                 settings:
-                  description: Whether spec.databases is in effect.
+                  description: Whether spec.databases and spec.routing are in effect.
                   type: object
                   required:
                     - ready
                   properties:
                     ready:
-                      description: Whether the cluster has all the settings in spec.databases.
+                      description: Whether the cluster has all the settings in these fields.
                       type: boolean
                     message:
                       description: Why the settings are not in effect.
@@ -5351,6 +5367,10 @@ spec:
                       type: string
                       format: date-time
                       maxLength: 40
+                slowedPipelines:
+                  description: Present while gateways report that spec.routing.pipelineOrder slows pipelines down.
+                  type: string
+                  maxLength: 1024
                 binding:
                   description: The Secret with everything that a client needs to connect (servicebinding.io).
                   type: object

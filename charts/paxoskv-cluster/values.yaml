@@ -11,6 +11,8 @@ annotations: {}
 replicas: 3
 # -- The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum.
 shards: null
+# -- How gateways serve pipelines and commands that span several shards. A change restarts no pod. CONFIG SET cannot override these settings. Fields: pipelineOrder, crossSlotCommands.
+routing: null
 # -- The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
 image: paxoskv/node:0.5.0
 # -- When nodes pull the image.

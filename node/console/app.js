@@ -8,6 +8,7 @@ import { LogBars } from './log-bars.js';
 import { Members } from './members.js';
 import { identityText, Overview } from './overview.js';
 import { forget } from './session.js';
+import { ShardCheck } from './shard-check.js';
 import { Shards } from './shards.js';
 import { signInForm } from './sign-in.js';
 import { Verdict } from './verdict.js';
@@ -25,6 +26,7 @@ const panels = [
   new LatencyPanel(),
   new Members(),
   new EventList(),
+  new ShardCheck(),
   new Keys(),
 ];
 const signIn = byId('sign-in');

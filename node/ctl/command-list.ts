@@ -26,7 +26,7 @@ import { SEED } from './commands/seed.ts';
 import { SHARDS_JOIN } from './commands/shards-join.ts';
 import { SHARDS_ABORT } from './commands/shards-abort.ts';
 import { SHARDS_SPLIT } from './commands/shards-split.ts';
-import { SHARDS_DISABLE, SHARDS_ENABLE, SHARDS_STATUS } from './commands/shards.ts';
+import { SHARDS_CHECK, SHARDS_DISABLE, SHARDS_ENABLE, SHARDS_STATUS } from './commands/shards.ts';
 import { SNAPSHOT } from './commands/snapshot.ts';
 import { STATUS } from './commands/status.ts';
 import { VERIFY } from './commands/verify.ts';
@@ -65,6 +65,7 @@ export const COMMANDS: readonly Command[] = [
   SWITCHOVER,
   PROMOTE,
   SHARDS_STATUS,
+  SHARDS_CHECK,
   SHARDS_ENABLE,
   SHARDS_DISABLE,
   SHARDS_SPLIT,

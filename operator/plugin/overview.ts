@@ -6,6 +6,7 @@ import type { ReplicationStatus } from '../../node/lib/admin-api/replication.ts'
 import { CommandFailure } from '../../node/lib/cli/failure.ts';
 import type { WritesRefused } from '../../node/lib/admin-api/capacity.ts';
 import type { MemberStatus } from '../../node/lib/admin-api/replica-status.ts';
+import { slowedGatewaysOf } from '../../node/lib/sharding/slowed-gateways.ts';
 import { podName } from '../src/desired/names.ts';
 import { quorumOf } from '../src/plan/cluster-view.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
@@ -59,6 +60,8 @@ export interface Overview {
   readonly writesRefused: WritesRefused | null;
   /** Null unless the cluster has a standby or is one. */
   readonly replication: ReplicationStatus | null;
+  /** The gateways whose pipelines the order `connection` has recently slowed down. */
+  readonly slowedGateways: readonly string[];
   readonly replicas: readonly ReplicaRow[];
   /** `running` is null for a user who may not see its pods. */
   readonly operator: { readonly running: boolean | null; readonly observedSpec: boolean };
@@ -121,6 +124,7 @@ export function overviewOf(
         : healthOf(facts, replicas.filter(({ failure }) => failure !== undefined).length),
     ...facts,
     replication: (spec.standby ?? status.standby) === undefined ? null : (best?.replication ?? null),
+    slowedGateways: slowedGatewaysOf(joined(replicas).map((each) => each.status)),
     operator: {
       running: operators instanceof CommandFailure ? null : operators.some(isReady),
       observedSpec: isObserved(cluster),

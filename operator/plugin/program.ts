@@ -9,6 +9,7 @@ import { LOGS } from './commands/logs.ts';
 import { REPLACE } from './commands/replace.ts';
 import { REPORT } from './commands/report.ts';
 import { RESTORE } from './commands/restore.ts';
+import { SHARDS_CHECK } from './commands/shards-check.ts';
 import { STANDBY_PAIR } from './commands/standby-pair.ts';
 import { STANDBY_PROMOTE } from './commands/standby-promote.ts';
 import { STANDBY_STATUS } from './commands/standby-status.ts';
@@ -30,6 +31,7 @@ export const PLUGIN: Program<Command> = {
     RESTORE,
     HIBERNATE_ON,
     HIBERNATE_OFF,
+    SHARDS_CHECK,
     STANDBY_PAIR,
     STANDBY_STATUS,
     STANDBY_SWITCHOVER,

@@ -62,9 +62,7 @@ async function reconcile(
   };
   try {
     const report = await eventually('the leader reports', () => replicas.status(leader));
-    return await applySettings(spec, report.managedSettings, (wanted) =>
-      replicas.setSettings(leader, wanted),
-    );
+    return await applySettings(spec, report, (wanted) => replicas.setSettings(leader, wanted));
   } finally {
     replicas.close();
   }

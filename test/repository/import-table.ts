@@ -484,6 +484,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/servers/sharding': [
     ...REDIS_SERVER_BASICS,
+    'type node/lib/admin-api/sharding-findings.ts',
+    'node/lib/gateway-protocol/shard-rules.ts',
     'node/lib/sharding/',
     'node/src/kv/',
     'node/src/servers/resp/',
@@ -695,6 +697,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   // Observes, decides with the plan, executes the actions and reports the status.
   'operator/src/controller': [
+    'node/lib/sharding/gateway-settings.ts',
     'operator/src/resource/',
     'operator/src/desired/',
     'operator/src/plan/',

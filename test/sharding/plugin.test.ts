@@ -5,7 +5,9 @@ import { test } from 'node:test';
 import { type Said, succeeded } from '../testing/paxosctl.ts';
 import { contentOf } from '../testing/plugin.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
+import { RespConnection } from '../testing/resp-connection.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
+import { reportSlowed } from '../testing/slowed-gateway.ts';
 import { demo, GET_DEMO, pod, StandInKubectl } from '../testing/stand-in-kubectl.ts';
 
 const LIST = 'get paxosclusters.paxoskv.dev';
@@ -115,6 +117,18 @@ test('with two running shards', async (t) => {
     );
     assert.equal(succeeded(await kubectl.run('cli demo --shard all KEYS *')).out, `${low}\n${high}\n`);
     assertSays(await kubectl.run(`cli demo-s1 GET ${low}`), 1, /only shard 1.*MOVED/s);
+  });
+
+  await t.test('shards check and status show the clients of all shards and slowed gateways', async () => {
+    const client = await RespConnection.open(cluster.address(1).clusterPort);
+    await client.pipeline([
+      ['CLIENT', 'SETNAME', 'shop'],
+      ['SINTER', 'a', 'd'],
+    ]);
+    client.close();
+    assertSays(await kubectl.run('shards check demo'), 1, /sinter .* shop .*Remedy 1: .*of 2 replicas/s);
+    await reportSlowed(t, split.source.cluster, 'node-7');
+    assertSays(await kubectl.run('status demo'), 0, /Slowed: .*node-7.*spec\.routing\.pipelineOrder/);
   });
 
   await t.test('backup, report and switchover reach the second shard', async () => {

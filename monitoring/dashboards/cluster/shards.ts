@@ -75,7 +75,7 @@ export const shards: PanelRow = {
     graph({
       title: 'Requests that sharding refuses',
       shows: 'Requests that break a rule of sharding. A cluster without shards counts them, but serves them.',
-      normal: 'None, if the cluster is sharded or is going to be.',
+      normal: 'With shards, none but divided and pipeline, which a gateway serves non-atomically or slowly.',
       ifNot: 'See docs/operate/sharding.md, "Check your applications".',
       queries: [
         {

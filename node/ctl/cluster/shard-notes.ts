@@ -4,6 +4,7 @@ import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { Output } from '../../lib/cli/output.ts';
 import { FENCED_REMEDY, fencedText } from '../../lib/shard-status/displacement.ts';
 import { rangeText, type Split } from '../../lib/sharding/ownership.ts';
+import { slowedGatewaysOf, slowedNote } from '../../lib/sharding/slowed-gateways.ts';
 import { replicationOf } from './cluster-shards.ts';
 import type { Survey } from '../client/cluster-status.ts';
 
@@ -37,6 +38,12 @@ export function fencedNote(shard: number): string {
 
 export function givenText(source: number, { shard, slots }: Split): string {
   return `Shard ${source} no longer serves the hash slots ${rangeText(slots)}, and shard ${shard} has not confirmed that it does. The replicas end the split once both shards have a quorum and reach each other.`;
+}
+
+/** Only the survey of shard 0 has anything to report. */
+export function noteSlowedGateways({ reached }: Survey, output: Output): void {
+  const names = slowedGatewaysOf(reached.map(({ status }) => status));
+  if (names.length > 0) output.note(slowedNote(names));
 }
 
 /** For the commands that work on the replicas of one group. */

@@ -6,6 +6,7 @@ import { withRanges } from '../../lib/sharding/layout.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
 import type { Invocation } from '../cli/command.ts';
 import { replicationOf, requireShard } from './cluster-shards.ts';
+import { noteSlowedGateways } from './shard-notes.ts';
 import { type Survey, survey } from '../client/cluster-status.ts';
 
 const COLUMNS = ['shard', 'slots', 'ready', 'keys', 'endpoints'].map((field) => ({ field }));
@@ -20,6 +21,7 @@ export async function showShards({ connections, output, signal }: Invocation, fo
       const other = await survey(connections.withEndpoints(endpoints), signal);
       requireShard(replicationOf(other), { shard, lineage: own.lineage });
       if (other.leader === undefined) output.warn(`shard ${shard} has no leader`);
+      noteSlowedGateways(other, output);
       return other;
     } catch (error) {
       if (!(error instanceof CommandFailure)) throw error;

@@ -1,19 +1,30 @@
-/** `paxosctl shards status`, `enable` and `disable`. */
+/** `paxosctl shards status`, `check`, `enable` and `disable`. */
 import { hostAndPort } from '../../lib/addresses.ts';
 import { CALLERS_ROUTE, parseShardCallers, type ShardCaller } from '../../lib/admin-api/shard-callers.ts';
+import { mergeFindings } from '../../lib/admin-api/sharding-findings.ts';
 import { parseShardsOverview } from '../../lib/admin-api/shards-responses.ts';
-import type { ShardView } from '../../lib/admin-api/shards.ts';
+import { shardOf, type ShardView } from '../../lib/admin-api/shards.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { bytesText, type Column, type Row } from '../../lib/cli/output.ts';
 import { isFenced } from '../../lib/admin-api/replication.ts';
 import { rangeText } from '../../lib/sharding/ownership.ts';
+import { slowedGatewaysOf, slowedNote } from '../../lib/sharding/slowed-gateways.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { replicationOf } from '../cluster/cluster-shards.ts';
 import { type Survey, survey } from '../client/cluster-status.ts';
 import { fencedNote, givenText } from '../cluster/shard-notes.ts';
 import { attempt } from '../replication/attempt.ts';
 import { ClusterLink, jsonOf } from '../replication/cluster-link.ts';
+import { collectFindings } from '../sharding/collect-findings.ts';
+import {
+  CHECK_NOTES,
+  CHECK_SUMMARY,
+  findingsText,
+  notBeforeMsOf,
+  printFindings,
+  SINCE_OPTION,
+} from '../sharding/findings-report.ts';
 import { clientOf, enableSharding, readGroup, requireStep } from '../sharding/shard-groups.ts';
 
 const COLUMNS: readonly Column[] = [
@@ -45,7 +56,13 @@ export const SHARDS_STATUS: Command = {
       parse: (answer) => jsonOf(answer, parseShardsOverview),
     });
     const fenced = await fencedCallers(found, shards, invocation);
-    if (output.json) output.value(fenced.length > 0 ? { shards, fenced } : { shards });
+    const slowedGateways = await slowedGatewaysAt(found, shards, invocation);
+    if (output.json)
+      output.value({
+        shards,
+        ...(fenced.length > 0 && { fenced }),
+        ...(slowedGateways.length > 0 && { slowedGateways }),
+      });
     else {
       output.rows(shards.map(rowOf), COLUMNS);
       for (const shard of shards) output.print(await splitText(shard, invocation));
@@ -53,9 +70,23 @@ export const SHARDS_STATUS: Command = {
         output.print(`${fencedNote(shard)}\n`);
       for (const { shard, cluster, host } of fenced)
         output.print(`${fencedNote(shard)} It is cluster ${cluster}, and runs at ${host}.\n`);
+      if (slowedGateways.length > 0) output.print(`${slowedNote(slowedGateways)}\n`);
     }
     const isWell = fenced.length === 0 && shards.every((shard) => problemOf(shard) === undefined);
     return isWell ? EXIT.ok : EXIT.no;
+  },
+};
+
+export const SHARDS_CHECK: Command = {
+  name: 'shards check',
+  operands: [],
+  summary: CHECK_SUMMARY,
+  notes: CHECK_NOTES,
+  options: [SINCE_OPTION],
+  async run({ connections, line, output, signal }: Invocation): Promise<ExitCode> {
+    const notBeforeMs = notBeforeMsOf(line);
+    const answers = await collectFindings(connections, await survey(connections, signal), signal);
+    return printFindings(mergeFindings(answers, notBeforeMs), output);
   },
 };
 
@@ -64,14 +95,21 @@ export const SHARDS_ENABLE: Command = {
   operands: [],
   summary: 'Make the cluster shard 0 of a sharded cluster, without moving data',
   notes:
-    'From then on, database 0 is served only on the cluster port and through gateways, and each request must stay within one hash slot. Check paxoskv_sharding_refusals_total first. Until the first split, paxosctl shards disable undoes this. A cluster with a standby or a live import is refused.',
+    'From then on, database 0 is served only on the cluster port and through gateways, and each request must stay within one hash slot. Run paxosctl shards check first: this command only warns of its findings. Until the first split, paxosctl shards disable undoes this. A cluster with a standby or a live import is refused.',
   options: [],
   async run({ connections, output, signal }: Invocation): Promise<ExitCode> {
-    const { members } = await survey(connections, signal);
+    const found = await survey(connections, signal);
     const group = await readGroup(connections, signal);
     const changed = group.status.ownership === null;
-    const endpoints = members.map(({ addresses }) => hostAndPort(addresses.host, addresses.adminPort));
-    if (changed) await enableSharding(group, endpoints, signal);
+    const endpoints = found.members.map(({ addresses }) => hostAndPort(addresses.host, addresses.adminPort));
+    if (changed) {
+      const checked = mergeFindings(await collectFindings(connections, found, signal));
+      await enableSharding(group, endpoints, signal);
+      if (checked.findings.length + checked.missing.length > 0)
+        output.warn(
+          `sharding may affect the applications, and paxosctl shards disable undoes it:\n${findingsText(checked)}`,
+        );
+    }
     const text = changed
       ? 'The cluster is now shard 0. Check your applications, and then add shards with paxosctl shards split.'
       : 'The cluster is already sharded.';
@@ -115,6 +153,20 @@ async function fencedCallers(
     .flatMap(({ callers }) => callers)
     .filter((caller) => caller.isFenced && !mapped.has(caller.cluster));
   return [...new Map(fenced.map((caller) => [caller.cluster, caller])).values()];
+}
+
+/** Gateways report to shard 0. If that is down, the table already says so. */
+async function slowedGatewaysAt(
+  found: Survey,
+  shards: readonly ShardView[],
+  { connections, signal }: Invocation,
+): Promise<string[]> {
+  const first = shards.find(({ shard }) => shard === 0);
+  const isElsewhere = shardOf(replicationOf(found)) !== 0 && first?.isReachable === true;
+  const group = isElsewhere
+    ? await attempt(survey(connections.withEndpoints(first.endpoints), signal))
+    : found;
+  return group instanceof Error ? [] : slowedGatewaysOf(group.reached.map(({ status }) => status));
 }
 
 function problemOf({ report, isReachable }: ShardView): string | undefined {

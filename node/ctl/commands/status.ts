@@ -8,6 +8,7 @@ import { CommandFailure } from '../../lib/cli/failure.ts';
 import type { Column, Row } from '../../lib/cli/output.ts';
 import { capacityNotes } from '../cluster/capacity-notes.ts';
 import { replicationNotes } from '../cluster/replication-notes.ts';
+import { noteSlowedGateways } from '../cluster/shard-notes.ts';
 import { showShards } from '../cluster/shard-summary.ts';
 import { type Reached, type Survey, survey, type Unreached } from '../client/cluster-status.ts';
 
@@ -83,6 +84,7 @@ async function showOnce(invocation: Invocation, before: string): Promise<ExitCod
   const progress = found.reached.map(({ status }) => ({ ...status, name: status.id }));
   const advice = haltAdvice(progress, found.unreached.length);
   if (advice !== undefined) output.note(advice);
+  noteSlowedGateways(found, output);
   await showShards(invocation, found);
   if (found.leader !== undefined) return EXIT.ok;
   output.note('No reachable replica is the leader.');
@@ -147,6 +149,7 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
     digest,
     uptimeMs: Math.round(status.uptimeMs),
     ...(status.halt === undefined ? {} : { halt: status.halt }),
+    ...((status.slowedGateways?.length ?? 0) > 0 && { slowedGateways: status.slowedGateways }),
   };
 }
 

@@ -37,7 +37,10 @@ export interface Answers<Result> {
 }
 
 /** Throws `CommandFailure` unless the answer is a success that `parse` accepts. */
-export function jsonOf<Result>({ endpoint, status, body }: Answer, parse: (json: unknown) => Result): Result {
+export function jsonOf<Result>(
+  { endpoint, status, body }: Omit<Answer, 'connection'>,
+  parse: (json: unknown) => Result,
+): Result {
   if (status !== 200) throw new Refusal(endpoint, problemOf(status, body));
   try {
     return parse(jsonObject(body));

@@ -103,6 +103,11 @@ const REPLICA_STATUS = object({
   /** The settings that the operator manages, by name. They are absent before cluster version 4. */
   managedSettings: optional(settingsByName),
   /**
+   * The gateways that have told this replica in the last 15 s that `pipeline-order` slows pipelines down.
+   * Releases before 0.5.0 do not report this.
+   */
+  slowedGateways: optional(texts),
+  /**
    * True if the replica's votes are limited because its data directory is a copy. Releases before 0.3.0 do
    * not report this.
    */

@@ -25,7 +25,7 @@ export type DisconnectReason =
 export type ServerLimit = 'calls' | 'bodies' | 'unread-answers';
 
 /** Why a sharded cluster refuses a request. */
-export type ShardingRefusal = 'redis-port' | 'cross-slot' | 'cross-database';
+export type ShardingRefusal = 'redis-port' | 'cross-slot' | 'cross-database' | 'divided' | 'pipeline';
 
 export type ClientEvent =
   | { readonly kind: 'clientOpened'; readonly door: ClientPort }

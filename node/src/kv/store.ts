@@ -20,6 +20,7 @@ import { UsageTracker } from './eviction/usage-tracker.ts';
 import { Admission } from './execution/admission.ts';
 import { AgreedCommands } from './execution/agreed-commands.ts';
 import { Executor } from './execution/executor.ts';
+import { ScriptRehearsal } from './execution/script-rehearsal.ts';
 import type { Keyspace } from './keyspace/keyspace.ts';
 import { VIEWS_OPEN_MAX } from './limits.ts';
 import { VersionedState } from './rules/selection.ts';
@@ -36,6 +37,7 @@ export class Store implements StoreScope {
   readonly changes = new ChangeFeed();
   readonly deletions = new DeletionHistory();
   readonly scripts = new ScriptEnvironment();
+  readonly rehearsal: ScriptRehearsal = new ScriptRehearsal(this);
   readonly quota: Quota;
   readonly units: AtomicUnits;
   readonly commands: AgreedCommands;

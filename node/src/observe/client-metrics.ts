@@ -25,7 +25,13 @@ const REASONS: readonly DisconnectReason[] = [
   'password-revoked',
 ];
 const LIMITS: readonly ServerLimit[] = ['calls', 'bodies', 'unread-answers'];
-const SHARDING_REFUSALS: readonly ShardingRefusal[] = ['redis-port', 'cross-slot', 'cross-database'];
+const SHARDING_REFUSALS: readonly ShardingRefusal[] = [
+  'redis-port',
+  'cross-slot',
+  'cross-database',
+  'divided',
+  'pipeline',
+];
 
 export class ClientMetrics {
   readonly #clients: Gauge;
@@ -55,7 +61,7 @@ export class ClientMetrics {
     });
     this.#shardingRefusals = new Counter({
       name: 'paxoskv_sharding_refusals_total',
-      help: `Redis requests that sharding refuses, or would refuse if it were enabled, by reason (${SHARDING_REFUSALS.join(', ')})`,
+      help: `Requests that sharding refuses, divides or slows down, or would if it were enabled, by reason (${SHARDING_REFUSALS.join(', ')})`,
       labelNames: ['reason'],
       registers,
     });

@@ -117,6 +117,10 @@ export class ClientService implements ReplicaApi {
     return this.#options.statusReporter.report();
   }
 
+  takeScriptFinding(): ReturnType<ReplicaApi['takeScriptFinding']> {
+    return this.#options.applier.store.rehearsal.takeFinding();
+  }
+
   limitInputs(): LimitInputs {
     const { core, applier } = this.#options;
     return {

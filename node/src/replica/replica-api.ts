@@ -20,6 +20,7 @@ import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Broker } from '../pubsub/broker.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
+import type { ScriptFinding } from '../kv/execution/script-rehearsal.ts';
 import type { SnapshotFigures } from '../storage/snapshot/keeper.ts';
 import type { PendingPops } from './blocking/pending-pops.ts';
 
@@ -168,6 +169,8 @@ export interface ReplicaApi {
   status(): ReplicaStatus;
   /** This is much cheaper than `status`. */
   limitInputs(): LimitInputs;
+  /** Returns the call that sharding forbids in a script of the request that is being answered. */
+  takeScriptFinding(): ScriptFinding | undefined;
 }
 
 /** The parts of the status that determine the limits of requests. */

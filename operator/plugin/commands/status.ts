@@ -1,6 +1,7 @@
 /** The `status` command shows what the replicas report, together with the operator's conditions. */
 import { EXIT, type ExitCode } from '../../../node/lib/cli/exit-code.ts';
 import { bytesText, type Column, tableOf } from '../../../node/lib/cli/output.ts';
+import { PIPELINE_ORDER_FIELD, slowedNote } from '../../../node/lib/sharding/slowed-gateways.ts';
 import { fleetOf, type ShownCondition } from '../../src/fleet/fleet-view.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { roundedQuantity } from '../../src/resource/quantity.ts';
@@ -130,7 +131,7 @@ async function showShards({ kubectl, output }: Invocation, parent: PaxosCluster)
 }
 
 function shardedHead(overview: Overview & ShardsOverview, { spec, status }: PaxosCluster): string {
-  const { namespace, health, hotShards, image, backup } = overview;
+  const { namespace, health, hotShards, slowedGateways, image, backup } = overview;
   const owners = overview.shards.filter(({ isNew }) => !isNew);
   const worst = owners.filter((each) => each.health === health).map(({ name }) => name);
   const serving = owners.filter((each) => MEANINGS[each.health][0] === EXIT.ok).length;
@@ -149,6 +150,9 @@ function shardedHead(overview: Overview & ShardsOverview, { spec, status }: Paxo
     ),
     ...(failure === undefined ? [] : [`Split:     the last attempt was aborted: ${failure}`]),
     ...hotShards.map((name) => `Hot:       ${name} gets many more writes than the other shards`),
+    ...(slowedGateways.length === 0
+      ? []
+      : [`Slowed:    ${slowedNote(slowedGateways, PIPELINE_ORDER_FIELD)}`]),
     `Image:     ${image}`,
     ...(backup === null
       ? [`Backups:   ${backupText(overview)}`]

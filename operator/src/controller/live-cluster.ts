@@ -386,7 +386,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     if (report === undefined || isSuspended(spec) || observed.deleting) return status;
     const { settings: before, ...rest } = status;
     if (isNotPrimary(status) || isSplitTarget(observed.reports)) return rest;
-    const settings = await applySettings(spec, report.managedSettings, async (wanted) => {
+    const settings = await applySettings(spec, report, async (wanted) => {
       const leader = this.#endpoint(status.leader ?? '', objects, credentials);
       if (leader === undefined) throw new ReplicaFailure('not-leader', 'the cluster has no leader');
       await this.#dependencies.replicas.setSettings(leader, wanted);

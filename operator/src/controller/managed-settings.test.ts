@@ -4,12 +4,20 @@ import { applySettings } from './managed-settings.ts';
 
 const ENGINE = { leaseReads: false, dataQuota: '1Gi' };
 
-async function sentFor(...[spec, reported]: [Parameters<typeof applySettings>[0], Record<string, string>?]) {
+async function sentFor(
+  spec: Parameters<typeof applySettings>[0],
+  managedSettings?: Record<string, string>,
+  clusterVersion = 6,
+) {
   let sent: unknown;
-  const status = await applySettings(spec, reported, (settings) => {
-    sent = settings;
-    return Promise.resolve();
-  });
+  const status = await applySettings(
+    spec,
+    { clusterVersion, ...(managedSettings && { managedSettings }) },
+    (settings) => {
+      sent = settings;
+      return Promise.resolve();
+    },
+  );
   return { sent, status };
 }
 
@@ -41,4 +49,15 @@ test('older replicas get nothing, and the status says so only if the flag does n
   const { sent, status } = await sentFor({ engine: ENGINE, databases: { count: 4 } });
   assert.equal(sent, undefined);
   assert.match(status?.message ?? '', /when all members run release 0\.3\.0/);
+});
+
+test('spec.routing waits for cluster version 6, without holding up the other settings', async () => {
+  const spec = { engine: ENGINE, routing: { pipelineOrder: 'slot', crossSlotCommands: 'refuse' } } as const;
+  const { sent, status } = await sentFor(spec, {}, 5);
+  assert.deepEqual([sent, status?.ready], [{ maxmemory: '1073741824' }, false]);
+  assert.match(status?.message ?? '', /spec\.routing takes effect at cluster version 6/);
+  assert.deepEqual(await sentFor(spec, {}), {
+    sent: { maxmemory: '1073741824', 'pipeline-order': 'slot', 'cross-slot-commands': 'refuse' },
+    status: { ready: true },
+  });
 });

@@ -4,23 +4,31 @@
  * backup.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { CROSS_SLOT_SETTING, PIPELINE_ORDER_SETTING } from '../../../node/lib/sharding/gateway-settings.ts';
+import type { ReplicaReport } from '../plan/observed.ts';
 import { ReplicaFailure } from '../replica-client/replica-client.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import { wholeUnits } from '../resource/quantity.ts';
 import { SETTINGS_MESSAGE_CHARACTERS_MAX, type SettingsStatus } from '../resource/status/settings.ts';
 
-type Spec = Pick<PaxosCluster['spec'], 'databases' | 'engine'>;
+type Spec = Pick<PaxosCluster['spec'], 'databases' | 'engine' | 'routing'>;
 type Settings = Readonly<Record<string, string>>;
 
 const OLDER_RELEASE = 'spec.databases takes effect when all members run release 0.3.0 or later';
 
+/** The cluster version that has the settings of `spec.routing`. */
+const ROUTING_VERSION = 6;
+const ROUTING_WAITS = `spec.routing takes effect at cluster version ${ROUTING_VERSION}: run release 0.5.0 or later on all members, and remove spec.engine.maxClusterVersion`;
+
 /** Returns the values by their names in `CONFIG SET`, in the form in which the replicas report them. */
-export function managedSettingsOf({ databases = {}, engine }: Spec): Settings {
+export function managedSettingsOf({ databases = {}, engine, routing = {} }: Spec): Settings {
   const entries = [
     ['maxmemory', bytesOf(engine.dataQuota)],
     ['databases', databases.count],
     ['maxmemory-policy', databases.evictionPolicy],
     ['maxmemory-samples', databases.evictionSamples],
+    [PIPELINE_ORDER_SETTING, routing.pipelineOrder],
+    [CROSS_SLOT_SETTING, routing.crossSlotCommands],
     ...(databases.overrides ?? []).flatMap(({ index, quota, evictionPolicy }) => [
       [`db${index}-maxmemory`, bytesOf(quota)] as const,
       [`db${index}-maxmemory-policy`, evictionPolicy] as const,
@@ -37,15 +45,22 @@ export function managedSettingsOf({ databases = {}, engine }: Spec): Settings {
  */
 export async function applySettings(
   spec: Spec,
-  reported: Settings | undefined,
+  {
+    managedSettings: reported,
+    clusterVersion = 0,
+  }: Pick<ReplicaReport, 'managedSettings' | 'clusterVersion'>,
   send: (settings: Settings) => Promise<void>,
 ): Promise<SettingsStatus | undefined> {
-  const isAsked = spec.databases !== undefined;
-  if (reported === undefined) return isAsked ? { ready: false, message: OLDER_RELEASE } : undefined;
-  const wanted = managedSettingsOf(spec);
+  const isAsked = (spec.databases ?? spec.routing) !== undefined;
+  const isRoutingHeld = clusterVersion < ROUTING_VERSION && Object.keys(spec.routing ?? {}).length > 0;
+  const held = isRoutingHeld ? { ready: false, message: ROUTING_WAITS } : undefined;
+  if (reported === undefined)
+    return spec.databases === undefined ? held : { ready: false, message: OLDER_RELEASE };
+  // The cluster would reject all settings together with one that it does not know.
+  const wanted = managedSettingsOf(isRoutingHeld ? { ...spec, routing: {} } : spec);
   try {
     if (!isDeepStrictEqual(wanted, reported)) await send(wanted);
-    return isAsked ? { ready: true } : undefined;
+    return held ?? (isAsked ? { ready: true } : undefined);
   } catch (error) {
     if (!(error instanceof ReplicaFailure)) throw error;
     const message = `the settings could not be changed: ${error.message}`;

@@ -309,6 +309,8 @@ export interface ReplicaReport extends Capacity {
   readonly dataQuotaBytes?: number;
   /** By name. Absent until all members support them. */
   readonly managedSettings?: Readonly<Record<string, string>>;
+  /** The gateways that have recently reported slowed pipelines. Absent before release 0.5.0. */
+  readonly slowedGateways?: readonly string[];
   /** Set if the replica has stopped because it cannot apply an entry of the log. */
   readonly halt?: Halt;
   readonly ready: boolean;
@@ -441,6 +443,7 @@ export interface RecordedStatus {
   readonly settings?: SettingsStatus;
   readonly tls?: TlsStatus;
   readonly gateway?: GatewayStatus;
+  readonly slowedPipelines?: string;
   readonly backup?: BackupStatus;
   readonly restore?: RestoreStatus;
   readonly standby?: RecordedStandby;

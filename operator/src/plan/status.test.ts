@@ -137,3 +137,15 @@ suite('statusOf()', () => {
     assert.equal(recovered(undefined), '');
   });
 });
+
+test('slowed pipelines are reported with one text, which changes no condition and outlasts an election', () => {
+  const slowedAt = (ordinal: number, slowedGateways: string[]) =>
+    statusOf(answering(healthy(), { [ordinal]: { slowedGateways } }));
+  const status = slowedAt(0, ['node-1']);
+  const { slowedPipelines, ...rest } = status;
+  assert.match(slowedPipelines ?? '', /slowed, because spec\.routing\.pipelineOrder is connection/);
+  assert.deepEqual(rest, before);
+  assert.deepEqual(slowedAt(1, ['node-2', 'node-3']), status);
+  assert.equal(statusOf({ ...leaderless(healthy()), status }).slowedPipelines, slowedPipelines);
+  assert.equal(statusOf({ ...healthy(), status }).slowedPipelines, undefined);
+});

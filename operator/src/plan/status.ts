@@ -2,6 +2,11 @@
  * Computes the status of the `PaxosCluster`. Equal observations produce equal statuses, so the operator
  * writes the status only when something changes.
  */
+import {
+  PIPELINE_ORDER_FIELD,
+  slowedGatewaysOf,
+  slowedNote,
+} from '../../../node/lib/sharding/slowed-gateways.ts';
 import { backupStatusOf } from './backup-status.ts';
 import type { Condition } from './decision.ts';
 import type { Observed, RecordedCondition, RecordedMember, RecordedStatus } from './observed.ts';
@@ -53,11 +58,18 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     ...(status.users === undefined ? {} : { users: status.users }),
     ...(observed.tls?.status === undefined ? {} : { tls: observed.tls.status }),
     ...(observed.gateways === undefined ? {} : { gateway: observed.gateways.status }),
+    ...(arePipelinesSlowed(state) && { slowedPipelines: slowedNote([], PIPELINE_ORDER_FIELD) }),
     ...(backup === undefined ? {} : { backup }),
     ...(restore === undefined ? {} : { restore }),
     ...(standby === undefined ? {} : { standby }),
     conditions: conditions.map((condition) => dated(condition, observed)),
   };
+}
+
+/** Gateways usually report to the leader, so nothing changes while that does not answer. */
+function arePipelinesSlowed({ observed: { reports, status, pods }, view }: ClusterState): boolean {
+  if (slowedGatewaysOf([...reports.values()]).length > 0) return true;
+  return view?.leader.report === undefined && pods.length > 0 && status.slowedPipelines !== undefined;
 }
 
 function quantityOf(bytes: number | undefined): string | undefined {

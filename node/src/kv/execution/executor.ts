@@ -12,6 +12,7 @@ import { RefusedCommand } from '../refused-command.ts';
 import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
 import type { OwnedSlots } from '../sharding/owned-slots.ts';
 import { RequestReach } from './request-slot.ts';
+import type { ScriptRehearsal } from './script-rehearsal.ts';
 import { databaseCountOf } from '../state/settings.ts';
 import { LongWork, refuseCost, runAtOnce } from '../work/long-work.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
@@ -29,6 +30,7 @@ interface ExecutorScope extends StoreScope {
   readonly storage: DatabaseStorage;
   readonly effects: Effects;
   readonly usage: UsageTracker;
+  readonly rehearsal: ScriptRehearsal;
 }
 
 type Begun = Reply | PausedRead | PausedWrite;
@@ -70,6 +72,7 @@ export class Executor implements NestedExecutor {
     const { state, rules, work, effects, scripts } = this.#store;
     const command = knownCommand(code);
     this.#reach = undefined;
+    this.#store.rehearsal.beginRequest();
     work.charge(1);
     if (effects.recordsKeys) effects.dropReads();
     const refusal = refuseArguments(command, args, rules);
@@ -205,7 +208,9 @@ export class Executor implements NestedExecutor {
     if (leadingArguments(code) > 0) return undefined;
     this.#reach ??= new RequestReach();
     this.#reach.isInScript = this.#store.units.isInScript;
-    return this.#reach.add(code, args, this.#store.storage.index).refusalAt(shard);
+    const { conflict, isInScript } = this.#reach.add(code, args, this.#store.storage.index);
+    if (conflict !== undefined && isInScript) this.#store.rehearsal.noteRefusal(knownCommand(code), conflict);
+    return this.#reach.refusalAt(shard);
   }
 
   #performInDatabase(outerArgs: readonly string[], context: Context, mayPause: boolean): Begun {

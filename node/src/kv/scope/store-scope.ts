@@ -33,6 +33,7 @@ export interface StoreScope {
   readonly quota: Quota;
   readonly units: AtomicUnits;
   readonly scripts: ScriptEnvironment;
+  readonly rehearsal: ScriptObserver;
   /** See `Effects`. It differs between replicas, so it must not affect a result. */
   readonly effects: { readonly recordsKeys: boolean };
   readonly commands: CommandLookup;
@@ -58,6 +59,17 @@ export interface AdmissionChecks {
   refuseHashSlots(code: number, args: readonly string[]): ErrorReply | undefined;
   /** Checks the quota and the disk if the write may enlarge the data. */
   refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined;
+}
+
+/** Learns what scripts do, in order to find those that a shard would refuse. It never affects a result. */
+export interface ScriptObserver {
+  /** `args` are those of `kv.exec`. */
+  beginTransaction(args: readonly string[]): void;
+  endTransaction(): void;
+  /** `keys` are those that the request declares. */
+  beginScript(name: string, keys: readonly string[], nowMs: number): void;
+  /** Called before the current script executes a command. */
+  noteCall(command: Command, args: readonly string[]): void;
 }
 
 export interface NestedExecutor {

@@ -65,6 +65,7 @@ export function runScript(
     const growthRefusal = refusals?.(store.keyspace.database);
     if (growthRefusal !== undefined) return growthRefusal;
   }
+  store.rehearsal.beginScript(script.name, invocation.keys, context.nowMs);
   const client = new ScriptClient(store, context, hasNoWrites || invocation.isReadOnly, refusals);
   const outcome = withinBudget(client, script, context, (): Reply => {
     const reply = replyOfRun(script, invocation, client);

@@ -215,6 +215,7 @@ export class ScriptClient implements ScriptCaller<StoreScope> {
     if (this.#growthRefusals !== undefined && command.flags.includes('write'))
       this.#growthRefusals = undefined;
     context.random = nextRandom(context.random);
+    store.rehearsal.noteCall(command, args);
     return store.rules.executeInScript(this, command, args);
   }
 

@@ -273,6 +273,10 @@ class TracedReplica implements ReplicaApi {
     return this.#replica.status();
   }
 
+  takeScriptFinding(): ReturnType<ReplicaApi['takeScriptFinding']> {
+    return this.#replica.takeScriptFinding();
+  }
+
   limitInputs(): LimitInputs {
     return this.#replica.limitInputs();
   }

@@ -1,5 +1,6 @@
 /** Builds the server of the admin port. */
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ReplicaFindings } from '../../../lib/admin-api/sharding-findings.ts';
 import type { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
 import { PAXOSKV_VERSION } from '../../../lib/release.ts';
 import type { ReplicaStatus } from '../../replica/replica-api.ts';
@@ -21,6 +22,7 @@ export interface AdminServerParts {
   readonly status: () => ReplicaStatus;
   readonly shards: PollingDirectory;
   readonly clientServers: ClosableGroup;
+  readonly shardingFindings: () => ReplicaFindings;
   readonly limiter: ConnectionLimiter;
 }
 
@@ -56,7 +58,12 @@ export function makeAdminServer(setup: Needs, parts: AdminServerParts): AdminSer
     takeSnapshot: (done) => replica.snapshots.request(done),
     release: PAXOSKV_VERSION,
     capacityOf: (status) => capacityOf(setup, status),
+    slowedGateways: () =>
+      clientServers.open.flatMap((server) =>
+        server instanceof RespServer ? (server.links?.slowedGateways.names ?? []) : [],
+      ),
     console: {
+      shardingFindings: parts.shardingFindings,
       replica: replica.clients,
       latencies: () => monitor.metrics.latencies,
       writeUnderWayMs: () => monitor.writes.underWayMs,

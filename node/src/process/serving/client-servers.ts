@@ -14,6 +14,7 @@ import { Saves } from '../../servers/resp/saves.ts';
 import { REVIEW_INTERVAL_MS } from '../../servers/sentinel/limits.ts';
 import { MasterAgreement } from '../../servers/sentinel/master-agreement.ts';
 import { SentinelServer } from '../../servers/sentinel/server.ts';
+import type { RefusalCounts } from '../../servers/sharding/refusal-counts.ts';
 import type { PollingDirectory } from '../../sharding/polling-directory.ts';
 import { DiskFiles } from '../../storage/files/disk-files.ts';
 import { LogPrinter } from '../../storage/log-printer.ts';
@@ -27,12 +28,13 @@ export interface ClientServerParts {
   /** Receives the requests of clients. */
   readonly served: ReplicaApi;
   readonly shards: PollingDirectory;
+  readonly shardingRefusals: RefusalCounts;
   readonly limiter: ConnectionLimiter;
 }
 
 export function makeClientServers(
   { options, hub, events, tracing, memory, access }: Needs,
-  { replica, served, shards, limiter }: ClientServerParts,
+  { replica, served, shards, shardingRefusals, limiter }: ClientServerParts,
 ): (RespServer | HttpApiServer | SentinelServer)[] {
   const { budget } = memory;
   const { listenHost, listenPorts, sentinel } = options;
@@ -52,6 +54,7 @@ export function makeClientServers(
   const redis = {
     ...shared,
     diagnostics,
+    shardingRefusals,
     pause: new ClientPause(),
     clusterClients: new ClusterClients(Date.now, replica.peerQueries),
     rdbTransfers: new RdbTransfers(replica.backups, events.observe),
@@ -77,6 +80,7 @@ export function makeClientServers(
     ...shared,
     hub,
     memory: redis.memory,
+    onCrossSlot: (user, host) => shardingRefusals.addHttpTransaction(user, host),
     traced: tracing !== undefined,
     passwords: access.passwords,
     listenPort: listenPorts.httpPort,

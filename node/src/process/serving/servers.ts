@@ -1,7 +1,9 @@
 /** Opens the ports for clients and the admin port. */
 import { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
 import type { ReplicaApi, ReplicaStatus } from '../../replica/replica-api.ts';
 import type { Started } from '../../replica/start.ts';
+import { RefusalCounts } from '../../servers/sharding/refusal-counts.ts';
 import type { PollingDirectory } from '../../sharding/polling-directory.ts';
 import { type Closable, ClosableGroup } from '../closable.ts';
 import type { LinkBinding } from '../peers/link-binding.ts';
@@ -33,9 +35,16 @@ export function openServers(
   const { replica } = started;
   const limiterFor = (connections: number): ConnectionLimiter =>
     new ConnectionLimiter(connections, (text) => events.notice('accept-failed', text));
+  const shardingRefusals = new RefusalCounts(REAL_LOOP, events.observe, Date.now);
   const clientServers =
     started.failure === undefined
-      ? makeClientServers(setup, { replica, served, shards, limiter: limiterFor(access.descriptors.clients) })
+      ? makeClientServers(setup, {
+          replica,
+          served,
+          shards,
+          shardingRefusals,
+          limiter: limiterFor(access.descriptors.clients),
+        })
       : [];
   const clients = new ClosableGroup(clientServers);
   const admin = makeAdminServer(setup, {
@@ -43,6 +52,7 @@ export function openServers(
     status: (): ReplicaStatus => (binding.guard ?? replica.clients).status(),
     shards,
     clientServers: clients,
+    shardingFindings: () => shardingRefusals.table.report(),
     limiter: limiterFor(access.descriptors.admin),
   });
   for (const server of [...clientServers, admin]) server.listen(exit.listeningOrEnd);

@@ -158,6 +158,10 @@ export class StoreReplica implements ReplicaApi {
     };
   }
 
+  takeScriptFinding(): ReturnType<ReplicaApi['takeScriptFinding']> {
+    return this.store.rehearsal.takeFinding();
+  }
+
   limitInputs(): LimitInputs {
     const { version, scriptMemory } = this.status();
     return { version, affordableBytes: scriptMemory.affordableBytes };

@@ -1,6 +1,7 @@
 /** The admin port: for the kubelet, Prometheus, the operator and `paxosctl`; not for clients. */
 import type { Express, Response } from 'express';
 import type { SecretFile } from '../../auth/secret-file.ts';
+import { FINDINGS_ROUTE } from '../../../lib/admin-api/sharding-findings.ts';
 import type { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
 import { sendJson } from '../http/transport/responses.ts';
 import { refuseWhere } from '../http/transport/cross-origin.ts';
@@ -91,9 +92,17 @@ export class AdminServer {
 
   constructor(options: AdminServerOptions) {
     this.#options = options;
-    const { secrets, tls, observer, release, capacityOf, host } = options;
+    const { secrets, tls, observer, release, capacityOf, slowedGateways, host } = options;
     const terms = { ownHost: host, hasSecret: secrets !== undefined, nameless: OPEN };
-    this.#console = new Console({ ...options.console, release, capacityOf, secrets, tls, observer });
+    this.#console = new Console({
+      ...options.console,
+      release,
+      capacityOf,
+      slowedGateways,
+      secrets,
+      tls,
+      observer,
+    });
     this.#listener = new HttpListener(
       application((routes) => {
         routes.use(
@@ -179,6 +188,10 @@ function addRoutes(routes: Express, options: AdminServerOptions): void {
   routes
     .route('/v1/digests')
     .get((_request, response) => sendJson(response, 200, { digests: digests.all() }))
+    .all(onlyReads);
+  routes
+    .route(FINDINGS_ROUTE)
+    .get((_request, response) => sendJson(response, 200, options.console.shardingFindings()))
     .all(onlyReads);
   addLogRoute(routes, log, replica);
   addLogLevelRoute(routes, logger, observer);

@@ -23,12 +23,14 @@ export interface ProcessFacts {
   /** The release of this program. */
   readonly release: string;
   readonly capacityOf: (status: ReplicaStatus) => Capacity;
+  /** The names of the gateways that have recently reported slowed pipelines. By default there are none. */
+  readonly slowedGateways?: (() => readonly string[]) | undefined;
 }
 
 /** A field that does not apply is null. Only `writesRefused` is omitted instead. */
 export function statusRecord(
   status: ReplicaStatus,
-  { release, capacityOf }: ProcessFacts,
+  { release, capacityOf, slowedGateways }: ProcessFacts,
 ): Record<string, unknown> {
   return {
     release,
@@ -53,6 +55,7 @@ export function statusRecord(
         ? null
         : Array.from(status.data.managedSettings, ([name, value]) => ({ name, value })),
     gateways: status.gateways,
+    slowedGateways: slowedGateways?.() ?? [],
     digest: status.digest,
     quarantined: status.quarantined === true,
     contents:

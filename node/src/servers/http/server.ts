@@ -1,13 +1,14 @@
 /** The HTTP server for clients: keys as resources, listings, and the routes that GoPaxos had. */
 import type { Request } from 'express';
 import type { SecretFile } from '../../auth/secret-file.ts';
+import { remoteHostOf } from '../../../lib/addresses.ts';
 import type { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
 import type { StartTimer } from '../../../lib/net/pausable-timer.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { AvailabilityApi, ReplicaApi, ReplicationApi } from '../../replica/replica-api.ts';
 import type { WatchHub } from '../../watch/watch-hub.ts';
 import type { Tls } from '../../../lib/tls/tls.ts';
-import { clientGuard, refuseRestricted } from './client-guard.ts';
+import { clientGuard, loginOf, refuseRestricted } from './client-guard.ts';
 import { requestLimitsOf } from '../../replica/request-limits.ts';
 import { type BodyKind, BodyReader } from './transport/body.ts';
 import { RequestQueue } from './request-queue.ts';
@@ -38,6 +39,8 @@ export interface HttpApiServerOptions {
   readonly replication?: Pick<ReplicationApi, 'isPrimary' | 'onChange'>;
   /** By default the cluster is never sharded. */
   readonly sharding?: HttpSharding;
+  /** Called for each transaction with keys in several hash slots. */
+  readonly onCrossSlot?: (user: string, host: string) => void;
   /** Receives the changes of the replica's store. */
   readonly hub: WatchHub;
   readonly listenHost: string;
@@ -100,7 +103,9 @@ export class HttpApiServer {
         routes.use('/v1/kv', kv.handle);
         routes.use(refuseWhere(({ path }) => (SHORTENED.has(path) ? keyMissing() : undefined)));
         this.#watch.add(routes);
-        addTxnRoute(routes, calls, bodies);
+        addTxnRoute(routes, calls, bodies, (request) =>
+          options.onCrossSlot?.(loginOf(request).user, remoteHostOf(request.socket)),
+        );
         addStatusRoute(routes, options.replica);
         addSessionRoutes(routes, calls);
         routes.use(

@@ -31,7 +31,7 @@ import type { Saves } from '../resp/saves.ts';
 import type { Mode, Statistics } from '../resp/server-context.ts';
 import { displaceClients } from '../sharding/displaced-clients.ts';
 import { type PortSharding, PortShards } from '../resp/cluster/port-shards.ts';
-import { type RefusalCounts, refusalCounts } from '../sharding/refusal-counts.ts';
+import { RefusalCounts } from '../sharding/refusal-counts.ts';
 import { Topology, type TopologyOptions } from '../resp/topology.ts';
 import { UnauthenticatedClients } from '../resp/client/unauthenticated-clients.ts';
 import { CLIENTS_BYTES_DEFAULT } from '../../flow/memory/limits.ts';
@@ -55,6 +55,8 @@ export interface RespPortOptions extends TopologyOptions {
   readonly saves: Saves;
   /** Shared by all Redis ports. */
   readonly rdbTransfers: RdbTransfers;
+  /** Shared by all ports for clients, like `memory`. */
+  readonly shardingRefusals?: RefusalCounts;
   /** Undefined when clients need no password. */
   readonly passwords: SecretFile | undefined;
   /** By default the cluster is never sharded. */
@@ -130,7 +132,8 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
     this.sharding?.replication.onOwnershipChange((change) =>
       this.atEndOfTurn(() => displaceClients(this, change)),
     );
-    this.shardingRefusals = refusalCounts(this.loop, this.observer);
+    this.shardingRefusals =
+      options.shardingRefusals ?? new RefusalCounts(this.loop, this.observer, this.clock);
     this.passwords = options.passwords;
     this.passwords?.onChange((current) => this.#closeRevokedClients(current));
     this.replica.definitions.onChange('user', () => this.#reviewAccess());

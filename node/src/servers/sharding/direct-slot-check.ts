@@ -47,6 +47,7 @@ export class DirectSlotCheck implements SlotCheck {
   }
 
   review(request: PendingRequest, outcome: Outcome, sink: ReplySink): ReviewedOutcome {
+    this.#readiness.noteOutcome(request, outcome);
     if (!isRerouted(outcome)) return outcome;
     this.#overtaken ??= new OvertakenRequests(this.#parts, this.#parts.server.sharding as PortShards);
     return this.#overtaken.holds(request, outcome, sink) ? OUTCOME_FOLLOWS : outcome;

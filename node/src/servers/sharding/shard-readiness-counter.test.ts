@@ -7,6 +7,8 @@ import { COMMAND_TABLE } from '../resp/commands/command-table.ts';
 import { RawClient } from '../resp/testing/raw-client.ts';
 import { runServer } from '../resp/testing/running-server.ts';
 
+const GET_B = `eval "redis.call('get','b')"`;
+
 const CASES = [
   [
     'plain',
@@ -19,7 +21,25 @@ const CASES = [
   ['cluster', 'get a|mget {a}1 {a}2|mget a b|eval return 2 a b|sort a by w*', { 'cross-slot': 3 }],
   ['cluster', 'multi|get a|get b|get c|exec|multi|get b|exec|watch a|multi|get b|exec', { 'cross-slot': 2 }],
   ['cluster', 'pxkv.once 0011223344556677 1 del a b|pxkv.once 0011223344556677 1 get', { 'cross-slot': 1 }],
+  ['plain', 'mget a b|mset a 1 b 2|del a b|unlink a b|exists a b|touch a b', { divided: 6, 'redis-port': 6 }],
+  ['plain', 'msetnx a 1 b 2|pxkv.once 0011223344556677 1 del a b|sort a by w*', { 'cross-slot': 3 }],
+  ['plain', 'config set cross-slot-commands refuse|mget a b', { 'cross-slot': 1 }],
+  ['plain', 'multi|dbsize|exec', { 'redis-port': 1, 'cross-slot': 1 }],
+  ['plain', 'ssubscribe a b|sunsubscribe a b', { 'redis-port': 1 }],
+  ['plain', increments(64), { 'redis-port': 64 }],
+  ['plain', increments(65), { 'redis-port': 65, pipeline: 1 }],
+  ['plain', increments(500), { 'redis-port': 500, pipeline: 1 }],
+  ['plain', increments(500, '{tag}'), { 'redis-port': 500 }],
+  ['plain', `config set pipeline-order slot|${increments(500)}`, { 'redis-port': 500 }],
+  ['plain', `select 1|${increments(500)}|select 0|get a`, { 'redis-port': 1 }],
+  ['cluster', `${increments(500)}|mget a b`, { 'cross-slot': 1 }],
+  ['cluster', `${GET_B} 1 a|${GET_B} 2 a b`, { 'cross-slot': 2 }],
+  ['cluster', `multi|get a|${GET_B} 0|exec`, { 'cross-slot': 1 }],
 ] as const;
+
+function increments(count: number, prefix = ''): string {
+  return Array.from({ length: count }, (_, index) => `incr ${prefix}k${1000 + index}`).join('|');
+}
 
 test('a cluster without shards counts the requests that sharding would refuse', async (t) => {
   await Promise.all(
@@ -53,4 +73,19 @@ test('every data command without keys is known to use either a whole database or
     'pxkv.rollbackonerror',
     'pxkv.stoponerror',
   ]);
+});
+
+test('short pipelines that wait for their replies do not add up to a long one', async (t) => {
+  const reasons = new Set<string>();
+  const { port } = await runServer(t, new StoreReplica('later'), {
+    observer: (event) => void (event.kind === 'shardingRefusals' && reasons.add(event.reason)),
+  });
+  const client = await RawClient.open(port);
+  for (let round = 0; round < 5; round += 1) {
+    client.send(`${increments(50).replaceAll('|', '\r\n')}\r\necho end\r\n`);
+    await client.expectMatch(/end\r\n$/);
+  }
+  client.send('move a 1\r\n');
+  await eventually('the last request is counted', () => reasons.has('cross-database'));
+  assert.deepEqual(reasons, new Set(['redis-port', 'cross-database']));
 });

@@ -23,6 +23,7 @@ import { POD } from './pod.ts';
 import { POD_TEMPLATE } from './pod-template.ts';
 import { REPLACEMENT } from './replacement.ts';
 import { RESOURCES } from './resources.ts';
+import { ROUTING } from './routing.ts';
 import { SCHEDULING } from './scheduling.ts';
 import { SENTINEL } from './sentinel.ts';
 import { READ_SERVICE, SERVICE, WRITE_SERVICE } from './service.ts';
@@ -56,6 +57,7 @@ export const SPEC = record(
       3,
     ),
     shards: optional(SHARDS),
+    routing: optional(ROUTING),
     ...IMAGE_FIELDS,
     storage: section(STORAGE),
     resources: defaulted(RESOURCES, { requests: { cpu: '100m', memory: '256Mi' } }),

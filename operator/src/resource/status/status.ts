@@ -144,6 +144,11 @@ export const STATUS = record(
     restore: optional(RESTORE_STATUS),
     standby: optional(STANDBY_STATUS),
     shards: optional(SHARDS_STATUS),
+    slowedPipelines: optional(
+      text('Present while gateways report that spec.routing.pipelineOrder slows pipelines down.', {
+        charactersMax: 1_024,
+      }),
+    ),
     binding: optional(
       record('The Secret with everything that a client needs to connect (servicebinding.io).', {
         name: required(text('The name of the Secret.', { charactersMax: 253 })),

@@ -68,6 +68,7 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
   {
     what: 'a cache beside a queue',
     spec: {
+      routing: { pipelineOrder: 'slot', crossSlotCommands: 'refuse' },
       databases: { count: 2, overrides: [{ index: 1, quota: '256Mi', evictionPolicy: 'allkeys-lru' }] },
     },
   },

@@ -562,6 +562,12 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     must: 'must be at most a third of storage.size',
   },
   {
+    what: 'an unknown order of pipelines',
+    spec: { routing: { pipelineOrder: 'none' } },
+    path: 'spec.routing.pipelineOrder',
+    server: 'Unsupported value',
+  },
+  {
     what: 'a policy that Redis does not have',
     spec: { databases: { evictionPolicy: 'lru' } },
     path: 'spec.databases.evictionPolicy',

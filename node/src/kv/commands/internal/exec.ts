@@ -86,7 +86,12 @@ function execute(store: StoreScope, args: readonly string[], context: Context): 
   if (!watchesHold(store, transaction)) return null;
   const workMax = rules.transactionWorkMax(store, commands, args.length + packedArgumentCount(args));
   store.work.restartCount();
-  return rules.runTransaction(store, commands, workMax, context);
+  store.rehearsal.beginTransaction(args);
+  try {
+    return rules.runTransaction(store, commands, workMax, context);
+  } finally {
+    store.rehearsal.endTransaction();
+  }
 }
 
 export function runTransaction(

@@ -5,6 +5,7 @@
  *     /console/          the page and its files
  *     /console/live      the state of the cluster once a second, as server-sent events
  *     /console/self      the status of this replica, for the consoles of the other members
+ *     /console/findings  what shards would refuse, divide or slow down, from all members
  *     /console/keys/…    like /v1/kv of the HTTP port
  */
 import express, { type Express, type Request, type Response } from 'express';
@@ -13,9 +14,11 @@ import { guard } from '../../http/transport/authorization.ts';
 import { onlyMethods } from '../../http/transport/routes.ts';
 import type { LatencyCounts } from '../../../observe/histogram.ts';
 import type { ShardDirectory } from '../../../sharding/shard-directory.ts';
+import type { ReplicaFindings } from '../../../../lib/admin-api/sharding-findings.ts';
 import type { Tls } from '../../../../lib/tls/tls.ts';
 import type { ProcessFacts } from '../status.ts';
 import type { RecentEvents } from './recent-events.ts';
+import { collectFindings } from './group-findings.ts';
 import { KeyAccess, type KeyAccessOptions } from './key-access.ts';
 import { LatencyMeter } from './latency-meter.ts';
 import { StatusFeed } from './status-feed.ts';
@@ -31,6 +34,7 @@ export interface ConsoleParts extends Pick<
   /** The elapsed time of the log write in progress, or 0 if there is none. */
   readonly writeUnderWayMs: () => number;
   readonly recentEvents: RecentEvents;
+  readonly shardingFindings: () => ReplicaFindings;
   readonly directory?: Pick<ShardDirectory, 'shards'>;
 }
 
@@ -67,7 +71,7 @@ export class Console {
    * public files and routes that use the client password.
    */
   add(routes: Express): void {
-    const { secrets, observer } = this.#options;
+    const { secrets, observer, replica, shardingFindings } = this.#options;
     const own = express.Router({ caseSensitive: true });
     const guarded = guard({ secrets, server: 'admin', open: new Set(), observer });
     const onlyReads = onlyMethods('GET', 'HEAD');
@@ -76,6 +80,15 @@ export class Console {
     own
       .route('/self')
       .get(guarded, (_request, response) => sendJson(response, 200, this.#record()))
+      .all(onlyReads);
+    own
+      .route('/findings')
+      .get(guarded, (_request, response, next) => {
+        collectFindings(replica.status(), shardingFindings(), this.#options).then(
+          (findings) => sendJson(response, 200, findings),
+          next,
+        );
+      })
       .all(onlyReads);
     own
       .route(['/', '/:name'])
@@ -101,10 +114,11 @@ export class Console {
   }
 
   #record(): Record<string, unknown> {
-    const { replica, release, capacityOf, recentEvents, writeUnderWayMs } = this.#options;
+    const { replica, release, capacityOf, slowedGateways, recentEvents, writeUnderWayMs } = this.#options;
     return consoleStatusRecord(replica.status(), {
       release,
       capacityOf,
+      slowedGateways,
       latencies: this.#meter.latest(),
       writeUnderWayMs: writeUnderWayMs(),
       recentEvents: recentEvents.latest,

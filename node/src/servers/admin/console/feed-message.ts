@@ -24,7 +24,7 @@ export interface ShownEvent extends RecentEvent {
 /** A status without the fields that the page does not show. */
 export type ShownStatus = Omit<
   ConsoleStatus,
-  'members' | 'removed' | 'recentEvents' | 'databases' | 'writesRefused'
+  'members' | 'removed' | 'recentEvents' | 'databases' | 'writesRefused' | 'slowedGateways'
 >;
 
 export type ShownReplica = Omit<ReplicaView, 'status'> & {
@@ -83,6 +83,7 @@ function shown({
   recentEvents: _events,
   databases: _databases,
   writesRefused: _refused,
+  slowedGateways: _slowed,
   ...status
 }: ConsoleStatus): ShownStatus {
   return status;

@@ -88,7 +88,7 @@ export class PeerStatusPoller {
   }
 }
 
-function reasonOf(error: unknown): string {
+export function reasonOf(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;
   return code === 'ECONNREFUSED' ? 'no process listens at its address' : (code ?? message);
 }

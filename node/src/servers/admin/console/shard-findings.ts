@@ -3,6 +3,7 @@ import { isFenced, type ReplicationStatus } from '../../../../lib/admin-api/repl
 import { shardOf } from '../../../../lib/admin-api/shards.ts';
 import { hotShards } from '../../../../lib/shard-status/hot-shard.ts';
 import { rangeText } from '../../../../lib/sharding/ownership.ts';
+import { slowedGatewaysOf, slowedRemedy, slowedText } from '../../../../lib/sharding/slowed-gateways.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { groupedCount } from '../../../../lib/counted.ts';
 import type { Finding, Level } from './finding.ts';
@@ -39,6 +40,7 @@ export function shardFindings(view: ClusterView): Finding[] {
     ...ownTarget(replication),
     ...shards.flatMap(splitOf),
     ...hotShards(shards).map(hot),
+    ...slowedPipelines(view),
   ];
 }
 
@@ -132,6 +134,20 @@ function splitOf({ shard, split }: ShownShard): Finding[] {
     ];
   const advice = 'Requests for these hash slots wait briefly when the new shard takes them over.';
   return [{ code: 'splitting', level: 'notice', subject, sentence, advice, document: GUIDE }];
+}
+
+function slowedPipelines({ replicas }: ClusterView): Finding[] {
+  const names = slowedGatewaysOf(replicas.flatMap(({ status }) => status ?? []));
+  if (names.length === 0) return [];
+  return [
+    {
+      code: 'pipelines-slowed',
+      level: 'notice',
+      sentence: slowedText(names),
+      advice: slowedRemedy(),
+      document: `${GUIDE}#choose-the-order-of-pipelines`,
+    },
+  ];
 }
 
 function hot({ shard, changesPerSecond }: ShownShard): Finding {

@@ -16,6 +16,7 @@ export function consoleParts(replica: ReplicaApi, changes: Partial<ConsoleParts>
     latencies: () => ({ round: NOTHING, fsync: NOTHING, command: NOTHING }),
     writeUnderWayMs: () => 0,
     recentEvents: new RecentEvents(Date.now),
+    shardingFindings: () => ({ sinceMs: 0, findings: [] }),
     passwords: undefined,
     clientsShowCertificates: false,
     writes: false,

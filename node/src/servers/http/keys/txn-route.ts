@@ -1,8 +1,9 @@
 /** `POST /v1/txn` atomically evaluates conditions on several keys and runs one of two lists of operations. */
-import type { Express, Response } from 'express';
+import type { Express, Request, Response } from 'express';
 import { InvalidInput } from '../../../../lib/errors.ts';
+import { slotOfRequest } from '../../../kv/execution/request-slot.ts';
 import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
-import type { Reply } from '../../../../lib/redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import type { QueuedCommand } from '../../../kv/wrappers/multi-exec.ts';
 import { encodeTxn, type Txn } from '../../../kv/wrappers/conditional-txn.ts';
 import { replyOf, sendJson } from '../transport/responses.ts';
@@ -19,16 +20,25 @@ import { parseTxn } from './txn-body.ts';
 
 export const TXN_PARAMETERS = ['db'] as const;
 
-export function addTxnRoute(routes: Express, calls: RequestQueue, bodies: BodyReader): void {
+/** `onCrossSlot` is called for each transaction that a sharded cluster refuses, with or without shards. */
+export function addTxnRoute(
+  routes: Express,
+  calls: RequestQueue,
+  bodies: BodyReader,
+  onCrossSlot: (request: Request) => void,
+): void {
   routes
     .route('/v1/txn')
     .post((request, response) => {
       const database = databaseParameter(parseQuery(splitTarget(request.url).query, TXN_PARAMETERS));
       const write = new IdempotentWrite(calls, request, response, database);
+      const rehearse = (args: readonly string[]): void => {
+        if (database === 0 && slotOfRequest(INTERNAL.txn, args) instanceof ErrorReply) onCrossSlot(request);
+      };
       bodies.read(
         request,
         (problem, body) => {
-          if (problem === undefined) execute(write, body, response);
+          if (problem === undefined) execute(write, body, response, rehearse);
           else sendProblem(response, problem);
         },
         'json',
@@ -37,7 +47,12 @@ export function addTxnRoute(routes: Express, calls: RequestQueue, bodies: BodyRe
     .all(onlyMethods('POST'));
 }
 
-function execute(write: IdempotentWrite, body: Buffer, response: Response): void {
+function execute(
+  write: IdempotentWrite,
+  body: Buffer,
+  response: Response,
+  rehearse: (args: readonly string[]) => void,
+): void {
   let txn: Txn;
   try {
     txn = parseTxn(body);
@@ -46,7 +61,9 @@ function execute(write: IdempotentWrite, body: Buffer, response: Response): void
     sendProblem(response, invalidInput(error));
     return;
   }
-  write.run(body, INTERNAL.txn, encodeTxn(txn), (outcome) => {
+  const args = encodeTxn(txn);
+  rehearse(args);
+  write.run(body, INTERNAL.txn, args, (outcome) => {
     const reply = replyOf(outcome, response);
     if (reply === undefined) return;
     const [succeeded, replies, revision] = reply as readonly [number, readonly Reply[], number];

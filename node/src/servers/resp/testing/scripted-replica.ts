@@ -54,6 +54,10 @@ export class ScriptedReplica implements ReplicaApi {
     return new StoreReplica().status();
   }
 
+  takeScriptFinding(): ReturnType<ReplicaApi['takeScriptFinding']> {
+    return undefined;
+  }
+
   limitInputs(): LimitInputs {
     const { version, scriptMemory } = this.status();
     return { version, affordableBytes: scriptMemory.affordableBytes };
