@@ -84,7 +84,7 @@ test('a script that only another shard has is fetched before it is called', () =
 
 test('requests across hash slots are counted, with or without shards', () => {
   for (const lone of [new LoneReplica(), splitting()]) {
-    lone.connect().send('MGET foo bar');
+    lone.connect().send('SINTER foo bar');
     lone.pass(1_000);
     assert.deepEqual(
       lone.events.filter(({ kind }) => kind === 'shardingRefusals'),

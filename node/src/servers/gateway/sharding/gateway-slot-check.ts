@@ -91,6 +91,7 @@ export class GatewaySlotCheck implements SlotCheck {
   }
 
   review(request: PendingRequest, outcome: Outcome): Outcome | undefined {
+    this.#readiness.noteOutcome(request, outcome);
     const { ownership } = this;
     if (ownership === null) return outcome;
     const { command, database, route, previousPosition } = request;
