@@ -88,7 +88,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     name: 'programs',
     commands: [
       `PAXOSKV_TEST_UNBROKEN=1 ${programs('programs', 'cluster-clients')}`,
-      programs('programs', 'cluster-clients', 'moved-channels'),
+      programs('programs', 'cluster-clients', 'moved-channels', 'cluster-databases'),
     ],
     needs: LANGUAGES,
   },

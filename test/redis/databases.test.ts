@@ -70,13 +70,22 @@ test('numbered databases', async (t) => {
     await two.client('TRACKING', 'OFF');
   });
 
-  await t.test('the cluster port keeps its keys in database 0', async () => {
+  await t.test('the cluster port offers all databases, but does not swap them', async () => {
     const client = new Redis(cluster.address(await cluster.leader()).clusterPort);
     t.after(() => client.disconnect());
-    for (const line of ['SELECT 1', 'MOVE c 1', 'COPY c c DB 1', 'SWAPDB 0 1']) {
-      const [name = '', ...args] = line.split(' ');
-      await assert.rejects(client.call(name, ...args), /is not allowed in cluster mode/);
-    }
+    await client.select(5);
+    await client.set('routed', 'x');
+    assert.deepEqual(
+      [await client.copy('routed', 'routed', 'DB', 6), await client.move('routed', 7)],
+      [1, 1],
+    );
+    assert.deepEqual(await client.multi().select(6).getdel('routed').select(7).getdel('routed').exec(), [
+      [null, 'OK'],
+      [null, 'x'],
+      [null, 'OK'],
+      [null, 'x'],
+    ]);
+    await assert.rejects(client.swapdb(0, 1), /SWAPDB is not allowed in cluster mode/);
     client.disconnect();
   });
 

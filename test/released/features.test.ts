@@ -11,6 +11,7 @@ import { isKept } from './testing/answers.ts';
 import { recorded } from './testing/recorded.ts';
 import { RecordedSites } from './testing/recorded-sites.ts';
 import { useSessions } from './testing/stored-sessions.ts';
+import { withoutMended } from './testing/mended.ts';
 import { useShards } from './testing/stored-shards.ts';
 import { useStandby } from './testing/stored-standby.ts';
 
@@ -36,7 +37,10 @@ for (const { name: release } of RELEASES) {
       await use(t, sites);
       for (const [request, was] of Object.entries(sites.read('answers.json') as object)) {
         const is = sites.answers[request];
-        assert.ok(isKept(was, is), `${request}: ${JSON.stringify(was)} -> ${JSON.stringify(is)}`);
+        assert.ok(
+          isKept(withoutMended(release, request, was), is),
+          `${request}: ${JSON.stringify(was)} -> ${JSON.stringify(is)}`,
+        );
       }
     });
   }

@@ -3,16 +3,8 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { poll } from '../testing/poll.ts';
 import { PushClient } from '../testing/push-client.ts';
-import { RespConnection, valueOf } from '../testing/resp-connection.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
-
-/** Sends requests that are separated by `|` on a new connection, and returns the last reply as text. */
-async function ask(port: number, requests: string): Promise<string> {
-  const connection = await RespConnection.open(port);
-  const replies = await connection.pipeline(requests.split('|').map((request) => request.split(' ')));
-  connection.close();
-  return String(valueOf(replies.at(-1) ?? '-the connection was closed\r\n'));
-}
+import { ask } from './testing/one-request.ts';
 
 async function untilBlocked(port: number, clients: number): Promise<void> {
   await poll('the clients are blocked', async () =>

@@ -6,13 +6,28 @@
 const STANDALONE =
   'a Redis that is no cluster refuses it, and clients that got an answer went on as if it were one';
 const SUPPORTED = 'it was refused, and is supported now';
+const IN_DATABASE_1 = 'the program is in database 1 now, and has copied one of its keys to database 0';
+
+const CLUSTER_DATABASES = {
+  'redisCluster 4 SELECT 1': SUPPORTED,
+  'redisCluster 67 DBSIZE': IN_DATABASE_1,
+};
 
 const DATABASES = {
+  ...CLUSTER_DATABASES,
   'redis 4 SELECT 1': SUPPORTED,
-  'redis 67 DBSIZE': 'the program is in database 1 now, and has copied one of its keys to database 0',
+  'redis 67 DBSIZE': IN_DATABASE_1,
 };
 
 export const MENDED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  '0.4.0': {
+    ...CLUSTER_DATABASES,
+    'shard 0 clusterPort 8 SELECT 1': SUPPORTED,
+    'shard 1 clusterPort 8 SELECT 1': SUPPORTED,
+    'shard 0 clusterPort 9 GET {a}whole': 'the program is in database 1 now, which this shard serves',
+    'shard 1 clusterPort 9 GET {a}whole': 'the program is in database 1 now, which shard 0 serves',
+  },
+  '0.3.0': CLUSTER_DATABASES,
   '0.2.0': DATABASES,
   '0.1.0': {
     ...DATABASES,
@@ -28,3 +43,12 @@ export const MENDED: Readonly<Record<string, Readonly<Record<string, string>>>> 
     'redis 179 CLUSTER HELP': STANDALONE,
   },
 };
+
+/** Takes the recorded replies of a program at one port. Any other record is returned as it is. */
+export function withoutMended(release: string, port: string, recorded: unknown): unknown {
+  const mended = MENDED[release] ?? {};
+  if (!Object.keys(mended).some((name) => name.startsWith(`${port} `))) return recorded;
+  return Object.fromEntries(
+    Object.entries(recorded as object).filter(([request]) => !(`${port} ${request}` in mended)),
+  );
+}

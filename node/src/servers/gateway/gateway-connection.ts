@@ -41,6 +41,10 @@ export class GatewayConnection extends Connection<GatewayHooks> {
     return gateway === this.#stream.opening.gateway && connection === this.#stream.opening.connection;
   }
 
+  override get isParked(): boolean {
+    return this.#stream.isParked;
+  }
+
   /** The shard that the connection uses decides whether it is idle. */
   override get expectsOutput(): boolean {
     return this.#stream.isParked || this.#stream.listensElsewhere || super.expectsOutput;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TestContext } from 'node:test';
+import { Redis } from 'ioredis';
 import { RawClient } from '../resp/testing/raw-client.ts';
 import { runServer } from '../resp/testing/running-server.ts';
 import { member, OTHER, SELF, StoreReplica } from '../../replica/testing/store-replica.ts';
@@ -32,6 +33,71 @@ test('READONLY lets a follower answer reads, never writes', async (context) => {
   const { client } = await follower(context);
   await client.ask('readonly\r\nget foo\r\nset foo 1\r\n', `+OK\r\n$-1\r\n${MOVED_FOO}`);
   await client.ask('readwrite\r\nget foo\r\n', `+OK\r\n${MOVED_FOO}`);
+});
+
+/** An element of the reply to `COMMAND`. */
+type Described = [name: string, arity: number, flags: string[], ...rest: unknown[]];
+
+test('after READONLY, a follower redirects exactly the keys of commands that COMMAND does not call read-only', async (context) => {
+  const replica = new StoreReplica();
+  replica.statusChanges = { role: 'follower', leader: OTHER, members: MEMBERS };
+  const client = new Redis((await runServer(context, replica, { mode: 'cluster' })).port);
+  context.after(() => client.disconnect());
+  await client.readonly();
+  const commands = (await client.call('COMMAND')) as Described[];
+  const seen = new Set<string>();
+  for (const [name, arity, flags] of commands.flatMap((each) => [each, ...(each[9] as Described[])])) {
+    const [command = '', ...words] = name.split('|');
+    // The number 1 serves as a key, and as the count of keys.
+    const padding = Array<string>(Math.max(0, Math.abs(arity) - 1 - words.length)).fill('1');
+    let args = [...words, ...padding, ...(arity < 0 ? ['1'] : [])];
+    if (command.startsWith('xread'))
+      args = [...(command === 'xread' ? [] : ['GROUP', 'g', 'c']), 'STREAMS', '1', '0'];
+    const keys = await client.call('COMMAND', 'GETKEYS', command, ...args).catch(() => []);
+    if ((keys as string[]).length === 0) continue;
+    seen.add(name);
+    const isMoved =
+      (await client.call(command, ...args).catch(String))?.toString().includes('MOVED') === true;
+    assert.equal(isMoved, !flags.includes('readonly') && name !== 'watch', name);
+  }
+  for (const name of [
+    'eval',
+    'eval_ro',
+    'evalsha_ro',
+    'fcall_ro',
+    'sort_ro',
+    'xread',
+    'object|freq',
+    'watch',
+  ])
+    assert.ok(seen.has(name), name);
+  client.disconnect();
+});
+
+test('after READONLY, a follower runs a transaction that only reads', async (context) => {
+  const { client } = await follower(context);
+  await client.ask(
+    'readonly\r\nwatch foo\r\nmulti\r\nget foo\r\neval_ro "return 7" 1 foo\r\nexec\r\n',
+    '+OK\r\n+OK\r\n+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n$-1\r\n:7\r\n',
+  );
+});
+
+test('a follower counts subscribers only if no master does that for its client', async (context) => {
+  const loadBalancer = { host: 'balancer.invalid', clusterPort: 7 };
+  for (const [leader, options, handshake, count] of [
+    [OTHER, {}, 'readwrite', 0],
+    [undefined, {}, 'readwrite', 1],
+    [OTHER, { loadBalancer }, 'readwrite', 3],
+    [OTHER, {}, 'client setinfo lib-name node-redis', 3],
+  ] as const) {
+    const replica = new StoreReplica();
+    replica.statusChanges = { role: 'follower', leader, members: MEMBERS };
+    replica.broker.subscriptions.changeRemote('channel', 'c', 2);
+    const { port } = await runServer(context, replica, { mode: 'cluster', ...options });
+    const [subscriber, client] = [await RawClient.open(port), await RawClient.open(port)];
+    await subscriber.ask('subscribe c\r\n', '*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n');
+    await client.ask(`${handshake}\r\npubsub numsub c\r\n`, `+OK\r\n*2\r\n$1\r\nc\r\n:${count}\r\n`);
+  }
 });
 
 test('a redirection inside MULTI comes when the command is queued, and aborts EXEC', async (context) => {

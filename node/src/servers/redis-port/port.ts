@@ -209,7 +209,9 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
     let id = this.#clientIds.next(status, this.clock());
     // A resumed connection keeps its id from before a restart, which recurs if the clock is wrong.
     while (this.clusterClients.local.has(id)) id = this.#clientIds.next(status, this.clock());
-    return new Client(id, remoteAddress, localAddress, this.clock());
+    const client = new Client(id, remoteAddress, localAddress, this.clock());
+    client.isOnClusterPort = this.mode === 'cluster';
+    return client;
   }
 
   #add(connection: Connection): void {

@@ -61,6 +61,12 @@ export interface TopologyOptions {
   readonly arrange?: Arranger;
 }
 
+/**
+ * What a replica is among the nodes over which clients add up their counts. It is the `only` node of its
+ * group behind a load balancer. On the Redis port, it answers for `all`, because nobody adds anything up.
+ */
+export type CountingRole = 'all' | 'only' | 'master' | 'replica' | 'leaderless';
+
 export class Topology {
   readonly #isClusterPort: boolean;
   readonly #arrange: Arranger;
@@ -129,6 +135,14 @@ export class Topology {
   awaitsLeader(nowMs: number): boolean {
     const { role, leader } = this.recentStatus(nowMs);
     return role !== 'leader' && leader === undefined && this.#loadBalancer === undefined;
+  }
+
+  countingRole(nowMs: number): CountingRole {
+    if (!this.#isClusterPort) return 'all';
+    if (this.#loadBalancer !== undefined) return 'only';
+    const { role, leader } = this.recentStatus(nowMs);
+    if (role === 'leader') return 'master';
+    return leader === undefined ? 'leaderless' : 'replica';
   }
 
   /** A status that is at most `STATUS_AGE_MS_MAX` old. */

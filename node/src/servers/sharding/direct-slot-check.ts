@@ -4,7 +4,7 @@
  */
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
-import { isRerouted } from '../../kv/sharding/refusals.ts';
+import { isRerouted, NotOwned } from '../../kv/sharding/refusals.ts';
 import type { Outcome, ReplySink } from '../../replica/replica-api.ts';
 import type { Caller } from '../resp/client/caller.ts';
 import type { PortShards } from '../resp/cluster/port-shards.ts';
@@ -18,6 +18,7 @@ import {
   type SlotCheck,
 } from '../resp/dispatch/request-hooks.ts';
 import type { PendingRequest } from '../resp/output/reply-queue.ts';
+import { emptyDatabaseReply } from './empty-databases.ts';
 import { OvertakenRequests } from './overtaken-requests.ts';
 import { OwnershipCheck } from './ownership-check.ts';
 import type { RefusalCounts } from './refusal-counts.ts';
@@ -49,6 +50,9 @@ export class DirectSlotCheck implements SlotCheck {
   review(request: PendingRequest, outcome: Outcome, sink: ReplySink): ReviewedOutcome {
     this.#readiness.noteOutcome(request, outcome);
     if (!isRerouted(outcome)) return outcome;
+    const isForeign = outcome instanceof NotOwned && this.#parts.server.mode === 'cluster';
+    const empty = isForeign ? emptyDatabaseReply(request) : undefined;
+    if (empty !== undefined) return empty;
     this.#overtaken ??= new OvertakenRequests(this.#parts, this.#parts.server.sharding as PortShards);
     return this.#overtaken.holds(request, outcome, sink) ? OUTCOME_FOLLOWS : outcome;
   }
@@ -75,13 +79,19 @@ export class DirectSlotCheck implements SlotCheck {
   }
 
   #redirectionToLeader(
-    { name, keys, data }: CommandEntry,
+    entry: CommandEntry,
     args: readonly string[],
     arrivedMs: number,
   ): ErrorReply | undefined {
     const { client, server } = this.#caller;
+    const { name, keys, data } = entry;
     const key = keys.first > 0 ? args[keys.first - 1] : data && keysOfCommand(name, args)[0]?.key;
-    if (key === undefined || (client.readOnly && data?.access === 'read')) return undefined;
+    if (key === undefined || (client.readOnly && onlyReads(entry))) return undefined;
     return server.topology.redirectionOf(key, arrivedMs);
   }
+}
+
+/** Clients choose a replica by the flag, which `EVAL_RO` has although it goes through the log. */
+function onlyReads({ data, flags, transaction }: CommandEntry): boolean {
+  return data?.access === 'read' || transaction === 'watch' || flags.includes('readonly');
 }

@@ -5,6 +5,8 @@
  */
 import { containsSlot, type SplitTarget } from '../../../lib/sharding/ownership.ts';
 import { catchUp } from '../replica-as-user.ts';
+import { keysOfCommand } from '../../kv/acl/catalog.ts';
+import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { mistakesSelfRedirection } from '../resp/client/quirks/redis-py.ts';
@@ -69,6 +71,7 @@ export class OwnershipCheck {
     if (this.#caller.server.mode === 'plain')
       return subscribesToShardedEvents(entry, args) ? EVENTS_OF_ONE_SHARD : this.#onRedisPort(entry, place);
     if (place instanceof ErrorReply) return place;
+    if (place === 'otherDatabase') return this.#forOtherDatabase(entry, args);
     const { target } = this.#shards.replication;
     if (target === null)
       return typeof place === 'number' ? this.#forSlot(entry, place) : this.#withoutSlot(entry);
@@ -86,6 +89,18 @@ export class OwnershipCheck {
     if (reach === 'channels') return this.#shards.redisPortRefusal('shard channels');
     if (place instanceof ErrorReply && this.#caller.client.database !== 0) return place;
     return this.#shards.redisPortRefusal(name === 'flushall' ? 'FLUSHALL' : undefined);
+  }
+
+  /**
+   * The other databases are on shard 0, like hash slot 0. A client takes the hash slot in a redirection to be
+   * that of its key. See `emptyDatabaseReply` for the commands over all keys.
+   */
+  #forOtherDatabase(entry: CommandEntry, args: readonly string[]): Verdict {
+    const { ownership, target } = this.#shards.replication;
+    if (entry.reach === 'database') return target === null ? undefined : (this.#hold() ?? NOT_TAKEN);
+    if (ownership?.shard === 0) return this.#holdForLeader(entry);
+    const key = keysOfCommand(entry.name, args)[0]?.key;
+    return this.#redirect(0, key === undefined ? 0 : keySlot(key));
   }
 
   /** Only the range of a pending split can return, so other redirections need no quorum. */
@@ -132,8 +147,8 @@ export class OwnershipCheck {
     return undefined;
   }
 
-  #redirect(slot: number): Verdict {
-    return this.#shards.redirectionTo(slot) ?? this.#hold() ?? unknownOwner(slot);
+  #redirect(slot: number, shownSlot = slot): Verdict {
+    return this.#shards.redirectionTo(slot, shownSlot) ?? this.#hold() ?? unknownOwner(slot);
   }
 
   /** Waits for a change, or for at most `pauseMs`. Returns undefined once the deadline has passed. */

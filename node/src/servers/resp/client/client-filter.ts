@@ -1,5 +1,5 @@
 /** The conditions by which CLIENT KILL and CLIENT LIST select clients. */
-import type { Client } from './client.ts';
+import type { ClientHandle } from './client.ts';
 import { ageSeconds, typeOf } from './client-line.ts';
 
 /** A client must meet all conditions that are defined. */
@@ -11,11 +11,19 @@ export interface ClientFilter {
   readonly type?: string | undefined;
   readonly user?: string | undefined;
   readonly ageSecondsMin?: number | undefined;
+  /**
+   * `redis`, `cluster` or `both`. Any of them omits a gateway's client while it uses another shard, which
+   * lists it instead.
+   */
+  readonly ports?: string | undefined;
 }
 
-export function matches(filter: ClientFilter, client: Client, nowMs: number): boolean {
-  const { id, address, localAddress, type, user, ageSecondsMin } = filter;
+export function matches(filter: ClientFilter, handle: ClientHandle, nowMs: number): boolean {
+  const { id, address, localAddress, type, user, ageSecondsMin, ports } = filter;
+  const { client } = handle;
+  const otherPort = client.isOnClusterPort ? 'redis' : 'cluster';
   return (
+    (ports === undefined || (ports !== otherPort && !handle.isParked)) &&
     (id === undefined || id === client.id) &&
     (address === undefined || address === client.remoteAddress) &&
     (localAddress === undefined || localAddress === client.localAddress) &&
@@ -46,5 +54,6 @@ export function filterOfWords(words: readonly string[]): ClientFilter {
     type: valueOf('type'),
     user: valueOf('user'),
     ageSecondsMin: numberOf('ageSecondsMin'),
+    ports: valueOf('ports'),
   };
 }

@@ -44,6 +44,7 @@ export class Client {
   password: string | undefined;
   /** Whether the connection can continue at another replica after a failure, which a gateway arranges. */
   isResumable = false;
+  isOnClusterPort = false;
   /** Set if the target of a `REDIRECT` would be at another shard, which the client's gateway can reach. */
   forwardInvalidation: ((keys: readonly string[] | null) => void) | undefined;
   /** Unlike `subscriber`, it survives `RESET`, whose reply needs a bookmark too. */
@@ -101,6 +102,10 @@ export interface ConnectionUsage {
 /** A connection as the rest of the server sees it: it can be listed and closed. */
 export interface ClientHandle {
   readonly client: Client;
+  /** Whether the client is behind a gateway, and is using another shard. */
+  readonly isParked: boolean;
+  /** True from `kill` on, although the port lists the connection until its transport has closed. */
+  readonly isClosed: boolean;
   usage(): ConnectionUsage;
   /**
    * Unblocks a blocked client with this reply. Returns false if the client is not blocked, or if an element

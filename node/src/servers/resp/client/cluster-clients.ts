@@ -19,6 +19,7 @@ import {
   QUERIED_FILTER_BYTES_MAX,
   QUERIED_IDS_MAX,
 } from '../limits.ts';
+import type { CountingRole } from '../topology.ts';
 import { type ClientFilter, filterOfWords, filterWords } from './client-filter.ts';
 import { idInLine } from './client-line.ts';
 import { JobDeliveries } from './quirks/job-deliveries.ts';
@@ -26,12 +27,25 @@ import { killAll, LocalClients, type Unblocking } from './local-clients.ts';
 
 type TextListener = (text: string) => void;
 
+/**
+ * The clients that a replica lists, of its own and of its peers. Each node of the cluster port lists its own
+ * cluster clients, as in Redis Cluster, and the master adds those of all Redis ports.
+ */
+const LISTED: Readonly<Record<CountingRole, { readonly own: ClientFilter; readonly peers?: ClientFilter }>> =
+  {
+    all: { own: {}, peers: {} },
+    only: { own: { ports: 'both' }, peers: { ports: 'both' } },
+    master: { own: { ports: 'both' }, peers: { ports: 'redis' } },
+    replica: { own: { ports: 'cluster' } },
+    leaderless: { own: { ports: 'both' } },
+  };
+
 export class ClusterClients {
   readonly local: LocalClients;
   readonly jobs = new JobDeliveries();
   readonly #queries: PeerQueryApi;
-  /** For each type whose list is being collected: the requests that wait for the next collection. */
-  readonly #waiting = new Map<string | undefined, TextListener[]>();
+  /** For each role and type whose list is being collected: the requests that wait for the next collection. */
+  readonly #waiting = new Map<string, TextListener[]>();
 
   constructor(clock: () => number, queries: PeerQueryApi = withoutPeers()) {
     this.local = new LocalClients(clock);
@@ -44,22 +58,22 @@ export class ClusterClients {
    * concurrent requests share a collection. They do not join one that has begun, which could miss a recent
    * client.
    */
-  list(type: string | undefined, done: TextListener): void {
-    const waiting = this.#waiting.get(type);
-    if (waiting === undefined) this.#collectFor(type, [done]);
+  list(role: CountingRole, type: string | undefined, done: TextListener): void {
+    const waiting = this.#waiting.get(`${role} ${type}`);
+    if (waiting === undefined) this.#collectFor(role, type, [done]);
     else waiting.push(done);
   }
 
   /** Collects the lines of these clients, in this order. */
-  listIds(ids: readonly number[], done: TextListener): void {
-    const lines = new Map(ids.map((id) => [id, this.local.line(id)]));
+  listIds(role: CountingRole, ids: readonly number[], done: TextListener): void {
+    const lines = new Map(ids.map((id) => [id, role === 'all' ? this.local.line(id) : '']));
     const missing = [...lines.keys()].filter((id) => !this.local.has(id));
     const finish = (text: string): void => {
       for (const line of text.split(/^/m)) if (line !== '') lines.set(idInLine(line), line);
       done(ids.map((id) => lines.get(id)).join(''));
     };
+    if (role !== 'all' || missing.length > QUERIED_IDS_MAX) return this.list(role, undefined, finish);
     if (missing.length === 0) return finish('');
-    if (missing.length > QUERIED_IDS_MAX) return this.list(undefined, finish);
     const words = ['lines', ...missing.map(String)];
     this.#gather((peer, got) => this.#queries.ask(peer, words, (answer) => got(answer?.[0] ?? '')), finish);
   }
@@ -106,16 +120,19 @@ export class ClusterClients {
     );
   }
 
-  #collectFor(type: string | undefined, listeners: readonly TextListener[]): void {
+  #collectFor(role: CountingRole, type: string | undefined, listeners: readonly TextListener[]): void {
+    const listed = LISTED[role];
+    const key = `${role} ${type}`;
     const next: TextListener[] = [];
-    this.#waiting.set(type, next);
-    const own = this.local.page({ type }).text;
+    this.#waiting.set(key, next);
+    const own = this.local.page({ ...listed.own, type }).text;
     this.#gather(
-      (peer, got) => this.#fetchPages(peer, { type }, got),
+      (peer, got) =>
+        listed.peers === undefined ? got('') : this.#fetchPages(peer, { ...listed.peers, type }, got),
       (others) => {
         const text = own + others;
-        this.#waiting.delete(type);
-        if (next.length > 0) this.#collectFor(type, next);
+        this.#waiting.delete(key);
+        if (next.length > 0) this.#collectFor(role, type, next);
         for (const listener of listeners) listener(text);
       },
     );

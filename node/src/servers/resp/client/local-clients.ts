@@ -41,11 +41,12 @@ export class LocalClients {
     return this.#handles.has(id);
   }
 
+  /** Omits closed connections, so that a client is counted once if all nodes are told to close it. */
   matching(filter: ClientFilter): ClientHandle[] {
     const { id } = filter;
     const candidates = id === undefined ? [...this.#handles.values()] : [this.#handles.get(id) ?? []].flat();
     const nowMs = this.#clock();
-    return candidates.filter(({ client }) => matches(filter, client, nowMs));
+    return candidates.filter((handle) => !handle.isClosed && matches(filter, handle, nowMs));
   }
 
   /** Returns the client's line of CLIENT LIST, or an empty string if it is not connected here. */
@@ -62,7 +63,7 @@ export class LocalClients {
     const lines: string[] = [];
     let length = 0;
     for (const [id, handle] of this.#handles) {
-      if (id <= afterId || !matches(filter, handle.client, nowMs)) continue;
+      if (id <= afterId || !matches(filter, handle, nowMs)) continue;
       const line = `${clientLine(handle, nowMs)}\n`;
       lines.push(line);
       length += line.length;

@@ -62,6 +62,21 @@ export function clusterMap(status: ReplicaStatus, views: readonly ShardView[]): 
 }
 
 /**
+ * Returns the map for a connection in a database other than 0, all of whose keys are on shard 0. Each other
+ * shard keeps one hash slot, for which it redirects. Clients would otherwise forget it, and leave it out of
+ * `FLUSHALL`, of `SCRIPT LOAD`, and of `DBSIZE` after `SELECT 0`.
+ */
+export function mapOfOtherDatabases(map: ClusterMap): ClusterMap {
+  const serving = map.shards.filter(({ slots }) => slots !== undefined);
+  const shards = map.shards.map((shard) => {
+    const index = serving.indexOf(shard);
+    const last = ALL_SLOTS.last - (serving.length - 1 - index);
+    return index < 0 ? shard : { ...shard, slots: { first: index === 0 ? 0 : last, last } };
+  });
+  return { ...map, shards, own: shards[map.shards.indexOf(map.own)] as ClusterShard };
+}
+
+/**
  * Without a leader, the master is this replica, which is known to be reachable: the client gets `CLUSTERDOWN`
  * from it, and `MOVED` once there is a leader.
  */

@@ -70,15 +70,16 @@ export class PortShards implements PortSharding {
 
   /**
    * Returns the reply that sends a cluster client to the owner of a hash slot, or undefined while its address
-   * is unknown. The owner is this shard if it has reclaimed the slot since it refused the request.
+   * is unknown. The owner is this shard if it has reclaimed the slot since it refused the request. The reply
+   * names `shownSlot`, which differs for a key of another database.
    */
-  redirectionTo(slot: number): ErrorReply | undefined {
+  redirectionTo(slot: number, shownSlot = slot): ErrorReply | undefined {
     const { ownership, target } = this.replication;
     if (ownership?.needsJoin === true) return AWAITS_JOIN;
-    if (servesSlot(ownership, slot)) return this.redirectionHere(slot);
+    if (servesSlot(ownership, slot)) return this.redirectionHere(shownSlot);
     const owner = this.directory.ownerOf(slot);
     const report = owner?.shard === (target ?? ownership)?.shard ? undefined : owner?.report;
-    return report ? moved(slot, masterOfReport(report)) : undefined;
+    return report ? moved(shownSlot, masterOfReport(report)) : undefined;
   }
 
   /** Returns the reply that makes a cluster client send its request to this shard again. */

@@ -69,7 +69,8 @@ export const CLIENT_COMMAND = containerCommand({
     subcommand({
       syntax: 'LIST [TYPE (NORMAL|MASTER|REPLICA|PUBSUB)] [ID id ...]',
       summary: 'Return information about client connections',
-      difference: 'Covers all replicas that respond within a second',
+      difference:
+        'Covers all replicas that respond within a second. On the cluster port, each client is listed by one node',
       tips: ['nondeterministic_output'],
       run: list,
     }),
@@ -152,10 +153,11 @@ function list({ server }: Caller, args: readonly string[]): CommandResult {
   const hasIds = reader.remaining > 1 && reader.accept('ID');
   const ids = hasIds ? reader.rest().map((text) => clientId(text, INVALID_ID)) : undefined;
   reader.end();
+  const role = server.topology.countingRole(server.loop.nowMs());
   return new LaterReply((resolve) => {
     const done = (text: string): void => resolve(new Verbatim(text));
-    if (ids === undefined) server.clusterClients.list(type, done);
-    else server.clusterClients.listIds(ids, done);
+    if (ids === undefined) server.clusterClients.list(role, type, done);
+    else server.clusterClients.listIds(role, ids, done);
   });
 }
 
@@ -190,7 +192,7 @@ function kill(caller: Caller, args: readonly string[]): CommandResult {
       : [...clients.values()];
   const nowMs = caller.server.clock();
   const chosen = candidates.filter(
-    ({ client }) => !(skipsCaller && client === caller.client) && matches(filter, client, nowMs),
+    (handle) => !(skipsCaller && handle.client === caller.client) && matches(filter, handle, nowMs),
   );
   const others = chosen.filter(({ client }) => client !== caller.client);
   if (others.length < chosen.length) caller.endAfterReplies();

@@ -4,7 +4,7 @@
  */
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
-import { type ClusterMap, clusterMap } from '../cluster/cluster-map.ts';
+import { type ClusterMap, clusterMap, mapOfOtherDatabases } from '../cluster/cluster-map.ts';
 import {
   clusterInfo,
   clusterNodes,
@@ -152,6 +152,7 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
   ),
 ];
 
-function mapOf({ server }: Caller): ClusterMap {
-  return clusterMap(server.topology.announced(), server.sharding?.directory.shards ?? []);
+function mapOf({ server, client }: Caller): ClusterMap {
+  const map = clusterMap(server.topology.announced(), server.sharding?.directory.shards ?? []);
+  return client.database === 0 ? map : mapOfOtherDatabases(map);
 }

@@ -17,6 +17,7 @@ import { rangeText } from '../../../../lib/sharding/ownership.ts';
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../../lib/release.ts';
 import type { Caller } from '../client/caller.ts';
 import { connectionCommand } from './connection-command.ts';
+import { countedSubscriptions } from './counted-subscriptions.ts';
 import { processMemory } from './process-memory.ts';
 
 type Fields = Record<string, string | number>;
@@ -256,11 +257,14 @@ function secondsOf(durationMs: number | undefined): number {
 }
 
 function statsFields(
-  { statistics, diagnostics, replica }: ServerContext,
+  server: ServerContext,
   status: ReplicaStatus,
   details: ReplicaDetails,
+  client: Caller['client'],
 ): Fields {
-  const { subscriptions, tracking } = replica.broker;
+  const { statistics, diagnostics } = server;
+  const { tracking } = server.replica.broker;
+  const subscriptions = countedSubscriptions(server, client);
   return {
     total_connections_received: statistics.connectionsReceived,
     total_commands_processed: statistics.commandsProcessed,

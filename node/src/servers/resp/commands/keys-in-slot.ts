@@ -6,6 +6,8 @@ import { ReplicaAsUser } from '../../replica-as-user.ts';
 import type { Command } from '../../../kv/declaration/command.ts';
 import type { Arguments } from '../../../kv/declaration/syntax.ts';
 import { commandByName } from '../../../kv/execution/registry.ts';
+import { NotOwned } from '../../../kv/sharding/refusals.ts';
+import { inDatabase } from '../../../kv/wrappers/in-database.ts';
 import { parseInteger } from '../../../../lib/redis/integer.ts';
 import { keySlot, SLOT_COUNT } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
@@ -66,11 +68,15 @@ function scanSlot(
   const { code } = commandByName('SCAN') as Command;
   const replica = new ReplicaAsUser(server.replica, client.login);
   const { sharding } = server;
+  const { database } = client;
   return new LaterReply((resolve) => {
     const settle = (_token: number, outcome: Outcome): void => {
-      if (!Array.isArray(outcome)) return resolve(outcome);
-      const [cursor, keys] = outcome as unknown as [string, string[]];
-      const isForeign = sharding?.isSharded === true && !servesSlot(sharding.replication.ownership, slot);
+      // Only shard 0 has keys in the other databases.
+      const page = outcome instanceof NotOwned ? ['0', []] : outcome;
+      if (!Array.isArray(page)) return resolve(page);
+      const [cursor, keys] = page as unknown as [string, string[]];
+      const isForeign =
+        database === 0 && sharding?.isSharded === true && !servesSlot(sharding.replication.ownership, slot);
       const isLast = cursor === '0' || isForeign || !server.clients.has(client.id);
       const reply = take(
         keys.filter((key) => keySlot(key) === slot),
@@ -80,8 +86,10 @@ function scanSlot(
       else resolve(reply);
     };
     // The replica must not be called from within its own turn.
-    const readPage = (cursor: string): void =>
-      server.loop.defer(() => replica.read(code, [cursor, 'COUNT', String(PAGE_KEYS)], { settle }, 0));
+    const readPage = (cursor: string): void => {
+      const scan = inDatabase(database, 'read', code, [cursor, 'COUNT', String(PAGE_KEYS)]);
+      server.loop.defer(() => replica.read(scan.code, scan.args, { settle }, 0));
+    };
     readPage('0');
   });
 }

@@ -22,6 +22,7 @@ import {
   subcommand,
   type Run,
 } from './connection-command.ts';
+import { countedSubscriptions } from './counted-subscriptions.ts';
 
 const FLAGS = ['pubsub', 'noscript', 'loading', 'stale'] as const;
 
@@ -88,7 +89,8 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
   containerCommand({
     syntax: 'PUBSUB subcommand [arg ...]',
     summary: 'Inspect subscriptions',
-    difference: 'Counts the subscribers of the whole cluster',
+    difference:
+      'Counts the subscribers of all replicas. On the cluster port, the master counts them for its shard',
     group: 'pubsub',
     since: 3,
     flags: ['pubsub', 'loading', 'stale'],
@@ -97,7 +99,7 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
       subcommand({
         syntax: 'NUMPAT',
         summary: 'Return the number of unique patterns that have subscribers in the cluster',
-        run: ({ server }) => server.replica.broker.subscriptions.nameCount('pattern'),
+        run: ({ server, client }) => countedSubscriptions(server, client).nameCount('pattern'),
       }),
       ...channelQueries('SHARD', 'shard', 'shard channels'),
     ],
@@ -164,11 +166,11 @@ function channelQueries(prefix: '' | 'SHARD', kind: ChannelKind, what: string): 
     subcommand({
       syntax: `${prefix}CHANNELS [pattern]`,
       summary: `Return the ${what} that have subscribers in the cluster`,
-      run: ({ server }, [name, pattern = '*', ...rest]) => {
+      run: ({ server, client }, [name, pattern = '*', ...rest]) => {
         if (rest.length > 0) return tooManyPatterns(name);
         if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
         const glob = new Glob(pattern);
-        return server.replica.broker.subscriptions
+        return countedSubscriptions(server, client)
           .names(kind)
           .filter((channel) => matchesChannel(glob, channel));
       },
@@ -177,8 +179,10 @@ function channelQueries(prefix: '' | 'SHARD', kind: ChannelKind, what: string): 
       syntax: `${prefix}NUMSUB [channel ...]`,
       summary: `Return how many subscribers these ${what} have in the cluster`,
       ...(kind === 'shard' && { shardChannels: 'all' }),
-      run: ({ server }, args) =>
-        args.slice(1).flatMap((name) => [name, server.replica.broker.subscriptions.count(kind, name)]),
+      run: ({ server, client }, args) => {
+        const subscriptions = countedSubscriptions(server, client);
+        return args.slice(1).flatMap((name) => [name, subscriptions.count(kind, name)]);
+      },
     }),
   ];
 }

@@ -23,7 +23,7 @@ export const SELECT_COMMAND: TableCommand = {
   transaction: 'select',
 };
 
-const IN_CLUSTER_MODE = new ErrorReply('ERR SELECT is not allowed in cluster mode');
+const SWAP_IN_CLUSTER_MODE = new ErrorReply('ERR SWAPDB is not allowed in cluster mode');
 
 /**
  * Returns the reply, or undefined if the store must decide. The number of databases may have been raised, and
@@ -31,8 +31,6 @@ const IN_CLUSTER_MODE = new ErrorReply('ERR SELECT is not allowed in cluster mod
  * For the same reason an index is accepted before version 4, and the writes that follow are refused instead.
  */
 export function selectAtOnce(caller: Caller, text: string): ClientReply | undefined {
-  const refusal = refuseSelect(caller, text);
-  if (refusal !== undefined) return refusal;
   const index = parseInteger(text);
   if (typeof index !== 'number' || index < 0 || index >= databaseCountOf(caller.server.replica.definitions))
     return undefined;
@@ -47,25 +45,11 @@ export function queuedSelect(
   entry: CommandEntry,
   text: string,
 ): QueuedEntry {
-  const refusal = refuseSelect(caller, text);
-  if (refusal !== undefined) return { ...entry, run: () => refusal };
   const isSame = transaction.selected === undefined && text === String(caller.client.database);
   return isSame ? entry : { ...entry, data: SELECT };
 }
 
-/** The cluster port has only database 0, so its clients must not move keys out of their own reach. */
-export function refuseInClusterMode(
-  { name, data }: CommandEntry,
-  args: readonly string[],
-): ErrorReply | undefined {
-  const usesOther =
-    name === 'swapdb' ? args.some((arg) => arg !== '0') : (data?.targetDatabase?.(args) ?? 0) > 0;
-  if (!usesOther) return undefined;
-  const what = name === 'copy' ? 'Copying to another database' : name.toUpperCase();
-  return new ErrorReply(`ERR ${what} is not allowed in cluster mode`);
-}
-
-function refuseSelect({ server }: Caller, text: string): ErrorReply | undefined {
-  const index = parseInteger(text);
-  return server.mode === 'cluster' && index !== undefined && index !== 0 ? IN_CLUSTER_MODE : undefined;
+/** Valkey refuses `SWAPDB` too, because its shards could not swap at the same moment. */
+export function refuseInClusterMode({ name }: CommandEntry, args: readonly string[]): ErrorReply | undefined {
+  return name === 'swapdb' && args.some((arg) => arg !== '0') ? SWAP_IN_CLUSTER_MODE : undefined;
 }

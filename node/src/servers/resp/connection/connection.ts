@@ -205,6 +205,14 @@ export abstract class Connection<Hooks extends RequestHooks = RequestHooks>
     return !this.#closed && this.#access.review();
   }
 
+  get isParked(): boolean {
+    return false;
+  }
+
+  get isClosed(): boolean {
+    return this.#closed;
+  }
+
   get isEnding(): boolean {
     return this.#ending;
   }
