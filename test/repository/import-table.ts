@@ -471,6 +471,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/replica/request-limits.ts',
     'node/src/replica/status/peer-health.ts',
     'type node/src/sharding/shard-directory.ts',
+    'node/src/sharding/survey/shard-figures.ts',
+    'type node/src/sharding/survey/shard-survey.ts',
     'type node/src/storage/snapshot/backup.ts',
     'node:',
   ],
@@ -592,6 +594,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/servers/admin': [
     'node/src/servers/replica-as-user.ts',
     'node/src/sharding/',
+    'node/src/pubsub/subscription-query.ts',
     'node/lib/counted.ts',
     'node/lib/sharding/',
     'node/lib/shard-status/hot-shard.ts',

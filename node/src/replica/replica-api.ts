@@ -367,6 +367,8 @@ export interface ReplicaDetails {
   readonly peerQueueBytes: number;
   /** The number of blocked clients that have a timeout. */
   readonly timedWaits: number;
+  /** Counts the keys of database 0 in the hash slots that this replica serves. */
+  readonly countServedKeys: () => number;
   readonly ticksPerSecond: number;
 }
 

@@ -10,6 +10,7 @@ import { AdminServer } from '../../servers/admin/server.ts';
 import { ShardRoutes } from '../../servers/admin/shard-routes.ts';
 import { SharedRetention } from '../../servers/admin/shared-retention.ts';
 import { RespServer } from '../../servers/redis-port/server.ts';
+import { measureShard } from '../../servers/resp/commands/measure-shard.ts';
 import type { PollingDirectory } from '../../sharding/polling-directory.ts';
 import type { ClosableGroup } from '../closable.ts';
 import type { Setup } from '../setup/setup.ts';
@@ -32,11 +33,15 @@ export function makeAdminServer(setup: Needs, parts: AdminServerParts): AdminSer
   const { replica, log } = parts.started;
   const feed = new LogFeed(replica);
   events.attachFeed(feed);
+  const redisServer = clientServers.open
+    .filter((each) => each instanceof RespServer)
+    .find(({ mode }) => mode === 'plain');
+  const measure = redisServer && (() => measureShard(redisServer));
   return new AdminServer({
     replica: { status: parts.status },
     admin: replica.admin,
     replication: replica.replication,
-    shardRoutes: new ShardRoutes({ directory: shards, replica: replica.clients }),
+    shardRoutes: new ShardRoutes({ directory: shards, replica: replica.clients, measure }),
     pacer: replica.pacer,
     host: options.addresses.host,
     listenHost: options.listenHost,

@@ -15,6 +15,8 @@ import { REVIEW_INTERVAL_MS } from '../../servers/sentinel/limits.ts';
 import { MasterAgreement } from '../../servers/sentinel/master-agreement.ts';
 import { SentinelServer } from '../../servers/sentinel/server.ts';
 import type { RefusalCounts } from '../../servers/sharding/refusal-counts.ts';
+import { measureShard } from '../../servers/resp/commands/measure-shard.ts';
+import { ShardSurvey } from '../../sharding/survey/shard-survey.ts';
 import type { PollingDirectory } from '../../sharding/polling-directory.ts';
 import { DiskFiles } from '../../storage/files/disk-files.ts';
 import { LogPrinter } from '../../storage/log-printer.ts';
@@ -91,18 +93,16 @@ export function makeClientServers(
     redis.memory.resize(budget.shares.clientsBytes);
     httpServer.resize(budget.shares.clientsBytes);
   });
-  return [
-    ...(sentinelServer === undefined ? [] : [sentinelServer]),
-    new RespServer({
-      ...redis,
-      mode: 'plain',
-      arrange: agreement.arrange,
-      gateways: { sessions: replica.sessions, routing: availability },
-      listenPort: listenPorts.redisPort,
-    }),
-    new RespServer({ ...redis, mode: 'cluster', listenPort: listenPorts.clusterPort }),
-    httpServer,
-  ];
+  const redisServer: RespServer = new RespServer({
+    ...redis,
+    mode: 'plain',
+    arrange: agreement.arrange,
+    sharding: { ...shared.sharding, survey: new ShardSurvey(shards, () => measureShard(redisServer)) },
+    gateways: { sessions: replica.sessions, routing: availability },
+    listenPort: listenPorts.redisPort,
+  });
+  const clusterServer = new RespServer({ ...redis, mode: 'cluster', listenPort: listenPorts.clusterPort });
+  return [...(sentinelServer === undefined ? [] : [sentinelServer]), redisServer, clusterServer, httpServer];
 }
 
 function startMasterAgreement(

@@ -75,3 +75,11 @@ export function keyCounts(
     databases,
   };
 }
+
+/** Unlike `DBSIZE`, it does not wait for the end of a split, and omits a range that is given. */
+export function countServedKeys({ state: { shard }, databases }: Store): number {
+  const records = databases.find(0)?.storage.records;
+  if (records === undefined) return 0;
+  if (shard === undefined || !(shard.isSplitPending || shard.ownership.isSweeping)) return records.size;
+  return records.countBySlot().between(shard.ownership.slots.first, shard.ownership.slots.last);
+}

@@ -16,7 +16,7 @@ import type { WriteAdmission } from '../writes/write-admission.ts';
 import type { DiskMonitor } from '../health/disk-monitor.ts';
 import type { Drain } from '../health/drain.ts';
 import type { ReadonlyLifecycle } from '../health/lifecycle.ts';
-import { dataStatus, gatewayStatus, keyCounts } from './data-status.ts';
+import { countServedKeys, dataStatus, gatewayStatus, keyCounts } from './data-status.ts';
 import type { Readiness } from '../health/readiness.ts';
 import { writeRefusal } from './write-refusal.ts';
 
@@ -70,6 +70,7 @@ export class StatusReporter {
       loadedKeys: this.#loadedKeys,
       peerQueueBytes: links.queuedBytes ?? 0,
       timedWaits: admission.waitingClients.countWithTimeout + waitingReads.countWithTimeout,
+      countServedKeys: () => countServedKeys(this.#sources.applier.store),
       ticksPerSecond: 1000 / TICK_MS,
     };
   };

@@ -3,7 +3,7 @@
  */
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { FairQueue } from '../../flow/fair-queue.ts';
-import { dataStatus, gatewayStatus, keyCounts } from '../status/data-status.ts';
+import { countServedKeys, dataStatus, gatewayStatus, keyCounts } from '../status/data-status.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';
@@ -152,6 +152,7 @@ export class StoreReplica implements ReplicaApi {
         loadedKeys: 0,
         peerQueueBytes: 0,
         timedWaits: 0,
+        countServedKeys: () => countServedKeys(this.store),
         ticksPerSecond: 100,
       }),
       ...this.statusChanges,

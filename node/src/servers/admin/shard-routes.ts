@@ -12,6 +12,8 @@ import type { PollingDirectory } from '../../sharding/polling-directory.ts';
 import { encodeBatch, parseCursor } from '../../sharding/relayed-messages.ts';
 import { HEARTBEAT_MS } from '../../sharding/shard-poller.ts';
 import { identityMismatch, routingTag } from '../../sharding/shard-report.ts';
+import type { Measure } from '../../sharding/survey/shard-survey.ts';
+import { figuresHandler, subscribersHandler } from './survey-handlers.ts';
 
 /** Twice the longest wait that a replica asks for. */
 const WAIT_MS_MAX = 30_000;
@@ -24,6 +26,8 @@ const UNJOINED = busy('this replica has not joined a cluster');
 export interface ShardRouteParts {
   readonly directory: PollingDirectory;
   readonly replica: ReplicaApi;
+  /** Undefined if the replica serves no clients. */
+  readonly measure: Measure | undefined;
 }
 
 export class ShardRoutes {
@@ -41,7 +45,7 @@ export class ShardRoutes {
   }
 
   add(routes: Express): void {
-    const { directory } = this.#parts;
+    const { directory, replica, measure } = this.#parts;
     const onlyReads = onlyMethods('GET', 'HEAD');
     routes
       .route('/v1/shards')
@@ -65,6 +69,13 @@ export class ShardRoutes {
       .get(this.#requireIdentity(MESSAGE_PARAMETERS))
       .get((request, response) => this.#pollMessages(request, response))
       .all(onlyReads);
+    if (measure === undefined) return;
+    const identified = this.#requireIdentity(IDENTITY_PARAMETERS);
+    routes.route('/v1/shard/figures').get(identified, figuresHandler(measure)).all(onlyReads);
+    routes
+      .route('/v1/shard/subscribers')
+      .post(identified, subscribersHandler(replica))
+      .all(onlyMethods('POST'));
   }
 
   close(): void {

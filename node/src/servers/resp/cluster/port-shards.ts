@@ -5,6 +5,7 @@ import { AWAITS_JOIN } from '../../../kv/sharding/refusals.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { ReplicationApi } from '../../../replica/replica-api.ts';
 import type { ShardDirectory } from '../../../sharding/shard-directory.ts';
+import type { ShardSurvey } from '../../../sharding/survey/shard-survey.ts';
 import type { LoadBalancer, Topology } from '../topology.ts';
 import { masterOfReport, ownShard } from './cluster-map.ts';
 import { useClusterPort } from './port-refusals.ts';
@@ -21,6 +22,8 @@ export interface PortSharding {
     'ownership' | 'target' | 'isSplitPending' | 'onOwnershipChange' | 'status'
   >;
   readonly directory: ShardDirectory;
+  /** Without it, the clients of gateways get the figures of one shard. */
+  readonly survey?: ShardSurvey;
 }
 
 export class PortShards implements PortSharding {
@@ -28,14 +31,16 @@ export class PortShards implements PortSharding {
   readonly directory: ShardDirectory;
   /** Whether this replica belongs to a shard, or to the target of a split. Every request reads it. */
   isSharded: boolean;
+  readonly #survey: ShardSurvey | undefined;
   readonly #topology: Topology;
   readonly #loop: EventLoop;
   /** Each belongs to a request of a connection, and ends by its deadline. */
   readonly #waiters = new Set<() => void>();
 
-  constructor({ replication, directory }: PortSharding, topology: Topology, loop: EventLoop) {
+  constructor({ replication, directory, survey }: PortSharding, topology: Topology, loop: EventLoop) {
     this.replication = replication;
     this.directory = directory;
+    this.#survey = survey;
     this.#topology = topology;
     this.#loop = loop;
     // The replica must not be called from within its own turn.
@@ -55,6 +60,11 @@ export class PortShards implements PortSharding {
     return ownership === null
       ? target !== null
       : isSplitPending || ownership.isSweeping || ownership.needsJoin;
+  }
+
+  /** A client behind a gateway sees all shards as one server. For any other, this returns undefined. */
+  surveyFor({ isResumable }: { readonly isResumable: boolean }): ShardSurvey | undefined {
+    return isResumable && this.directory.shards.length > 1 ? this.#survey : undefined;
   }
 
   /** Calls `wake` once, when the ownership or the map has changed or at `deadlineMs`, whichever is first. */

@@ -8,7 +8,9 @@ import {
 } from '../../../kv/state/eviction-settings.ts';
 import { ballotText, replicaText } from '../../../paxos/ballot.ts';
 import type { ReplicaDetails, ReplicaStatus } from '../../../replica/replica-api.ts';
-import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
+import type { AddedFields, DatabaseFigures } from '../../../sharding/survey/shard-figures.ts';
+import type { SurveyedFigures } from '../../../sharding/survey/shard-survey.ts';
+import { type CommandResult, LaterReply, Verbatim } from '../wire/client-reply.ts';
 import { mayBeLettuce } from '../client/quirks/lettuce.ts';
 import { isInPrimary, type ListedServer } from '../replication-roles.ts';
 import { sharedId } from '../topology.ts';
@@ -25,8 +27,10 @@ type Section = (
   server: ServerContext,
   status: ReplicaStatus,
   details: ReplicaDetails,
-  client: Caller['client'],
+  client: Asker,
 ) => Fields;
+/** What the fields depend on. */
+type Asker = Pick<Caller['client'], 'database' | 'libraryName' | 'protocol' | 'readOnly'>;
 
 /** The memory that is in use when the program has been loaded, before it reads any data. */
 const STARTUP_BYTES = processMemory().usedBytes;
@@ -47,9 +51,18 @@ const SECTIONS: Readonly<Record<string, Section>> = {
     ),
   Latencystats: latencyFields,
   Cluster: (server) => ({ cluster_enabled: server.mode === 'cluster' ? 1 : 0 }),
-  Keyspace: keyspaceFields,
+  Keyspace: (server, { databases }) => keyspaceFields(server, databases),
   PaxosKV: paxoskvFields,
 };
+
+/** The sections that cover all shards for a client behind a gateway. `own` are this replica's fields. */
+const OF_ALL_SHARDS: Readonly<Record<string, (own: Fields, all: SurveyedFigures, caller: Caller) => Fields>> =
+  {
+    Memory: (own, { fields }, { client }) => addedMemoryFields(own, fields, client.database),
+    Stats: (own, { fields }) => withAdded(own, fields),
+    Keyspace: (_own, { databases }, { server }) => keyspaceFields(server, databases),
+    PaxosKV: (own, { staleShards }) => ({ ...own, stale_shards: staleShards.join(',') }),
+  };
 
 /** Sections that `INFO` and `INFO default` leave out. */
 const LONG_SECTIONS = ['Commandstats', 'Latencystats'];
@@ -57,7 +70,8 @@ const LONG_SECTIONS = ['Commandstats', 'Latencystats'];
 export const INFO_COMMAND = connectionCommand({
   syntax: 'INFO [section ...]',
   summary: 'Describe the replica',
-  difference: 'Reports the fields that apply to PaxosKV, and adds a paxoskv section',
+  difference:
+    'Reports the fields that apply to PaxosKV, and adds a paxoskv section. Behind a gateway, the keys, the memory and the main counters cover all shards',
   group: 'server',
   since: 2,
   flags: ['loading', 'stale'],
@@ -66,21 +80,62 @@ export const INFO_COMMAND = connectionCommand({
   run: info,
 });
 
-function info({ server, client }: Caller, args: readonly string[]): ClientReply {
+function info(caller: Caller, args: readonly string[]): CommandResult {
   const wanted = new Set(args.map((name) => name.toLowerCase()));
   const all = wanted.has('all') || wanted.has('everything');
   const usual = args.length === 0 || wanted.has('default');
+  const sections = Object.entries(SECTIONS).filter(
+    ([name]) => all || (usual && !LONG_SECTIONS.includes(name)) || wanted.has(name.toLowerCase()),
+  );
+  const survey = caller.server.sharding?.surveyFor(caller.client);
+  if (survey === undefined || !sections.some(([name]) => name in OF_ALL_SHARDS))
+    return render(caller, sections);
+  return new LaterReply((resolve) => {
+    void survey.figures().then((figures) => resolve(render(caller, sections, figures)));
+  });
+}
+
+function render(caller: Caller, sections: readonly [string, Section][], figures?: SurveyedFigures): Verbatim {
+  const { server, client } = caller;
   const status = server.topology.status();
   const details = status.details();
-  const parts: string[] = [];
-  for (const [name, section] of Object.entries(SECTIONS)) {
-    if (!all && !(usual && !LONG_SECTIONS.includes(name)) && !wanted.has(name.toLowerCase())) continue;
-    const lines = Object.entries(section(server, status, details, client)).map(
-      ([field, value]) => `${field}:${value}\r\n`,
-    );
-    parts.push(`# ${name}\r\n${lines.join('')}`);
-  }
+  const parts = sections.map(([name, section]) => {
+    const own = section(server, status, details, client);
+    const fields = (figures && OF_ALL_SHARDS[name]?.(own, figures, caller)) ?? own;
+    const lines = Object.entries(fields).map(([field, value]) => `${field}:${value}\r\n`);
+    return `# ${name}\r\n${lines.join('')}`;
+  });
   return new Verbatim(parts.join('\r\n'));
+}
+
+/** Returns the sections `memory` and `stats`, as a new connection would get them from this replica alone. */
+export function ownFigures(server: ServerContext, status: ReplicaStatus): Readonly<Fields> {
+  const asker: Asker = { database: 0, libraryName: '', protocol: 2, readOnly: false };
+  const details = status.details();
+  return { ...memoryFields(server, status, details, asker), ...statsFields(server, status, details, asker) };
+}
+
+function withAdded(own: Fields, added: Partial<AddedFields>): Fields {
+  const fields = { ...own };
+  for (const [name, value] of Object.entries(added)) {
+    if (name in own) fields[name] = value;
+    if (`${name}_human` in own) fields[`${name}_human`] = megabytes(value);
+  }
+  return fields;
+}
+
+/** Only database 0 is spread over the shards. */
+function addedMemoryFields(own: Fields, added: AddedFields, database: number): Fields {
+  const { db_maxmemory: _limit, db_used_memory: _used, ...general } = added;
+  const fragmentation = fragmentationFields(added.used_memory_rss, added.used_memory_process);
+  return { ...withAdded(own, database === 0 ? added : general), ...fragmentation };
+}
+
+function fragmentationFields(residentBytes: number, usedBytes: number): Fields {
+  return {
+    mem_fragmentation_ratio: (residentBytes / Math.max(1, usedBytes)).toFixed(2),
+    mem_fragmentation_bytes: residentBytes - usedBytes,
+  };
 }
 
 function serverFields(server: ServerContext, status: ReplicaStatus, details: ReplicaDetails): Fields {
@@ -141,7 +196,7 @@ function memoryFields(
   server: ServerContext,
   status: ReplicaStatus,
   details: ReplicaDetails,
-  { database }: Caller['client'],
+  { database }: Asker,
 ): Fields {
   const { usedBytes: used, peakBytes, residentBytes } = processMemory();
   const { definitions } = server.replica;
@@ -168,8 +223,7 @@ function memoryFields(
     maxmemory_human: megabytes(status.data.quotaBytes),
     data_quota_configured: status.data.configuredQuotaBytes,
     data_quota_safe: status.data.safeQuotaBytes,
-    mem_fragmentation_ratio: (residentBytes / used).toFixed(2),
-    mem_fragmentation_bytes: residentBytes - used,
+    ...fragmentationFields(residentBytes, used),
     // Tools subtract this from `used_memory`, all of which counts towards `maxmemory`.
     mem_not_counted_for_evict: 0,
     mem_blocked_clients: status.data.stateBytes.waits,
@@ -260,7 +314,7 @@ function statsFields(
   server: ServerContext,
   status: ReplicaStatus,
   details: ReplicaDetails,
-  client: Caller['client'],
+  client: Asker,
 ): Fields {
   const { statistics, diagnostics } = server;
   const { tracking } = server.replica.broker;
@@ -344,7 +398,7 @@ function replicationFields(
   { topology }: ServerContext,
   status: ReplicaStatus,
   { log, snapshots }: ReplicaDetails,
-  client: Caller['client'],
+  client: Asker,
 ): Fields {
   const { master, replicas } = topology.roles(status, mayBeLettuce(client));
   return {
@@ -397,7 +451,7 @@ function processorFields(): Fields {
 }
 
 /** Omits an empty database, as Redis does. `avg_ttl` is in milliseconds, and is an estimate as in Redis. */
-function keyspaceFields(server: ServerContext, { databases }: ReplicaStatus): Fields {
+function keyspaceFields(server: ServerContext, databases: readonly DatabaseFigures[]): Fields {
   return Object.fromEntries(
     databases.map(({ index, keys, expiringKeys, meanExpiryMs }) => {
       const ttlMs = Math.max(0, Math.round(meanExpiryMs - server.clock()));
@@ -422,7 +476,7 @@ function paxoskvFields(server: ServerContext, status: ReplicaStatus): Fields {
   };
 }
 
-/** These fields also tell the reader that all other figures describe only one shard. */
+/** These fields also tell a direct client that all other figures describe only one shard. */
 function shardFields({ sharding }: ServerContext): Fields {
   if (sharding === undefined) return {};
   const { ownership, target } = sharding.replication;

@@ -3,8 +3,7 @@
  * it can go through the log.
  */
 import { PATTERN_TOO_LONG } from '../../../kv/commands/support/scan-options.ts';
-import { matchesChannel, tooManyPatterns } from '../../../kv/commands/pubsub/channel-patterns.ts';
-import { Glob } from '../../../../lib/redis/glob.ts';
+import { tooManyPatterns } from '../../../kv/commands/pubsub/channel-patterns.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { PATTERN_BYTES_MAX } from '../../../kv/limits.ts';
@@ -22,7 +21,7 @@ import {
   subcommand,
   type Run,
 } from './connection-command.ts';
-import { countedSubscriptions } from './counted-subscriptions.ts';
+import { replyFromCounts } from './counted-subscriptions.ts';
 
 const FLAGS = ['pubsub', 'noscript', 'loading', 'stale'] as const;
 
@@ -90,7 +89,7 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
     syntax: 'PUBSUB subcommand [arg ...]',
     summary: 'Inspect subscriptions',
     difference:
-      'Counts the subscribers of all replicas. On the cluster port, the master counts them for its shard',
+      'Counts the subscribers of all replicas, and behind a gateway those of all shards. On the cluster port, the master counts them for its shard',
     group: 'pubsub',
     since: 3,
     flags: ['pubsub', 'loading', 'stale'],
@@ -99,7 +98,7 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
       subcommand({
         syntax: 'NUMPAT',
         summary: 'Return the number of unique patterns that have subscribers in the cluster',
-        run: ({ server, client }) => countedSubscriptions(server, client).nameCount('pattern'),
+        run: (caller) => replyFromCounts(caller, { kind: 'pattern', pattern: '*' }, (counts) => counts.size),
       }),
       ...channelQueries('SHARD', 'shard', 'shard channels'),
     ],
@@ -166,23 +165,20 @@ function channelQueries(prefix: '' | 'SHARD', kind: ChannelKind, what: string): 
     subcommand({
       syntax: `${prefix}CHANNELS [pattern]`,
       summary: `Return the ${what} that have subscribers in the cluster`,
-      run: ({ server, client }, [name, pattern = '*', ...rest]) => {
+      run: (caller, [name, pattern = '*', ...rest]) => {
         if (rest.length > 0) return tooManyPatterns(name);
         if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
-        const glob = new Glob(pattern);
-        return countedSubscriptions(server, client)
-          .names(kind)
-          .filter((channel) => matchesChannel(glob, channel));
+        return replyFromCounts(caller, { kind, pattern }, (counts) => [...counts.keys()]);
       },
     }),
     subcommand({
       syntax: `${prefix}NUMSUB [channel ...]`,
       summary: `Return how many subscribers these ${what} have in the cluster`,
       ...(kind === 'shard' && { shardChannels: 'all' }),
-      run: ({ server, client }, args) => {
-        const subscriptions = countedSubscriptions(server, client);
-        return args.slice(1).flatMap((name) => [name, subscriptions.count(kind, name)]);
-      },
+      run: (caller, [, ...names]) =>
+        replyFromCounts(caller, { kind, names }, (counts) =>
+          names.flatMap((name) => [name, counts.get(name) ?? 0]),
+        ),
     }),
   ];
 }

@@ -7,13 +7,13 @@ import { NOT_AN_INTEGER } from '../../../kv/error-replies.ts';
 import { Double, ErrorReply, MapReply, OK } from '../../../../lib/redis/reply.ts';
 import type { Reply } from '../../../../lib/redis/reply.ts';
 import type { ReplicaStatus } from '../../../replica/replica-api.ts';
-import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
+import { type ClientReply, type CommandResult, LaterReply, Verbatim } from '../wire/client-reply.ts';
 import type { Caller } from '../client/caller.ts';
 import type { ConnectionCommand } from './connection-command.ts';
 import { connectionCommand, containerCommand, subcommand } from './connection-command.ts';
 import { type Arguments } from '../../../kv/declaration/syntax.ts';
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../../lib/release.ts';
-import { processMemory } from './process-memory.ts';
+import { type ProcessMemory, processMemory } from './process-memory.ts';
 
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
 const NO_MASTER = new ErrorReply(
@@ -130,6 +130,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
       subcommand({
         syntax: 'STATS',
         summary: 'Return how this replica uses memory',
+        difference: 'Behind a gateway, it adds up one replica of each shard',
         since: 3,
         tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
         run: memoryStats,
@@ -164,20 +165,39 @@ function memoryUsage({ server, client }: Caller, args: Arguments<2>): ClientRepl
   return refuseUsageOptions(args) ?? server.replica.readStale(read.code, read.args);
 }
 
+function memoryStats({ server, client }: Caller): CommandResult {
+  const survey = server.sharding?.surveyFor(client);
+  if (survey === undefined) {
+    const { keys, data } = server.topology.status();
+    return statsReply(keys, data.bytes, server.memory.bytes, processMemory());
+  }
+  return new LaterReply((resolve) => {
+    void survey.figures().then(({ databases, fields }) => {
+      const keys = databases.reduce((sum, each) => sum + each.keys, 0);
+      return resolve(
+        statsReply(keys, fields.used_memory_dataset, fields.mem_clients_normal, {
+          usedBytes: fields.used_memory_process,
+          peakBytes: fields.used_memory_process_peak,
+          residentBytes: fields.used_memory_rss,
+        }),
+      );
+    });
+  });
+}
+
 /** Returns the fields of Redis's `MEMORY STATS` that apply to PaxosKV. */
-function memoryStats({ server }: Caller): ClientReply {
-  const { keys, data } = server.topology.status();
-  const { usedBytes, peakBytes, residentBytes } = processMemory();
+function statsReply(keys: number, dataBytes: number, clientsBytes: number, memory: ProcessMemory): MapReply {
+  const { usedBytes, peakBytes, residentBytes } = memory;
   return new MapReply([
     ['peak.allocated', peakBytes],
     ['total.allocated', usedBytes],
-    ['clients.normal', server.memory.bytes],
+    ['clients.normal', clientsBytes],
     ['keys.count', keys],
-    ['keys.bytes-per-key', keys === 0 ? 0 : Math.floor(data.bytes / keys)],
-    ['dataset.bytes', data.bytes],
-    ['dataset.percentage', new Double((100 * data.bytes) / usedBytes)],
-    ['peak.percentage', new Double((100 * usedBytes) / peakBytes)],
-    ['fragmentation', new Double(residentBytes / usedBytes)],
+    ['keys.bytes-per-key', keys === 0 ? 0 : Math.floor(dataBytes / keys)],
+    ['dataset.bytes', dataBytes],
+    ['dataset.percentage', new Double((100 * dataBytes) / Math.max(1, usedBytes))],
+    ['peak.percentage', new Double((100 * usedBytes) / Math.max(1, peakBytes))],
+    ['fragmentation', new Double(residentBytes / Math.max(1, usedBytes))],
     ['fragmentation.bytes', residentBytes - usedBytes],
   ]);
 }
