@@ -92,6 +92,11 @@ export const RELEASE_CHECK: readonly Stage[] = [
     ],
     needs: LANGUAGES,
   },
+  {
+    name: 'sharded-programs',
+    commands: [programs('sharded-gateway'), programs('cluster-subscribers', 'without-shards')],
+    needs: ['go', 'java', 'python'],
+  },
   { name: 'restarts', commands: [programs('restarts')], needs: ['python', 'sidekiq', 'valkey'] },
   {
     name: 'exactly-once',

@@ -13,14 +13,16 @@ type request func(number string) (string, error)
 var address = "127.0.0.1:" + os.Getenv("REDIS_PORT")
 
 var applications = map[string]func() (request, error){
-	"asynq":     startAsynq,
-	"cluster":   startClusterClient,
-	"counter":   startCounter,
-	"redsync":   startRedsync,
-	"rueidis":   startRueidis,
-	"sentinel":  startSentinelClient,
-	"valkey-go": startValkeyGo,
-	"watermill": startWatermill,
+	"asynq":       startAsynq,
+	"cluster":     startClusterClient,
+	"counter":     startCounter,
+	"pipelines":   startPipelines,
+	"redsync":     startRedsync,
+	"rueidis":     startRueidis,
+	"rueidislock": startRueidisLock,
+	"sentinel":    startSentinelClient,
+	"valkey-go":   startValkeyGo,
+	"watermill":   startWatermill,
 }
 
 func done(number []byte) {

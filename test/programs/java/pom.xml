@@ -10,12 +10,19 @@
     <lettuce.version>6.5.5.RELEASE</lettuce.version>
   </properties>
   <profiles>
-    <!-- Lettuce 7 has other defaults in cluster mode. -->
+    <!-- Lettuce 7 has other defaults in cluster mode, and Spring's cache runs on it. -->
     <profile>
       <id>lettuce-7</id>
       <properties>
         <lettuce.version>7.9.0.RELEASE</lettuce.version>
       </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.data</groupId>
+          <artifactId>spring-data-redis</artifactId>
+          <version>4.1.4</version>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
   <dependencies>

@@ -22,4 +22,4 @@ def serve(request: Callable[[int], int | str | None]) -> None:
         try:
             report(f"ok {request(int(line)) or ''}")
         except Exception as error:
-            report(f"failed {error!r}")
+            report(f"failed {type(error).__name__}: {error}")
