@@ -37,6 +37,17 @@ export function logEvent(logger: Logger, event: GatewayEvent): void {
     }
     case 'ambiguity':
       return logger.log('error', 'cluster-ambiguous', event.detail);
+    case 'slowed': {
+      const { client, isLogged } = event;
+      if (!isLogged) return;
+      const message =
+        `a pipeline of ${client} is slow, because it waits for the replies of one shard before it uses the next. ` +
+        'Its client may time out and repeat it. Set pipeline-order to slot if no application needs the order ' +
+        'of pipelined requests for different hash slots, or give the keys a common hash tag';
+      return logger.log('warn', 'pipelines-slowed', message, { client });
+    }
+    case 'divided':
+      return;
     case 'promotion':
       return logger.log(
         'warn',

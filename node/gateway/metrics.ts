@@ -1,4 +1,5 @@
 /** The metrics of the gateway. They are formatted here, because a library would cost megabytes. */
+import { SLOW_PIPELINE_WAITS } from '../lib/gateway-protocol/shard-rules.ts';
 import { PAXOSKV_VERSION } from '../lib/release.ts';
 import { CLOSE_REASONS, type GatewayEvent, MOVE_REASONS } from './core/gateway-io.ts';
 import type { Gateway } from './core/gateway.ts';
@@ -9,10 +10,14 @@ export class Counters {
   refusedConnections = 0;
   receivedBytes = 0;
   sentBytes = 0;
+  dividedCommands = 0;
+  slowedPipelines = 0;
   readonly moved: Record<string, number> = Object.fromEntries(MOVE_REASONS.map((reason) => [reason, 0]));
   readonly closed: Record<string, number> = Object.fromEntries(CLOSE_REASONS.map((reason) => [reason, 0]));
 
   observe(event: GatewayEvent): void {
+    if (event.kind === 'divided') this.dividedCommands += 1;
+    if (event.kind === 'slowed') this.slowedPipelines += 1;
     if (event.kind !== 'moved' && event.kind !== 'closed') return;
     const counts = this[event.kind];
     counts[event.reason] = (counts[event.reason] ?? 0) + 1;
@@ -101,6 +106,16 @@ export const GATEWAY_METRICS: readonly GatewayMetric[] = [
     `Closed connections, by reason: ${CLOSE_REASONS.join(', ')}.`,
     ({ counters }) => counters.closed,
     'reason',
+  ),
+  metric(
+    'divided_commands_total',
+    'Commands such as MGET and DEL that were divided by hash slot, and were therefore not atomic.',
+    ({ counters }) => counters.dividedCommands,
+  ),
+  metric(
+    'slowed_pipelines_total',
+    `Pipelines that were slow because pipeline-order is connection. A pipeline counts once for every ${SLOW_PIPELINE_WAITS} times that it waits to change shards.`,
+    ({ counters }) => counters.slowedPipelines,
   ),
   metric(
     'received_bytes_total',

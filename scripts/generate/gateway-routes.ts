@@ -104,9 +104,7 @@ function routeOf(command: CommandPage): CommandRoute {
 
 function declaredRoute({ routing }: CommandPage, firstArgument: number): CommandRoute | undefined {
   const { shard, shardChannels } = routing;
-  // If any shard may execute the command, its channel is only a hint, which counts in database 0.
-  if (shardChannels !== undefined)
-    return { to: shard === 'any' ? 'key' : 'channel', position: firstArgument };
+  if (shardChannels !== undefined) return { to: 'channel', position: firstArgument };
   return shard && { to: `${shard}Shard`, position: 0 };
 }
 

@@ -2,43 +2,24 @@ import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
 import { RawClient, request } from '../../node/src/servers/resp/testing/raw-client.ts';
-import { LossyLinks } from '../gateway/testing/lossy-links.ts';
 import { lines } from '../gateway/testing/resumption-scene.ts';
-import { RealGateway } from '../testing/real-gateway.ts';
-import { ShardedCluster } from '../testing/sharded-cluster.ts';
+import {
+  ask,
+  type Cases,
+  CROSSSLOT,
+  invalidate,
+  INVALIDATE_ALL,
+  match,
+  runCases,
+  useResp3,
+} from './testing/gateway-cases.ts';
 
-// Shard 0 has the keys b and c, and shard 1 has a and d.
-const CROSSSLOT = "-CROSSSLOT Keys in request don't hash to the same slot";
 const EXECABORT = '-EXECABORT Transaction discarded because of previous errors.';
-const INVALIDATE_ALL = '>2,$10,invalidate,_';
-const invalidate = (key: string): string => `>2,$10,invalidate,*1,$1,${key}`;
 
-interface Scene {
-  readonly cluster: ShardedCluster;
-  readonly gateway: RealGateway;
-  readonly links: LossyLinks;
-  readonly other: RawClient;
-}
-
-/** Commas separate the requests, and the lines of the replies. */
-async function ask(client: RawClient, requests: string, replies: string): Promise<void> {
-  if (requests !== '') client.send(lines(...requests.split(',')));
-  await client.expect(lines(...replies.split(',')));
-}
-
-async function match(client: RawClient, requests: string, pattern: RegExp): Promise<string> {
-  client.send(lines(...requests.split(',')));
-  return await client.expectMatch(pattern);
-}
-
-async function useResp3(client: RawClient): Promise<void> {
-  await match(client, 'HELLO 3', /modules\r\n\*0\r\n$/);
-}
-
-const CASES: Readonly<Record<string, (client: RawClient, scene: Scene) => Promise<void>>> = {
+const CASES: Cases = {
   'a pipeline alternates between shards without any move': async (client, { gateway }) => {
     const moves = await gateway.metric('moves_total');
-    await ask(client, 'INCR a,INCR b,,PING,INCR a,GET b,MGET a b', `:1,:1,+PONG,:2,$1,1,${CROSSSLOT}`);
+    await ask(client, 'INCR a,INCR b,,PING,INCR a,GET b,RENAME a b', `:1,:1,+PONG,:2,$1,1,${CROSSSLOT}`);
     await ask(client, 'MULTI,INCR b,EXEC,MULTI,INCR a,EXEC', '+OK,+QUEUED,*1,:2,+OK,+QUEUED,*1,:3');
     await client.ask(
       request('SET', 'b', 'x'.repeat(3_000_000)) + request('GET', 'a'),
@@ -171,11 +152,10 @@ const CASES: Readonly<Record<string, (client: RawClient, scene: Scene) => Promis
     links.cut();
     await match(other, 'PUBLISH n x', /^:\d\r\n$/);
     await ask(client, '', '>3,$7,message,$1,n,$1,x');
-    await match(client, 'SSUBSCRIBE a', /^-CROSSSLOT this connection has subscriptions .*\r\n$/);
     await ask(
       client,
-      'INCR a,UNSUBSCRIBE,SSUBSCRIBE a',
-      ':2,>3,$11,unsubscribe,$1,n,:0,>3,$10,ssubscribe,$1,a,:1',
+      'INCR a,SSUBSCRIBE a,UNSUBSCRIBE',
+      ':2,>3,$10,ssubscribe,$1,a,:1,>3,$11,unsubscribe,$1,n,:0',
     );
     await ask(other, 'SPUBLISH a y', ':1');
     await ask(client, '', '>3,$8,smessage,$1,a,$1,y');
@@ -202,22 +182,4 @@ const CASES: Readonly<Record<string, (client: RawClient, scene: Scene) => Promis
   },
 };
 
-test('a gateway presents two shards as one server', async (t) => {
-  const cluster = await ShardedCluster.start(t);
-  const links = await LossyLinks.start(
-    t,
-    [0, 1].map((shard) => cluster.address(shard).redisPort),
-  );
-  const gateway = await RealGateway.start(links.ports, { t });
-  for (const [title, run] of Object.entries(CASES)) {
-    await t.test(title, async (each) => {
-      await gateway.reaches(2, 'replicas', 'serving');
-      const [client, other] = await Promise.all([RawClient.open(gateway.port), RawClient.open(gateway.port)]);
-      each.after(() => [client, other].forEach((connection) => connection.close()));
-      await ask(other, 'FLUSHALL', '+OK');
-      await run(client, { cluster, gateway, links, other });
-    });
-  }
-  await gateway.reaches(0, 'buffered_bytes');
-  assert.equal(await gateway.stop(), 0);
-});
+test('a gateway presents two shards as one server', (t) => runCases(t, CASES));

@@ -10,6 +10,7 @@ export class CarriedState {
   readonly text: string;
   #fields: Partial<StateFields> | undefined;
   #common: string | undefined;
+  #shardChannels: number | undefined;
 
   constructor(text: string) {
     this.text = text;
@@ -32,6 +33,13 @@ export class CarriedState {
     return (this.fields.subscriptions ?? null) !== null || this.fields.isAnchored === true;
   }
 
+  /** The number of shard channels to which the client subscribes at this shard. */
+  get shardChannels(): number {
+    const { subscriptions, anchoredChannels = 0 } = this.fields;
+    return (this.#shardChannels ??=
+      subscriptions?.topics.filter(([kind]) => kind === 'shard').length ?? anchoredChannels);
+  }
+
   /** Whether the shard sends pushes that the client relies on. */
   get expectsPushes(): boolean {
     return this.isSubscribed || (this.fields.tracking ?? null) !== null;
@@ -48,14 +56,17 @@ export class CarriedState {
   updatedFrom(latest: CarriedState, answered: number): CarriedState {
     const hasChoices = latest.fields.choices?.some(([position]) => position > answered) === true;
     if (latest.text === '' || (!hasChoices && this.#commonText() === latest.#commonText())) return this;
-    const { sessionId = null, subscriptions = null, isAnchored } = this.fields;
-    return new CarriedState(JSON.stringify({ ...latest.fields, sessionId, subscriptions, isAnchored }));
+    const { sessionId = null, subscriptions = null, isAnchored, anchoredChannels } = this.fields;
+    return latest.with({ sessionId, subscriptions, isAnchored, anchoredChannels });
+  }
+
+  with(changes: Partial<StateFields>): CarriedState {
+    return new CarriedState(JSON.stringify({ ...this.fields, ...changes }));
   }
 
   /** Asks for a new session. That is safe only if no unanswered request can have run at the shard. */
   withoutSession(): CarriedState {
-    if ((this.fields.sessionId ?? null) === null) return this;
-    return new CarriedState(JSON.stringify({ ...this.fields, sessionId: null }));
+    return (this.fields.sessionId ?? null) === null ? this : this.with({ sessionId: null });
   }
 
   #commonText(): string {
@@ -65,6 +76,7 @@ export class CarriedState {
       subscriptions: 0,
       choices: 0,
       isAnchored: undefined,
+      anchoredChannels: undefined,
     }));
   }
 }

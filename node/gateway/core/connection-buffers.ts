@@ -10,6 +10,7 @@ import {
   UNREAD_MS_MAX,
   UNSENT_BYTES_MAX,
   UNUSED_WINDOW_MS_MAX,
+  WINDOW_BYTES_MIN,
 } from './limits.ts';
 import type { Stream } from './stream.ts';
 
@@ -19,6 +20,8 @@ export interface BufferUser {
   /** Whether the input waits because no replica with a quorum can take it. */
   readonly isHeld: boolean;
   readonly stateBytes: number;
+  /** While the connection has lanes, they have its streams. */
+  readonly lanes: { grantCredit(): void } | undefined;
 }
 
 export class ConnectionBuffers implements Holder {
@@ -71,13 +74,18 @@ export class ConnectionBuffers implements Holder {
       else this.#socket.pause();
     }
 
-    const { stream } = this.#user;
-    if (stream?.needsCredit === true && this.#mayTakeOutput()) {
-      if (stream.isOutOfCredit) budget.noteLongReply(this);
-      stream.grant(budget.windowBytes(this));
-      this.#sinceGrantMs = 0;
-    }
+    this.grantCredit(this.#user.stream, this.output.incompleteBytes, 1);
+    this.#user.lanes?.grantCredit();
     budget.notify();
+  }
+
+  /** `replyBytes` of the next reply have arrived, and the connection's credit is divided among `sharers`. */
+  grantCredit(stream: Stream | undefined, replyBytes: number, sharers: number): void {
+    const budget = this.#budget;
+    if (stream?.needsCredit !== true || !this.#mayTakeOutput(replyBytes)) return;
+    if (stream.isOutOfCredit) budget.noteLongReply(this);
+    stream.grant(Math.max(WINDOW_BYTES_MIN, Math.floor(budget.windowBytes(this) / sharers)));
+    this.#sinceGrantMs = 0;
   }
 
   tick(elapsedMs: number, hasEnded: boolean): void {
@@ -122,12 +130,12 @@ export class ConnectionBuffers implements Holder {
     return (this.#permittedAt === input.end && !budget.isExhausted) || budget.requestTurn(this);
   }
 
-  #mayTakeOutput(): boolean {
+  #mayTakeOutput(replyBytes: number): boolean {
     const { output } = this;
     const budget = this.#budget;
     // A client that writes a long pipeline before it reads needs its replies to be confirmed. A subscriber
     // that does not read is left to the limits of the replica.
     if (output.unreadBytes > 0) return !budget.isScarce && this.#user.hasUnanswered;
-    return !budget.isScarce || output.incompleteBytes <= ALLOWANCE_BYTES || budget.requestTurn(this);
+    return !budget.isScarce || replyBytes <= ALLOWANCE_BYTES || budget.requestTurn(this);
   }
 }

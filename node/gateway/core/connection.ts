@@ -7,14 +7,16 @@ import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
 import type { BufferBudget } from './buffer-budget.ts';
 import { CarriedState } from './carried-state.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
-import { EndedInput, type Forbidden } from './ended-input.ts';
+import { EndedInput, type Forbidden, NOT_EXECUTED } from './ended-input.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
 import { isCutOff, isServed, isStranded, leaveStream, type Upstream, newUpstream } from './upstream.ts';
 import { DRAIN_QUIET_MS, ELECTION_MS_MAX, FAILED_ATTEMPTS_MAX, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
 import type { Link } from './link.ts';
 import { MovePace } from './move-pace.ts';
+import type { LaneGroup } from './sharding/lanes/lane-group.ts';
 import type { RoutedConnection, StreamStart } from './sharding/routed-connection.ts';
 import { Router } from './sharding/router.ts';
+import type { SlowPipelines } from './sharding/slow-pipelines.ts';
 import type { Shard, Shards } from './shards.ts';
 import type { Stream, StreamOwner } from './stream.ts';
 import { WaitTimes } from './wait-times.ts';
@@ -24,6 +26,7 @@ export interface ConnectionContext {
   readonly options: GatewayOptions;
   readonly shards: Shards;
   readonly budget: BufferBudget;
+  readonly slowPipelines: SlowPipelines;
   /** The connections in the order of their numbers. Each removes itself when it is over. */
   readonly connections: Set<Connection>;
   /** The connections whose sockets have closed, but whose last requests have yet to run. */
@@ -77,6 +80,10 @@ export class Connection implements RoutedConnection, BufferUser {
     return this.upstream.stream;
   }
 
+  get lanes(): LaneGroup | undefined {
+    return this.#router?.lanes;
+  }
+
   get isOpen(): boolean {
     return this.#phase === 'open';
   }
@@ -107,7 +114,9 @@ export class Connection implements RoutedConnection, BufferUser {
 
   /** Whether it may have seen or changed the shard's data. Every connection reaches shard 0 at its start. */
   hasUsed(shard: Shard): boolean {
-    return this.hasReached(shard) && (shard.number > 0 || this.#router?.hasUsedFirstShard !== false);
+    return (
+      this.hasReached(shard) && (shard.number > 0 || this.#router?.upstreams.hasUsedFirstShard !== false)
+    );
   }
 
   get hasUnanswered(): boolean {
@@ -118,11 +127,12 @@ export class Connection implements RoutedConnection, BufferUser {
   get isWaiting(): boolean {
     const { isPinned, isResumable } = this.#checkpoint;
     if (this.#router?.isWaiting === true) return true;
+    if (this.lanes !== undefined || this.#router?.awaitsInput === true) return false;
     return this.isOpen && (this.hasUnanswered || isPinned || !isResumable) && !isServed(this.upstream);
   }
 
   get isHeld(): boolean {
-    return isCutOff(this.upstream) || this.#router?.holdsNextRequest === true;
+    return this.lanes?.isHeld ?? (isCutOff(this.upstream) || this.#router?.holdsNextRequest === true);
   }
 
   /** Whether a session may keep replies that no stream has confirmed. */
@@ -175,7 +185,8 @@ export class Connection implements RoutedConnection, BufferUser {
   // --- Events of the stream ---------------------------------------------------------------------
 
   sendInput(): void {
-    if (this.#router !== undefined || this.upstream.stream === undefined) return this.place();
+    const isRouted = this.#router !== undefined || this.#context.shards.count > 0;
+    if (isRouted || this.upstream.stream === undefined) return this.place();
     this.#send();
     this.#buffers.regulate();
   }
@@ -208,12 +219,7 @@ export class Connection implements RoutedConnection, BufferUser {
     const obstacle = this.obstacleToMoving();
     if (obstacle !== undefined) return this.end('not_resumable', `${detail}, but ${obstacle}`);
     leaveStream(this.upstream, 'abandon');
-    this.#context.options.observe({
-      kind: 'moved',
-      client: this.#socket.remoteAddress,
-      reason: 'redirected',
-      detail,
-    });
+    this.#observeMove('redirected', detail);
     this.#startRouting();
     this.#router?.redirected(slot);
     if (this.#router !== undefined) this.#dropInput('pops');
@@ -239,6 +245,27 @@ export class Connection implements RoutedConnection, BufferUser {
   endedByReplica(detail: string): void {
     if (this.hasInputEnded) this.end('application', detail);
     else this.end(this.#isDraining() ? 'shutdown' : 'replica', detail);
+  }
+
+  // --- Events of the router and its lanes -------------------------------------------------------
+
+  noteMove(reason: MoveReason, detail: string): void {
+    this.#observeMove(reason, detail);
+    this.#dropInput('pops');
+  }
+
+  noteReply(): void {
+    this.#waits.answered();
+    this.#context.stuckMs = 0;
+    if (this.lanes !== undefined) this.#context.budget.endTurn(this.#buffers);
+  }
+
+  noteSlowPipeline(): void {
+    this.#context.slowPipelines.note(this.#socket.remoteAddress);
+  }
+
+  skipTo(position: number): void {
+    this.#checkpoint = { ...this.#checkpoint, answered: position, replayFrom: position, state: undefined };
   }
 
   // --- Decisions of the gateway -----------------------------------------------------------------
@@ -312,7 +339,7 @@ export class Connection implements RoutedConnection, BufferUser {
     else if (this.#pace.isSettled) waits.unservedMs = 0;
     // Replies from one shard must not hide that the pushes of another are missing.
     const { quorumTimeoutMs } = this.#context.options;
-    if (Math.max(waits.unservedMs, this.#router?.upstreams.waitedMs ?? 0) >= quorumTimeoutMs)
+    if (Math.max(waits.unservedMs, this.#router?.waitedMs ?? 0) >= quorumTimeoutMs)
       return this.end('quorum_timeout', `no replica with a quorum served it for ${quorumTimeoutMs} ms`);
 
     // A worker that is between two requests of a job is resumed, so that a replica can drain it.
@@ -322,10 +349,12 @@ export class Connection implements RoutedConnection, BufferUser {
 
     this.upstream.stream?.confirm();
     this.#router?.tick(elapsedMs);
+    if (!this.isOpen) return;
     if (this.#pace.mustLeave) this.move('failure', 'it has no quorum or is not serving');
     // A client that expects pushes or is in a transaction is resumed now, after the waiting requests.
     const { isPinned, replayFrom, answered } = this.#checkpoint;
-    this.#wantsStream ||= this.upstream.stream === undefined && (isPinned || replayFrom < answered);
+    const expectsPushes = isPinned || (this.#router !== undefined && this.upstream.state.isSubscribed);
+    this.#wantsStream ||= this.upstream.stream === undefined && (expectsPushes || replayFrom < answered);
     this.place();
   }
 
@@ -374,6 +403,8 @@ export class Connection implements RoutedConnection, BufferUser {
       remoteAddress: this.#socket.remoteAddress,
       localAddress: this.#socket.localAddress,
       state: upstream.state.text,
+      ...(link.spreadsChannels && { spreadsChannels: true }),
+      ...(link.spreadsChannels && this.#router?.hasRoutedAll !== true && { isUnrouted: true }),
       ...start,
     });
     return upstream.stream;
@@ -389,8 +420,8 @@ export class Connection implements RoutedConnection, BufferUser {
     const router = this.#router;
     if (this.isHeld) {
       const { shards } = this.#context;
-      const outageMs =
-        router?.holdsNextRequest === true ? shards.outageMs : this.upstream.shard.identity.unavailableMs;
+      const mayNeedAnyShard = this.lanes !== undefined || router?.holdsNextRequest === true;
+      const outageMs = mayNeedAnyShard ? shards.outageMs : this.upstream.shard.identity.unavailableMs;
       this.#dropInput(Math.max(this.#waits.unservedMs, outageMs) >= ELECTION_MS_MAX ? 'unsent' : 'pops');
     }
     // A replica cannot see the end of the input behind a request that is held back.
@@ -403,12 +434,16 @@ export class Connection implements RoutedConnection, BufferUser {
   #dropInput(forbidden: Forbidden): void {
     if (this.#ended?.excludes(forbidden) !== false) return;
     const { input } = this.#buffers;
+    if (forbidden === 'unsent') this.lanes?.refuseUnsent(NOT_EXECUTED);
+    if (!this.isOpen) return;
+    const progress =
+      this.lanes === undefined ? this.#checkpoint : { replayFrom: input.start, answered: input.start };
     // Without its beginning, the input cannot be divided into requests.
-    if (input.start > this.#checkpoint.replayFrom) {
+    if (input.start > progress.replayFrom) {
       if (forbidden === 'unsent' && input.sentEnd < input.end) this.end('application', CLOSED_BY_APPLICATION);
       return;
     }
-    const end = this.#ended.cut(input, this.#checkpoint, forbidden);
+    const end = this.#ended.cut(input, progress, forbidden);
     if (
       end === undefined ||
       (this.upstream.stream !== undefined && !this.#abandonStream('failure', 'it has no quorum'))
@@ -428,8 +463,12 @@ export class Connection implements RoutedConnection, BufferUser {
     leaveStream(this.upstream, 'abandon');
     this.#buffers.input.rewind(this.#checkpoint.replayFrom);
     this.#buffers.output.rewind();
-    this.#context.options.observe({ kind: 'moved', client: this.#socket.remoteAddress, reason, detail });
+    this.#observeMove(reason, detail);
     return true;
+  }
+
+  #observeMove(reason: MoveReason, detail: string): void {
+    this.#context.options.observe({ kind: 'moved', client: this.#socket.remoteAddress, reason, detail });
   }
 
   #mayOutliveSocket(): boolean {
@@ -453,9 +492,8 @@ export class Connection implements RoutedConnection, BufferUser {
 
   #adopt(checkpoint: Checkpoint): void {
     if (checkpoint.answered > this.#checkpoint.answered) {
-      this.#waits.answered();
+      this.noteReply();
       this.#pace.answered();
-      this.#context.stuckMs = 0;
     }
     if (checkpoint.replayFrom === checkpoint.answered) this.#context.budget.endTurn(this.#buffers);
     this.#checkpoint = checkpoint;
@@ -483,6 +521,8 @@ export class Connection implements RoutedConnection, BufferUser {
     const { input } = this.#buffers;
     const fanOut = this.#router?.fanOut;
     if (fanOut !== undefined) stream.visit(fanOut.after);
+    if (this.#router !== undefined && this.upstream.link?.spreadsChannels === true)
+      stream.noteChannelsElsewhere(this.#router.subscriptions.channelsElsewhere);
     // What is never sent can be withdrawn if the client gives up. Stale reads need no quorum.
     const isWithheld =
       input.unsentBytes > 0 && isCutOff(this.upstream) && this.upstream.state.fields.readOnly !== true;
@@ -494,9 +534,12 @@ export class Connection implements RoutedConnection, BufferUser {
   #startRouting(): void {
     const buffers = this.#buffers;
     if (this.#router !== undefined || buffers.input.start > this.#checkpoint.answered) return;
-    const { budget, shards } = this.#context;
+    const { budget, shards, options } = this.#context;
     const sentEnd = this.#attempt === 0 ? 0 : buffers.input.end;
-    this.#router = new Router({ connection: this, buffers, budget, shards }, sentEnd);
+    this.#router = new Router(
+      { connection: this, buffers, budget, shards, observe: options.observe },
+      sentEnd,
+    );
   }
 
   #stopServing(reason: CloseReason, detail: string): void {

@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { COMMAND_TABLE } from '../../src/servers/resp/commands/command-table.ts';
-import { BLOCKING_POPS } from './ended-input.ts';
 import { GatewayBench } from './testing/gateway-bench.ts';
 
 const INCR = 'INCR n\r\n';
@@ -13,11 +11,6 @@ function inputsOf(bench: GatewayBench): string[] {
     .flatMap(({ streams }) => [...streams.values()].map(({ input }) => input))
     .filter(Boolean);
 }
-
-test('the gateway knows every blocking pop of the command table', () => {
-  const pops = [...COMMAND_TABLE].filter(([, { data }]) => data?.blockingWrite !== undefined);
-  assert.deepEqual(new Set(pops.map(([name]) => name)), BLOCKING_POPS);
-});
 
 test('requests that were held without a quorum are refused at the end of the input, and never sent', () => {
   const bench = new GatewayBench();

@@ -3,26 +3,14 @@
  * TCP cannot tell a close from a half-close, so the application may have given up and retried elsewhere.
  */
 import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
+import { BLOCKING_POPS } from '../../lib/gateway-protocol/route-table.ts';
 import type { KeptInput } from './kept-input.ts';
 import { REFUSALS_MAX } from './limits.ts';
 import { describeRequest, ENDS_TRANSACTION } from './sharding/request-keys.ts';
 import { RequestScanner } from './sharding/request-scanner.ts';
 
-const NOT_EXECUTED =
+export const NOT_EXECUTED =
   '-CLUSTERDOWN the client ended its input while no replica was serving it; this request was not executed and can be retried\r\n';
-
-/** A test compares this list with the command table, which the gateway does not load. */
-export const BLOCKING_POPS: ReadonlySet<string> = new Set([
-  'blmove',
-  'blmpop',
-  'blpop',
-  'brpop',
-  'brpoplpush',
-  'bzmpop',
-  'bzpopmax',
-  'bzpopmin',
-  'xreadgroup',
-]);
 
 /** After the end of the input, an `XREAD` that blocks ends its connection without a reply. */
 const MAY_END_CONNECTION: ReadonlySet<string> = new Set(['quit', 'xread']);
@@ -31,6 +19,8 @@ const MAY_END_CONNECTION: ReadonlySet<string> = new Set(['quit', 'xread']);
  * The first blocking pop ends the input in both cases. With `unsent`, so does a request that was never sent.
  */
 export type Forbidden = 'pops' | 'unsent';
+
+export type Progress = Pick<Checkpoint, 'replayFrom' | 'answered'>;
 
 export class EndedInput {
   #forbidden: Forbidden | undefined;
@@ -53,7 +43,7 @@ export class EndedInput {
    * Returns the offset from which the caller must drop the input, or undefined if all requests may run. The
    * input must be kept from `replayFrom` on.
    */
-  cut(input: KeptInput, { replayFrom, answered }: Checkpoint, forbidden: Forbidden): number | undefined {
+  cut(input: KeptInput, { replayFrom, answered }: Progress, forbidden: Forbidden): number | undefined {
     this.#forbidden = forbidden;
     let isQueued = false;
     let mayEndEarlier = false;

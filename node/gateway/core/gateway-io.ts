@@ -54,6 +54,9 @@ export type GatewayEvent =
   | { readonly kind: 'preferred'; readonly address: string | undefined; readonly shard: number | undefined }
   | { readonly kind: 'primary'; readonly cluster: string }
   | { readonly kind: 'promotion' }
+  | { readonly kind: 'divided' }
+  /** The order `connection` has slowed a pipeline down. Only a few of these events are logged. */
+  | { readonly kind: 'slowed'; readonly client: string; readonly isLogged: boolean }
   | { readonly kind: 'ambiguity'; readonly detail: string }
   | { readonly kind: 'cluster'; readonly cluster: string; readonly previous: string | undefined };
 

@@ -11,6 +11,7 @@ import { Connection, type ConnectionContext } from './connection.ts';
 import type { ApplicationSocket, GatewayOptions, LinkSocket } from './gateway-io.ts';
 import { EXHAUSTED_MS_MAX, MOVES_PER_TICK_MAX, TICK_GAP_MS_MAX } from './limits.ts';
 import { Link, type LinkListener } from './link.ts';
+import { SlowPipelines } from './sharding/slow-pipelines.ts';
 import { type Shard, Shards } from './shards.ts';
 import { StartupWait } from './startup-wait.ts';
 
@@ -33,7 +34,8 @@ export class Gateway implements LinkListener {
     this.budget = new BufferBudget(options.bufferBytes);
     this.#startup = new StartupWait(options.awaitsEndpoints);
     const { shards, connections, budget } = this;
-    this.#context = { options, shards, connections, orphans: new Set(), budget, stuckMs: 0 };
+    const slowPipelines = new SlowPipelines(options.observe);
+    this.#context = { options, shards, connections, orphans: new Set(), budget, slowPipelines, stuckMs: 0 };
   }
 
   /** Whether a replica has ever been usable, which proves that the cluster supports gateways. */
@@ -95,6 +97,7 @@ export class Gateway implements LinkListener {
       if (moves < MOVES_PER_TICK_MAX && connection.relocate()) moves += 1;
     }
     this.#relieveMemory(elapsedMs);
+    this.#context.slowPipelines.tick(elapsedMs, this.shards.first.replicas.preferred);
     for (const shard of this.shards.all) if (nowMs >= shard.renewAtMs) this.#renew(shard, nowMs);
     if (nowMs >= this.#pingAtMs) {
       this.#pingAtMs = nowMs + PING_INTERVAL_MS;

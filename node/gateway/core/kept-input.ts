@@ -8,10 +8,14 @@ export class KeptInput {
   /** True if what is held back cannot be routed without more input. */
   isIncomplete = false;
   /** No request that ends after this offset can have run. */
-  sentEnd = 0;
+  sentEnd: number;
   readonly #sent = new ChunkQueue();
   readonly #unsent = new ChunkQueue();
-  #end = 0;
+  #end: number;
+
+  constructor(start = 0) {
+    this.#end = this.sentEnd = start;
+  }
 
   /** The offset of the oldest byte that is kept. */
   get start(): number {
@@ -59,6 +63,30 @@ export class KeptInput {
       if (skipped < bytes.length) yield bytes.slice(Math.max(0, skipped));
       skipped -= bytes.length;
     }
+  }
+
+  /** Returns the kept input from `start` up to `end`. */
+  between(start: number, end: number): string {
+    const chunks: string[] = [];
+    let missing = end - start;
+    for (const bytes of this.from(start)) {
+      chunks.push(bytes.slice(0, missing));
+      if ((missing -= bytes.length) <= 0) break;
+    }
+    return chunks.join('');
+  }
+
+  /** Forgets the bytes before `offset`, which lanes have taken over. None of them may have been sent. */
+  handOver(offset: number): void {
+    assert(this.#sent.bytes === 0, 'InputIsKept: only unsent input is handed over');
+    this.#unsent.keepLast(this.#end - offset);
+    this.released = this.sentEnd = offset;
+  }
+
+  /** Renumbers the input, so that it begins at `start`. None of it may have been sent. */
+  renumber(start: number): void {
+    this.#end += start - this.start;
+    this.released = this.sentEnd = start;
   }
 
   /** Forgets the bytes before `offset` that have been sent. */

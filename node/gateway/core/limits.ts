@@ -103,3 +103,21 @@ export const HEAD_WORDS_MAX = 16;
 
 /** A replica refuses a longer line, so the gateway need not wait for its end. */
 export const LINE_BYTES_MAX = 64 * KIB;
+
+/** With the order `slot`, a longer request is streamed to its shard, and does not run beside others. */
+export const WHOLE_REQUEST_BYTES_MAX = 1024 * KIB;
+
+/**
+ * The lanes of a connection take no further request beyond this size, which is about 7,000 short requests.
+ * The same limit applies to the replies that wait for an earlier one.
+ */
+export const LANES_BYTES_MAX = 2048 * KIB;
+
+/** A lane takes no further part while this much of its input waits for credit. */
+export const LANE_UNSENT_BYTES_MAX = 256 * KIB;
+
+/** A gateway reports for this long that the order `connection` has slowed a pipeline down. */
+export const SLOWED_MS = 60_000;
+
+/** An application may send a slowed pipeline many times per second, so the log mentions only a few. */
+export const SLOWED_LOG_INTERVAL_MS = 600_000;

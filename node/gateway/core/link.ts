@@ -51,6 +51,11 @@ export class Link implements ReplicaFrames {
     return (this.#lastStatus?.version ?? 0) >= SINCE.dormantConnections;
   }
 
+  /** Whether the replica understands `channels`, and `spreadsChannels` and `isUnrouted` in an opening. */
+  get spreadsChannels(): boolean {
+    return (this.#lastStatus?.version ?? 0) >= SINCE.spreadChannels;
+  }
+
   noteAlive(): void {
     this.unexplainedMs = 0;
     this.suspicionMs = 0;

@@ -37,6 +37,11 @@ export class Shards {
   readonly all: Shard[];
   /** The number of shards that the replicas last reported, or 0 if the cluster is not sharded. */
   count = 0;
+  /** The settings as last reported, preferably by shard 0. They are false if the cluster is not sharded. */
+  dividesCommands = false;
+  ordersBySlot = false;
+  /** Whether the replicas let a connection subscribe to the shard channels of several shards. */
+  spreadsChannels = false;
   readonly #timeoutMs: number;
   #draws = 0;
 
@@ -70,6 +75,11 @@ export class Shards {
     const counts = this.all.filter((shard) => shard.isAvailable).map(({ status }) => status?.count ?? 0);
     if (counts.length > 0) this.count = Math.max(...counts);
     if (this.count > 0) this.get(this.count - 1);
+    const link = this.available(this.first)?.replicas.preferred;
+    if (link === undefined) return;
+    this.dividesCommands = this.count > 0 && link.lastStatus?.dividesCommands === true;
+    this.ordersBySlot = this.count > 1 && link.lastStatus?.ordersBySlot === true;
+    this.spreadsChannels = this.count > 0 && link.spreadsChannels;
   }
 
   /** Returns the available shard that claims the hash slot. Of two, the later one has taken it in a split. */

@@ -33,6 +33,7 @@ export class Stream {
   #isDraining = false;
   #visitAfter = -1;
   #listensElsewhere = false;
+  #channelsElsewhere = 0;
 
   /** The stream adds itself to `congested` when it has to wait for the socket. */
   constructor(number: number, owner: StreamOwner, socket: LinkSocket, congested: Set<Stream>) {
@@ -141,9 +142,15 @@ export class Stream {
     this.#socket.frames.enter(this.number, reentry);
   }
 
+  /** Exempts the client from the idle timeout, because it is active at another shard. */
   listen(): void {
     if (!this.#listensElsewhere) this.#socket.frames.listen(this.number);
     this.#listensElsewhere = true;
+  }
+
+  noteChannelsElsewhere(count: number): void {
+    if (count !== this.#channelsElsewhere) this.#socket.frames.channels(this.number, count);
+    this.#channelsElsewhere = count;
   }
 
   /** Returns false if the link has no room for the frame. */

@@ -10,10 +10,12 @@ export interface Upstream {
   stream: Stream | undefined;
   /** The link of the stream, or of the last one. */
   link: Link | undefined;
+  /** The last leader to which a lane has moved the upstream. */
+  triedLeader: Link | undefined;
 }
 
 export function newUpstream(shard: Shard): Upstream {
-  return { shard, state: CarriedState.NONE, stream: undefined, link: undefined };
+  return { shard, state: CarriedState.NONE, stream: undefined, link: undefined, triedLeader: undefined };
 }
 
 export function leaveStream(upstream: Upstream, frame: 'abandon' | 'close'): void {

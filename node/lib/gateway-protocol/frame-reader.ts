@@ -16,6 +16,7 @@ import {
   type MemberAddress,
   type MemberLocation,
   type Opening,
+  OPENING_FLAG,
   OUTPUT_FLAG,
   type Reentry,
   type ReplicaFrames,
@@ -123,6 +124,8 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         return handler.visit(body.number(), body.last(body.number()));
       case FRAME_TYPE.listen:
         return handler.listen(body.last(body.number()));
+      case FRAME_TYPE.channels:
+        return handler.channels(body.number(), body.last(body.number()));
       case FRAME_TYPE.renew: {
         const highestConnection = body.number();
         return handler.renew(highestConnection, body.last(readRanges(body, highestConnection)));
@@ -213,11 +216,16 @@ function readOpening(body: FrameBody): Opening {
     remoteAddress: readName(body, 'remote address'),
     localAddress: readName(body, 'local address'),
     state: body.text('state', STATE_BYTES_MAX),
-    ...(!body.isAtEnd && { isSettled: body.byte() !== 0 }),
   };
+  const flags = body.isAtEnd ? 0 : body.byte();
   if (opening.attempt === 0) throw new MalformedFrame('the attempt of a stream is 0, but must be at least 1');
   checkOffsets(opening.replayFrom, opening.answered);
-  return opening;
+  return {
+    ...opening,
+    ...((flags & OPENING_FLAG.isSettled) !== 0 && { isSettled: true }),
+    ...((flags & OPENING_FLAG.spreadsChannels) !== 0 && { spreadsChannels: true }),
+    ...((flags & OPENING_FLAG.isUnrouted) !== 0 && { isUnrouted: true }),
+  };
 }
 
 function readReentry(body: FrameBody): Reentry {

@@ -10,6 +10,7 @@ import {
   type MemberLocation,
   NUMBER_BYTES,
   type Opening,
+  OPENING_FLAG,
   OUTPUT_FLAG,
   type Reentry,
   type ReplicaFrames,
@@ -70,7 +71,11 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
       opening;
     const numbers = [stream, connection, attempt, replayFrom, answered, blockedMs].map(number).join('');
     const texts = text(remoteAddress) + text(localAddress) + text(state);
-    this.frame(FRAME_TYPE.open, numbers + texts + (opening.isSettled === true ? '\u0001' : ''));
+    const flags =
+      (opening.isSettled === true ? OPENING_FLAG.isSettled : 0) |
+      (opening.spreadsChannels === true ? OPENING_FLAG.spreadsChannels : 0) |
+      (opening.isUnrouted === true ? OPENING_FLAG.isUnrouted : 0);
+    this.frame(FRAME_TYPE.open, numbers + texts + (flags === 0 ? '' : String.fromCharCode(flags)));
   }
 
   data(stream: number, confirmed: number, bytes: string): void {
@@ -117,6 +122,10 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
 
   listen(stream: number): void {
     this.frame(FRAME_TYPE.listen, number(stream));
+  }
+
+  channels(stream: number, count: number): void {
+    this.frame(FRAME_TYPE.channels, number(stream) + number(count));
   }
 
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void {

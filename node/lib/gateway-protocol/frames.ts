@@ -23,6 +23,15 @@ export interface Opening {
   readonly blockedMs: number;
   /** Set if no earlier stream has received an unanswered request. It needs cluster version 6. */
   readonly isSettled?: boolean;
+  /**
+   * Set if the gateway keeps each shard channel at its owner, also after a split. It needs cluster version 6.
+   */
+  readonly spreadsChannels?: boolean;
+  /**
+   * Set if the gateway may send commands whole that it would divide if it knew of the shards. The replica
+   * then redirects them instead of refusing them. It needs cluster version 6.
+   */
+  readonly isUnrouted?: boolean;
 }
 
 /** Continues a parked stream, after other shards have answered requests. `state` is '' if it is unchanged. */
@@ -143,8 +152,10 @@ export interface GatewayFrames<Bytes = string> extends CommonFrames {
   enter(stream: number, reentry: Reentry): void;
   /** The gateway takes the request after this position to all shards. It sends nothing behind it. */
   visit(stream: number, after: number): void;
-  /** The client subscribes at another shard, so it does not count as idle until the next `enter`. */
+  /** The client subscribes or waits at another shard, so it does not count as idle until the next `enter`. */
   listen(stream: number): void;
+  /** The client has this many shard channels at other shards. It needs cluster version 6. */
+  channels(stream: number, count: number): void;
   /** Keeps the listed sessions alive and ends the others up to `highestConnection`. The ranges ascend. */
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
   /** Confirms the replies that were delivered on streams which are lost. It needs cluster version 6. */
@@ -215,7 +226,10 @@ export const FRAME_TYPE = {
   locations: 27,
   answers: 28,
   slowed: 29,
+  channels: 30,
 } as const;
+
+export const OPENING_FLAG = { isSettled: 1, spreadsChannels: 2, isUnrouted: 4 } as const;
 
 export const OUTPUT_FLAG = {
   hasCheckpoint: 1,

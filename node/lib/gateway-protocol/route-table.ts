@@ -74,6 +74,7 @@ export const ROUTES: ReadonlyMap<string, CommandRoute> = new Map([
   ['spublish', { to: 'channel', position: 1 }],
   ['ssubscribe', { to: 'channel', position: 1 }],
   ['subscribe', { to: 'firstShard', position: 0 }],
+  ['sunsubscribe', { to: 'channel', position: 1 }],
   ['swapdb', { to: 'firstShard', position: 0 }],
   ['sync', { to: 'server', position: 0 }],
   ['time', { to: 'server', position: 0 }],

@@ -21,6 +21,11 @@ export function shardOfCursor(cursor = ''): number {
   return /^\d{1,20}$/.test(cursor) ? Math.floor(Number(cursor) / CURSORS_PER_SHARD) : 0;
 }
 
+/** What a gateway reads of the saved subscriptions. It passes their position on unchanged. */
+export interface SavedTopics {
+  readonly topics: readonly (readonly [kind: string, name: string])[];
+}
+
 /** The fields of a connection's state that a gateway reads. `SavedState` describes them. */
 export interface StateFields {
   readonly user: string | null;
@@ -31,10 +36,13 @@ export interface StateFields {
   readonly replyMode: 'on' | 'off' | 'skipNext';
   readonly readOnly: boolean;
   readonly tracking: readonly string[] | null;
+  readonly isCachingException: boolean;
   readonly isWatching: boolean;
   readonly sessionId: number | null;
   readonly choices: readonly (readonly [position: number, words: readonly string[]])[];
-  readonly subscriptions: object | null;
+  readonly subscriptions: SavedTopics | null;
   /** Set if the client gets pushes that only the present replica has, such as keyspace notifications. */
   readonly isAnchored?: true | undefined;
+  /** The number of shard channels of an anchored client, whose `subscriptions` are not saved. */
+  readonly anchoredChannels?: number | undefined;
 }

@@ -389,7 +389,7 @@ const GATEWAYS: readonly Mutant[] = [
   {
     name: "redirection advances a gateway's session",
     file: 'src/kv/execution/session-request.ts',
-    replace: 'if (reply instanceof ErrorReply && isRerouted(reply)) return reply;',
+    replace: 'isRerouted(reply) || ',
     by: '',
     why: 'later requests of the connection overtake the redirected one',
   },

@@ -87,6 +87,10 @@ export const SINCE = {
 
   /** A gateway may leave idle connections without a stream, and confirms their replies with its renewals. */
   dormantConnections: 6,
+  /**
+   * A gateway may keep the shard channels of one connection at several shards, and move them after a split.
+   */
+  spreadChannels: 6,
   /** `dump-format` can name older releases of Redis and Valkey. */
   olderDumpTargets: 6,
   /** A shard logs `fenceShard` if another one serves its hash slots, and records the origin of its data. */

@@ -7,6 +7,7 @@ import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Effect } from '../kv/database/changes/effects.ts';
 import { NotOwned } from '../kv/sharding/refusals.ts';
 import { keySlot } from '../../lib/redis/key-slot.ts';
+import type { OwnedSlots } from '../kv/sharding/owned-slots.ts';
 import { eventClassesOf } from '../kv/state/event-classes.ts';
 import { type RelayGap, relayGapsOf } from '../kv/state/relay-cursors.ts';
 import { settingOf } from '../kv/state/settings.ts';
@@ -86,6 +87,11 @@ export class Broker {
 
   get isInShard(): boolean {
     return this.#store.state.shard !== undefined;
+  }
+
+  /** Undefined unless the cluster is sharded. It changes with the step that gives a range away. */
+  get ownedSlots(): OwnedSlots | undefined {
+    return this.#store.state.shard;
   }
 
   /** Whether a client of this replica subscribes to anything, or tracks keys. */

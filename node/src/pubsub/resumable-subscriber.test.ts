@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandByName } from '../kv/execution/registry.ts';
+import { OwnedSlots } from '../kv/sharding/owned-slots.ts';
 import { Store } from '../kv/store.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { BALLOT_NONE } from '../paxos/ballot.ts';
@@ -164,4 +165,26 @@ test('a standby delivers no message, but a subscriber can continue there after a
   const { subscriber, heard } = standby.subscribe([NEWS]);
   assert.ok(subscriber.replay(moving.saved[0] ?? assert.fail()));
   assert.deepEqual(heard, ['b', 'c']);
+});
+
+test('the position of a subscriber stays before the handover of one of its shard channels', () => {
+  const replica = new Replica();
+  const { subscriber, heard, saved } = replica.subscribe([
+    ['shard', 'a'],
+    ['shard', 'b'],
+  ]);
+  replica.applySlot('SPUBLISH a 1');
+  const lowerHalf = {
+    shard: 0,
+    slots: { first: 0, last: 8_191 },
+    shards: [],
+    isSweeping: false,
+    needsJoin: false,
+  };
+  replica.store.state.shard = new OwnedSlots(lowerHalf, true);
+  replica.applySlot('SPUBLISH b 2');
+  subscriber.advance();
+  subscriber.unsubscribe('shard', 'b');
+  assert.deepEqual([heard, saved.map(({ slot }) => slot), subscriber.bookmark.saved?.slot], [['1'], [2], 2]);
+  assert.equal(subscriber.isDisplaced, true);
 });

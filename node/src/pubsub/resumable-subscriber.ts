@@ -4,6 +4,7 @@
  */
 import { matchesChannel } from '../kv/commands/pubsub/channel-patterns.ts';
 import { type ChannelMessage, TOPIC_KINDS, type TopicKind } from '../kv/keyspace/channel-message.ts';
+import type { OwnedSlots } from '../kv/sharding/owned-slots.ts';
 import type { Glob } from '../../lib/redis/glob.ts';
 import type { Broker } from './broker.ts';
 import { REPLAY_STEPS_MAX, SAVED_NAMES_BYTES_MAX } from './limits.ts';
@@ -19,6 +20,7 @@ export interface Bookmark {
   readonly isResumable: boolean;
   /** Undefined if the client has no subscription, or cannot be resumed. */
   readonly saved: SavedSubscriptions | undefined;
+  readonly shardChannels: number;
 }
 
 /** Messages can overtake replies, so bookmarks do not always appear in the output in their order. */
@@ -53,6 +55,9 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   /** Undefined without subscriptions, and if the first of them began while message logging was off. */
   #position: MessagePosition | undefined;
   #matchSteps = 0;
+  /** The ownership with which the shard channels were last compared. */
+  #ownedSlots: OwnedSlots | undefined;
+  #isDisplaced = false;
 
   constructor(broker: Broker, output: BookmarkedOutput) {
     this.#broker = broker;
@@ -68,8 +73,22 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
       number: this.#bookmarks,
       isResumable: saved !== undefined || this.#savedBytes === 0,
       saved,
+      shardChannels: this.#names.shard.size,
     };
     return this.#bookmark;
+  }
+
+  /**
+   * Whether a split has taken one of the shard channels. The position then stays before the handover, because
+   * later ones mean something else at the new shard, and the subscriber must be resumed from there.
+   */
+  get isDisplaced(): boolean {
+    const owned = this.#broker.ownedSlots;
+    if (owned !== this.#ownedSlots) {
+      this.#ownedSlots = owned;
+      this.#isDisplaced ||= this.#names.shard.keys().some((name) => owned?.ownsKey(name) === false);
+    }
+    return this.#isDisplaced;
   }
 
   /** The subscriber must not have this subscription yet. */
@@ -82,17 +101,18 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     broker.subscribe(kind, name, this);
     this.#names[kind].set(name, broker.subscriptions.globOf(kind, name));
     this.#savedBytes += savedBytes(kind, name);
-    this.#noteChange();
+    this.#noteChange(this.isDisplaced);
   }
 
   /** The subscriber must have this subscription. */
   unsubscribe(kind: TopicKind, name: string): void {
     const broker = this.#broker;
+    const { isDisplaced } = this;
     broker.unsubscribe(kind, name, this);
     this.#names[kind].delete(name);
     this.#savedBytes -= savedBytes(kind, name);
     if (this.#savedBytes === 0 && broker.logged.readers.delete(this)) broker.unsubscribe('gateway', '', this);
-    this.#noteChange();
+    this.#noteChange(isDisplaced);
   }
 
   /**
@@ -132,6 +152,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
 
   receive(message: ChannelMessage, pattern: string | undefined): void {
     if (!this.#isResumable()) return this.#output.send(message, [pattern], this.bookmark);
+    if (this.isDisplaced) return;
     const position = this.#broker.logged.position();
     // The broker calls once for each match, and the first call handles them all.
     if (position !== this.#position)
@@ -140,7 +161,8 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
 
   advance(): void {
     const position = this.#broker.logged.position();
-    if (this.#isResumable() && position !== this.#position) this.#output.sendBookmark(this.#moveTo(position));
+    if (this.#isResumable() && position !== this.#position && !this.isDisplaced)
+      this.#output.sendBookmark(this.#moveTo(position));
   }
 
   invalidate(keys: readonly string[] | null): void {
@@ -155,9 +177,9 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     return this.#position !== undefined && this.#savedBytes <= SAVED_NAMES_BYTES_MAX;
   }
 
-  #noteChange(): void {
+  #noteChange(keepsPosition: boolean): void {
     const { logged } = this.#broker;
-    this.#position = logged.readers.has(this) ? logged.position() : undefined;
+    if (!keepsPosition) this.#position = logged.readers.has(this) ? logged.position() : undefined;
     this.#topics = this.#bookmark = undefined;
   }
 
@@ -168,7 +190,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   }
 
   #save(): SavedSubscriptions | undefined {
-    if (!this.#isResumable()) return undefined;
+    if (!this.#isResumable() || this.#savedBytes === 0) return undefined;
     const { slot, count } = this.#position as MessagePosition;
     this.#topics ??= TOPIC_KINDS.flatMap((kind) =>
       Array.from(this.#names[kind].keys(), (name): Topic => [kind, name]),

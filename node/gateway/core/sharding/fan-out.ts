@@ -1,6 +1,10 @@
 /** One request on its way through all shards, in the order of their hash slots. It merges their replies. */
 import { ALL_SLOTS } from '../../../lib/sharding/ownership.ts';
 import type { Merge } from '../../../lib/gateway-protocol/command-route.ts';
+import { endOfLine, endOfValue, numberAt } from './reply-scanner.ts';
+
+/** For `confirmations`, each shard confirms its own shard channels, and nothing is merged. */
+export type FanOutMerge = Merge | 'confirmations';
 
 export class FanOut {
   /** The position before the request. */
@@ -8,14 +12,14 @@ export class FanOut {
   /** The first hash slot that no reply covers yet, or undefined when the fan-out is over. */
   nextSlot: number | undefined = 0;
   heldBytes = 0;
-  readonly #merge: Merge;
+  readonly merge: FanOutMerge;
   readonly #draw: number;
   readonly #replies: string[] = [];
 
   /** `draw` chooses among the replies if any of them will do. */
-  constructor(after: number, merge: Merge, draw: number) {
+  constructor(after: number, merge: FanOutMerge, draw: number) {
     this.after = after;
-    this.#merge = merge;
+    this.merge = merge;
     this.#draw = draw;
   }
 
@@ -24,23 +28,27 @@ export class FanOut {
    * gets now. An error ends the fan-out. A cluster that is no longer sharded names no `lastSlot`.
    */
   add(output: string, lastSlot = ALL_SLOTS.last): string {
+    const { merge } = this;
     let start = 0;
-    while (output[start] === '>') start = endOfValue(output, start);
+    // In RESP2, confirmations and messages are arrays.
+    const pushType = merge === 'confirmations' ? '*' : '>';
+    while (output[start] === '>' || output[start] === pushType) start = endOfValue(output, start);
     const end = endOfValue(output, start);
     const reply = output.slice(start, end);
     const isError = reply.startsWith('-');
+    this.nextSlot = isError || lastSlot === ALL_SLOTS.last ? undefined : lastSlot + 1;
+    if (merge === 'confirmations') return output;
     this.#replies.push(reply);
     this.heldBytes += output.length;
-    this.nextSlot = isError || lastSlot === ALL_SLOTS.last ? undefined : lastSlot + 1;
     if (this.nextSlot !== undefined) return output.slice(0, start) + output.slice(end);
     // The reply is empty after `CLIENT REPLY OFF`.
     if (isError || reply === '') return output;
-    return output.slice(0, start) + this.#merged(reply) + output.slice(end);
+    return output.slice(0, start) + this.#merged(merge, reply) + output.slice(end);
   }
 
-  #merged(last: string): string {
+  #merged(merge: Merge, last: string): string {
     const replies = this.#replies;
-    switch (this.#merge) {
+    switch (merge) {
       case 'last':
         return last;
       case 'sum':
@@ -59,25 +67,4 @@ export class FanOut {
       }
     }
   }
-}
-
-/** Knows the types that pushes and the replies of fan-outs have. */
-function endOfValue(text: string, start: number): number {
-  let at = start;
-  for (let missing = 1; missing > 0 && at < text.length; missing -= 1) {
-    const type = text[at];
-    const size = numberAt(text, at);
-    at = endOfLine(text, at);
-    if (type === '$' && size >= 0) at += size + 2;
-    else if ((type === '*' || type === '>') && size > 0) missing += size;
-  }
-  return at;
-}
-
-function endOfLine(text: string, start: number): number {
-  return text.indexOf('\n', start) + 1 || text.length;
-}
-
-function numberAt(text: string, start: number): number {
-  return Number(text.slice(start + 1, endOfLine(text, start)));
 }

@@ -4,7 +4,7 @@
  * this is shard 0, which answers `CLIENT LIST`.
  */
 import { backoffMs } from '../../../lib/retry/backoff.ts';
-import type { Checkpoint } from '../../../lib/gateway-protocol/frames.ts';
+import type { Checkpoint, Reentry } from '../../../lib/gateway-protocol/frames.ts';
 import { CarriedState } from '../carried-state.ts';
 import { isServed, isStranded, leaveStream, type Upstream } from '../upstream.ts';
 import { RESUME_BACKOFF, SETTLE_MS, STRANDED_MS_MAX, WINDOW_BYTES_MIN } from '../limits.ts';
@@ -18,13 +18,14 @@ export class ParkedUpstream implements StreamOwner {
   readonly #parts: RoutingParts;
   readonly #answered: number;
   /** The beginning of a push. */
-  #incomplete = '';
+  #incomplete: string;
   #shortStreams = 0;
   /** The time since the upstream was parked, or since its stream was opened. */
   #ageMs = 0;
   #strandedMs = 0;
 
-  constructor(upstream: Upstream, answered: number, parts: RoutingParts) {
+  constructor(upstream: Upstream, answered: number, parts: RoutingParts, incomplete = '') {
+    this.#incomplete = incomplete;
     this.upstream = upstream;
     this.#answered = answered;
     this.#parts = parts;
@@ -47,29 +48,25 @@ export class ParkedUpstream implements StreamOwner {
     this.upstream.state = this.upstream.state.updatedFrom(latest, this.#answered);
   }
 
-  /** Makes this the connection's current upstream. Without a stream, the connection opens one. */
-  enter(keepsWatches: boolean): void {
+  /**
+   * Passes the upstream to the connection or to a lane, which opens a stream if there is none. Returns the
+   * output after the last checkpoint.
+   */
+  enter(owner: StreamOwner, latest: CarriedState, reentry: Omit<Reentry, 'state'>): string {
     const { upstream } = this;
-    const { connection, buffers } = this.#parts;
-    const { replayFrom, answered } = connection.checkpoint;
     const before = upstream.state;
-    if (!isServed(upstream) || !before.canBecome(connection.upstream.state)) this.move();
-    upstream.state = before.updatedFrom(connection.upstream.state, answered);
-    connection.upstream = upstream;
+    if (!isServed(upstream) || !before.canBecome(latest)) this.move();
+    upstream.state = before.updatedFrom(latest, reentry.answered);
     if (upstream.stream === undefined) {
       upstream.state = upstream.state.withoutSession();
       // The last replica need not have failed, so the new stream does not avoid it.
       upstream.link = undefined;
     }
-    const state = upstream.state === before ? '' : upstream.state.text;
-    upstream.stream?.enter(connection, {
-      replayFrom,
-      answered,
-      blockedMs: connection.blockedMs,
-      keepsWatches,
-      state,
+    upstream.stream?.enter(owner, {
+      ...reentry,
+      state: upstream.state === before ? '' : upstream.state.text,
     });
-    buffers.output.add(this.#incomplete);
+    return this.#incomplete;
   }
 
   tick(elapsedMs: number): void {

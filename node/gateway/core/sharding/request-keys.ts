@@ -5,6 +5,7 @@ import {
   type Destination,
 } from '../../../lib/gateway-protocol/command-route.ts';
 import { CLUSTER_MERGES, DATABASE_MERGES, ROUTES } from '../../../lib/gateway-protocol/route-table.ts';
+import { keySlot } from '../../../lib/redis/key-slot.ts';
 
 export const ENDS_TRANSACTION: ReadonlySet<string> = new Set(['discard', 'exec', 'reset']);
 
@@ -21,6 +22,8 @@ export interface NamedRequest {
   /** The first key or shard channel. */
   readonly key: string | undefined;
   readonly to: Destination;
+  /** Whether the command is inside `PXKV.ONCE`. */
+  readonly isWrapped: boolean;
 }
 
 export function describeRequest(given: readonly string[]): NamedRequest {
@@ -30,7 +33,12 @@ export function describeRequest(given: readonly string[]): NamedRequest {
   const isContainer = CONTAINERS.has(command);
   const name = isContainer ? `${command}|${words[1]?.toLowerCase() ?? ''}` : command;
   const route = (isContainer ? ROUTES.get(name) : undefined) ?? ROUTES.get(command) ?? BY_FIRST_ARGUMENT;
-  return { name, key: firstKey(route, words), to: route.to };
+  return { name, key: firstKey(route, words), to: route.to, isWrapped: words !== given };
+}
+
+export function hasSeveralSlotsAmong([first = '', ...others]: readonly string[]): boolean {
+  const slot = keySlot(first);
+  return others.some((key) => keySlot(key) !== slot);
 }
 
 function firstKey({ to, position }: CommandRoute, words: readonly string[]): string | undefined {

@@ -25,9 +25,13 @@ test('requests are found however the input is divided', () => {
     [request(...many), many.slice(0, 16)],
   ];
   const texts = requests.map(([text]) => text);
+  const wordCounts = [3, 0, 0, 2, 4, 40];
   const expected = requests.map(([, words], index) => ({
     start: texts.slice(0, index).join('').length,
     words,
+    wordCount: wordCounts[index],
+    isComplete: true,
+    end: texts.slice(0, index + 1).join('').length,
   }));
   for (const bytes of [1, 2, 7, 65_536, 100_000]) assert.deepEqual(scan(texts.join(''), bytes), expected);
 });
@@ -41,5 +45,8 @@ test('malformed input is passed on at once, so that the replica can report it', 
     '\u0016',
     'x'.repeat(70_000),
   ])
-    assert.deepEqual(scan(input, 1000), [{ start: 0, words: [] }]);
+    assert.deepEqual(
+      scan(input, 1000).map(({ start, words, isComplete }) => [start, words, isComplete]),
+      [[0, [], false]],
+    );
 });

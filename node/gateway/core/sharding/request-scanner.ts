@@ -11,6 +11,19 @@ export interface RequestHead {
   readonly start: number;
   /** Empty for an empty line, and for malformed input, which extends to the end of the connection. */
   readonly words: readonly string[];
+  /** The number of all words of the request. */
+  readonly wordCount: number;
+  /** A long request is returned early. These two then change as the scanner goes on. */
+  readonly isComplete: boolean;
+  /** The offset of the end of the request, or the least that it can be. */
+  readonly end: number;
+}
+
+interface GrowingHead extends RequestHead {
+  words: string[];
+  wordCount: number;
+  isComplete: boolean;
+  end: number;
 }
 
 const LENGTH = /^-?\d{1,10}$/;
@@ -22,7 +35,9 @@ export class RequestScanner {
   /** The offset of `#text` in the input. */
   #textStart: number;
   /** The current request, until it has been returned. */
-  #head: { readonly start: number; words: string[] } | undefined;
+  #head: GrowingHead | undefined;
+  /** The current request, whether or not it has been returned. */
+  #current: GrowingHead | undefined;
   #missingWords = 0;
   /** What remains of the current bulk string and its line break. It is 0 before a header. */
   #missingBytes = 0;
@@ -52,10 +67,10 @@ export class RequestScanner {
         if (this.#refill()) continue;
         return undefined;
       }
-      const head = this.#head;
-      if (head === undefined) continue;
-      const bytes = this.#textStart + this.#at + this.#missingBytes - head.start;
-      if (this.#missingWords > 0 && bytes <= HEAD_BYTES_MAX) continue;
+      const head = this.#current as GrowingHead;
+      head.end = this.#textStart + this.#at + this.#missingBytes;
+      head.isComplete = this.#missingWords === 0;
+      if (this.#head === undefined || (!head.isComplete && head.end - head.start <= HEAD_BYTES_MAX)) continue;
       this.#head = undefined;
       return head;
     }
@@ -79,7 +94,9 @@ export class RequestScanner {
     if (at === text.length) return false;
     if (this.#missingBytes > 0) return this.#readBulk();
     const isFirst = this.#missingWords === 0;
-    if (isFirst) this.#head ??= { start: this.#textStart + at, words: [] };
+    const start = this.#textStart + at;
+    if (isFirst)
+      this.#current = this.#head ??= { start, words: [], wordCount: 0, isComplete: false, end: start };
     if (isFirst && text[at] !== '*') return this.#readInline();
     if (!isFirst && text[at] !== '$') return this.#giveUp();
     const end = text.indexOf('\r', at);
@@ -88,7 +105,7 @@ export class RequestScanner {
     const length = Number(digits);
     if (!LENGTH.test(digits) || (length < 0 && !isFirst)) return this.#giveUp();
     this.#at = end + 2;
-    if (isFirst) this.#missingWords = Math.max(0, length);
+    if (isFirst) (this.#current as GrowingHead).wordCount = this.#missingWords = Math.max(0, length);
     else this.#missingBytes = length + 2;
     return true;
   }
@@ -113,7 +130,9 @@ export class RequestScanner {
     if (end < 0) return this.#awaitLine();
     const words = splitInlineCommand(this.#text.slice(this.#at, end).replace(/\r$/, ''));
     if (words === undefined) return this.#giveUp();
-    this.#head?.words.push(...words.slice(0, HEAD_WORDS_MAX));
+    const head = this.#current as GrowingHead;
+    head.words = words.slice(0, HEAD_WORDS_MAX);
+    head.wordCount = words.length;
     this.#at = end + 1;
     return true;
   }

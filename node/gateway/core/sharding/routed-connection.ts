@@ -2,14 +2,17 @@
 import type { Checkpoint, Opening } from '../../../lib/gateway-protocol/frames.ts';
 import type { BufferBudget } from '../buffer-budget.ts';
 import type { ConnectionBuffers } from '../connection-buffers.ts';
-import type { CloseReason } from '../gateway-io.ts';
+import type { CloseReason, GatewayOptions, MoveReason } from '../gateway-io.ts';
 import type { Upstream } from '../upstream.ts';
 import type { Link } from '../link.ts';
 import type { Shards } from '../shards.ts';
 import type { Stream, StreamOwner } from '../stream.ts';
 
 export interface RoutedConnection extends StreamOwner {
+  readonly isOpen: boolean;
+  /** It stands still while the connection has lanes. */
   readonly checkpoint: Checkpoint;
+  readonly hasUnanswered: boolean;
   /** The upstream at which the unanswered requests that have been sent are resolved. */
   upstream: Upstream;
   readonly blockedMs: number;
@@ -20,6 +23,15 @@ export interface RoutedConnection extends StreamOwner {
   obstacleToMoving(): string | undefined;
   /** Gives `upstream` a new stream on `link`. */
   openStream(upstream: Upstream, link: Link, owner: StreamOwner, start: StreamStart): Stream;
+  /** Sends and delivers whatever has become possible. */
+  place(): void;
+  /** A lane has left its stream. */
+  noteMove(reason: MoveReason, detail: string): void;
+  /** The application has got a further reply. */
+  noteReply(): void;
+  noteSlowPipeline(): void;
+  /** Lanes have answered all input before this position. */
+  skipTo(position: number): void;
   end(reason: CloseReason, detail: string): void;
 }
 
@@ -30,4 +42,5 @@ export interface RoutingParts {
   readonly buffers: ConnectionBuffers;
   readonly budget: BufferBudget;
   readonly shards: Shards;
+  readonly observe: GatewayOptions['observe'];
 }

@@ -1,22 +1,27 @@
 /**
  * Chooses the shard for each request of one connection, and releases the input up to the first request that
  * needs another. The connection leaves a shard only when that has answered or disowned all it was sent.
+ * Requests that use several shards at once go to `lanes` instead.
  */
 import { backoffMs } from '../../../lib/retry/backoff.ts';
 import type { Checkpoint } from '../../../lib/gateway-protocol/frames.ts';
-import { mergeOf, shardOfCursor } from '../../../lib/gateway-protocol/shard-rules.ts';
+import { mergeOf, shardOfCursor, SLOW_PIPELINE_WAITS } from '../../../lib/gateway-protocol/shard-rules.ts';
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { CarriedState } from '../carried-state.ts';
 import { DRAIN_QUIET_MS, RESUME_BACKOFF } from '../limits.ts';
 import type { Shard } from '../shards.ts';
-import { Upstreams } from './upstreams.ts';
+import { FanOut, type FanOutMerge } from './fan-out.ts';
+import { HeldRequests } from './held-requests.ts';
+import { isConcurrent, LaneAdmission, type LaneUse } from './lanes/lane-admission.ts';
+import { feedLanes } from './lanes/lane-feed.ts';
+import { LaneGroup } from './lanes/lane-group.ts';
 import { describeRequest, ENDS_TRANSACTION, type NamedRequest } from './request-keys.ts';
-import { type RequestHead, RequestScanner } from './request-scanner.ts';
+import type { RequestHead } from './request-scanner.ts';
 import type { RoutingParts } from './routed-connection.ts';
-import { FanOut } from './fan-out.ts';
+import { SHARD_CHANNEL_COMMANDS, SUBSCRIPTION_COMMANDS, Subscriptions } from './subscriptions.ts';
+import { Upstreams } from './upstreams.ts';
 
 const USES_WATCHES: ReadonlySet<string> = new Set(['watch', 'unwatch', 'multi', ...ENDS_TRANSACTION]);
-const USES_SUBSCRIPTIONS = /^(?:[ps]?(?:un)?subscribe|reset)$/;
 /** The commands with which clients set up and check a connection, and which neither read nor change data. */
 const USES_NO_DATA = /^(?:hello|auth|ping|echo|select|info|(?:client|command)\b.*)$/;
 
@@ -31,67 +36,93 @@ interface Redirection {
 
 export class Router {
   readonly upstreams: Upstreams;
+  readonly subscriptions: Subscriptions;
   fanOut: FanOut | undefined;
-  hasUsedFirstShard: boolean;
+  lanes: LaneGroup | undefined;
+  /** True if the first request that is held back cannot be routed until all of it has arrived. */
+  #isIncomplete = false;
   readonly #parts: RoutingParts;
-  #scanner: RequestScanner;
-  /** The first request that is held back, and the one after it if the first is `MULTI`. */
-  readonly #held: RequestHead[] = [];
+  readonly #admission: LaneAdmission;
+  #held: HeldRequests;
   /** A transaction stays at the shard of its first key. This is a guess while requests are unanswered. */
   #transaction: 'none' | 'keyless' | 'bound' = 'none';
-  /** The last request may change the database, on which the route of the next depends. */
-  #awaitsState = false;
+  /** The name of the last request that was released. */
+  #lastCommand = '';
   #redirection: Redirection | undefined;
+  /** The input before this offset was sent without regard to the shards. */
+  #unroutedEnd: number;
+  /** The last request that has waited only to keep the order of the connection. */
+  #delayed: RequestHead | undefined;
+  /** The number of such requests since the connection was idle. */
+  #delays = 0;
 
   /** The input before `sentEnd` may have reached the current shard, and so it stays there. */
   constructor(parts: RoutingParts, sentEnd: number) {
     this.#parts = parts;
     this.upstreams = new Upstreams(parts);
-    this.hasUsedFirstShard = sentEnd > 0;
-    this.#scanner = this.#scanUnanswered();
-    parts.buffers.input.released = sentEnd;
+    this.upstreams.hasUsedFirstShard = sentEnd > 0;
+    this.subscriptions = new Subscriptions(parts, this.upstreams);
+    this.#admission = new LaneAdmission(parts);
+    this.#held = new HeldRequests(parts.buffers.input, parts.connection.checkpoint.answered);
+    parts.buffers.input.released = this.#unroutedEnd = sentEnd;
   }
 
   get heldBytes(): number {
-    return this.#scanner.memoryBytes + this.upstreams.heldBytes + (this.fanOut?.heldBytes ?? 0);
+    const ownBytes = this.#held.scanner.memoryBytes + this.upstreams.heldBytes;
+    return ownBytes + ((this.lanes ?? this.fanOut)?.heldBytes ?? 0);
+  }
+
+  /** Whether every unanswered request has been routed with knowledge of the shards. */
+  get hasRoutedAll(): boolean {
+    const { connection, shards } = this.#parts;
+    return shards.count > 0 && connection.checkpoint.answered >= this.#unroutedEnd;
   }
 
   get holdsRequest(): boolean {
-    return this.#held.length > 0;
+    return this.#held.known !== undefined;
   }
 
   /** Whether all earlier requests are answered, but no available shard takes the next one. */
   get holdsNextRequest(): boolean {
-    return this.#held[0]?.start === this.#parts.connection.checkpoint.answered;
+    return !this.#isIncomplete && this.#isNext(this.#held.known);
+  }
+
+  /** Whether all earlier requests are answered, and the rest of the next one has yet to arrive. */
+  get awaitsInput(): boolean {
+    return this.#isIncomplete && this.#isNext(this.#held.known);
   }
 
   /** Whether the next request, or a push, needs a shard that is unavailable. */
   get isWaiting(): boolean {
-    return this.holdsNextRequest || this.upstreams.isWaiting;
+    return (this.lanes?.isWaiting ?? this.holdsNextRequest) || this.upstreams.isWaiting;
+  }
+
+  get waitedMs(): number {
+    return Math.max(this.upstreams.waitedMs, this.lanes?.waitedMs ?? 0);
   }
 
   add(bytes: string): void {
-    this.#scanner.add(bytes);
+    this.#held.scanner.add(bytes);
   }
 
   /** Releases as much input as possible. Call this after every change. */
   advance(): void {
-    const { connection, buffers, shards } = this.#parts;
+    const { connection, buffers } = this.#parts;
     const { input } = buffers;
-    for (;;) {
-      const head = this.#peek(0);
+    this.#isIncomplete = false;
+    while (connection.isOpen && (this.lanes === undefined || this.#runLanes(this.lanes))) {
+      const head = this.#held.first;
       // The replica gets an incomplete last request too, so that it sees the end of the input.
       const isOver = connection.hasInputEnded && this.fanOut === undefined;
-      input.released = Math.max(input.released, head?.start ?? (isOver ? input.end : this.#scanner.passed));
-      input.isIncomplete = head === undefined;
+      const routedEnd = head?.start ?? (isOver ? input.end : this.#held.scanner.passed);
+      input.released = Math.max(input.released, routedEnd);
       if (head === undefined || this.fanOut !== undefined) break;
-      if (head.start === input.released && !this.#route(head)) break;
-      this.#held.shift();
+      if (head.start !== input.released || this.#route(head)) this.#held.shift();
+      else if (this.lanes === undefined) break;
     }
-    const slot = this.fanOut?.nextSlot;
-    if (slot === undefined || this.upstreams.current !== undefined) return;
-    const next = shards.ownerOf(slot);
-    if (next?.status?.slots.first === slot) this.upstreams.enter(next);
+    input.isIncomplete = this.#isIncomplete || this.#held.known === undefined;
+    if (!connection.hasUnanswered) this.#delays = 0;
+    if (this.fanOut !== undefined && this.upstreams.current === undefined) this.#continueFanOut(this.fanOut);
   }
 
   /** The current shard has ended its stream, and has disowned all unanswered requests. */
@@ -106,18 +137,21 @@ export class Router {
     // Like any other move, this ends all watches.
     this.upstreams.watching = connection.upstream.shard;
     this.upstreams.leave(after);
-    buffers.input.released = buffers.input.sentEnd = after;
+    buffers.input.released = buffers.input.sentEnd = this.#unroutedEnd = after;
     this.rescan();
   }
 
   /** Forgets the requests that are held back, and finds them in the input again. */
   rescan(): void {
-    const { input } = this.#parts.buffers;
-    this.#held.length = 0;
-    this.#scanner = this.#scanUnanswered();
+    const { connection, buffers } = this.#parts;
+    const { input } = buffers;
+    this.#held = new HeldRequests(
+      input,
+      this.lanes === undefined ? connection.checkpoint.answered : input.start,
+    );
     input.released = Math.min(input.released, input.end);
     // In a fan-out, `advance` would not pass the request that has been released.
-    if (this.fanOut !== undefined) this.#scanner.next();
+    if (this.fanOut !== undefined) this.#held.scanner.next();
   }
 
   /**
@@ -155,39 +189,41 @@ export class Router {
 
   tick(elapsedMs: number): void {
     if (this.#redirection !== undefined) this.#redirection.delayMs -= elapsedMs;
-    this.upstreams.tick(elapsedMs);
+    this.subscriptions.tick();
+    if (this.#parts.connection.isOpen) this.upstreams.tick(elapsedMs);
+    this.lanes?.tick(elapsedMs);
   }
 
-  #scanUnanswered(): RequestScanner {
-    const { answered } = this.#parts.connection.checkpoint;
-    const scanner = new RequestScanner(answered);
-    for (const bytes of this.#parts.buffers.input.from(answered)) scanner.add(bytes);
-    return scanner;
+  /** Whether all requests before this one have been answered. */
+  #isNext(head: RequestHead | undefined): boolean {
+    return this.lanes === undefined && head?.start === this.#parts.connection.checkpoint.answered;
   }
 
-  #peek(index: 0 | 1): RequestHead | undefined {
-    const head = this.#held.length === index ? this.#scanner.next() : undefined;
-    if (head !== undefined) this.#held.push(head);
-    return this.#held[index];
-  }
-
-  /** Returns true if the request may go to what is then the current shard. */
+  /** Returns true if the request may go to what is then the current shard. It may start lanes instead. */
   #route(head: RequestHead): boolean {
     const { connection, shards } = this.#parts;
     const { answered, replayFrom } = connection.checkpoint;
-    const isNext = head.start === answered;
-    if (!isNext && this.#awaitsState) return false;
+    const isNext = this.#isNext(head);
+    const request = describeRequest(head.words);
+    if (!isNext && this.#needsLatestState(request)) return false;
     if (isNext && replayFrom === answered) this.#transaction = 'none';
     else if (isNext && this.#transaction === 'none') this.#transaction = 'keyless';
-    const request = describeRequest(head.words);
-    const confinement = isNext && this.#isConfined() ? this.upstreams.current : undefined;
-    const mayFanOut = this.#transaction === 'none' && confinement === undefined;
-    const merge = mayFanOut
-      ? mergeOf(request.name, connection.upstream.state.fields.database ?? 0)
-      : undefined;
+    const confinement = isNext ? this.#confinementOf(request) : undefined;
+    const isFree = this.#transaction === 'none' && confinement === undefined;
+    const use = isFree ? this.#admission.useOf(head, request) : undefined;
+    if (use !== undefined && this.#wantsLanes(use, head)) {
+      if (use === 'incomplete') this.#isIncomplete = true;
+      else if (!isNext) this.#noteDelay(head);
+      else if (this.#leaveShard(false)) this.lanes = new LaneGroup(this.#parts, this.upstreams);
+      return false;
+    }
+    const usesChannels = isFree && !request.isWrapped && SHARD_CHANNEL_COMMANDS.has(request.name);
+    if (usesChannels && isNext && !this.#moveChannels()) return false;
+    const merge = isFree ? this.#mergeOf(request, head, usesChannels) : undefined;
     const shard = confinement ?? (merge === undefined ? this.#shardOf(request, head) : shards.ownerOf(0));
     if (shard === undefined) return false;
     if (shard !== this.upstreams.current || merge !== undefined) {
+      if (!isNext && isFree && isConcurrent(request)) this.#noteDelay(head);
       if (!isNext || !this.#changeShard(shard, merge !== undefined)) return false;
       if (merge !== undefined)
         this.#setFanOut(new FanOut(answered, merge, merge === 'any' ? shards.draw() : 0));
@@ -196,11 +232,33 @@ export class Router {
     return true;
   }
 
-  /** Whether the connection cannot leave its shard, like a monitor or a RESP2 subscriber. */
-  #isConfined(): boolean {
-    const { checkpoint, upstream } = this.#parts.connection;
-    if (!checkpoint.isResumable || this.#parts.buffers.input.start > checkpoint.replayFrom) return true;
-    return upstream.state.fields.protocol === 2 && upstream.state.isSubscribed;
+  /** Whether the route depends on what the unanswered requests do to the database or the subscriptions. */
+  #needsLatestState({ name, key }: NamedRequest): boolean {
+    const last = this.#lastCommand;
+    if (last === 'select' || last === 'reset') return true;
+    if (SHARD_CHANNEL_COMMANDS.has(name)) return key === undefined || !SHARD_CHANNEL_COMMANDS.has(last);
+    return (name === 'reset' || SUBSCRIPTION_COMMANDS.has(last)) && this.subscriptions.existElsewhere;
+  }
+
+  /** Returns the shard that the connection cannot leave, for example as a monitor or a RESP2 subscriber. */
+  #confinementOf({ name }: NamedRequest): Shard | undefined {
+    const { checkpoint } = this.#parts.connection;
+    if (!checkpoint.isResumable || this.#parts.buffers.input.start > checkpoint.replayFrom)
+      return this.upstreams.current;
+    return SUBSCRIPTION_COMMANDS.has(name) ? undefined : this.subscriptions.restrictingShard;
+  }
+
+  /** A request for one hash slot needs lanes only in a pipeline. */
+  #wantsLanes(use: LaneUse, head: RequestHead): boolean {
+    if (use !== 'whole') return true;
+    if (!this.#isNext(head) || this.#redirection?.after === head.start) return false;
+    const { second } = this.#held;
+    return head === this.#delayed || (second !== undefined && isConcurrent(describeRequest(second.words)));
+  }
+
+  #mergeOf({ name }: NamedRequest, head: RequestHead, usesChannels: boolean): FanOutMerge | undefined {
+    if (usesChannels) return this.subscriptions.needFanOut(head) ? 'confirmations' : undefined;
+    return mergeOf(name, this.#parts.connection.upstream.state.fields.database ?? 0);
   }
 
   /** Returns undefined if the request has to wait. */
@@ -216,24 +274,34 @@ export class Router {
       (this.#transaction === 'keyless' && (isWatching || key === undefined))
     )
       return upstreams.current;
-    if (USES_SUBSCRIPTIONS.test(name) && upstreams.subscribed !== undefined) return upstreams.subscribed;
+    const subscribed = SUBSCRIPTION_COMMANDS.has(name) ? this.subscriptions.shardOf(name, key) : undefined;
+    if (subscribed !== undefined) return subscribed;
     if (isWatching && USES_WATCHES.has(name) && upstreams.watching.isAvailable) return upstreams.watching;
-    if (to === 'firstShard') return this.#ownerOf(0);
-    const first = name === 'multi' ? describeRequest(this.#peek(1)?.words ?? []).key : key;
-    if (first !== undefined) return this.#ownerOf(database === 0 || to === 'channel' ? keySlot(first) : 0);
+    if (to === 'firstShard') return upstreams.ownerOf(0);
+    const first = name === 'multi' ? describeRequest(this.#held.second?.words ?? []).key : key;
+    if (first !== undefined)
+      return upstreams.ownerOf(database === 0 || to === 'channel' ? keySlot(first) : 0);
     const scanned = name === 'scan' && database === 0 ? shards.needed[shardOfCursor(words[1])] : undefined;
     if (scanned !== undefined) return scanned.isAvailable ? scanned : undefined;
     return shards.available(to === 'server' || database !== 0 ? shards.first : upstreams.current);
   }
 
-  /** The other shards may stay unknown until a client has authenticated, but any shard can say `NOAUTH`. */
-  #ownerOf(slot: number): Shard | undefined {
-    const { connection, shards } = this.#parts;
-    const { isAuthenticated } = connection.upstream.state;
-    return shards.ownerOf(slot) ?? (isAuthenticated ? undefined : shards.available(this.upstreams.current));
+  #changeShard(shard: Shard, isFanOut: boolean): boolean {
+    if (shard === this.upstreams.current) return this.#mayLeaveShard(isFanOut);
+    if (!this.#leaveShard(isFanOut)) return false;
+    this.upstreams.enter(shard);
+    return true;
   }
 
-  #changeShard(shard: Shard, isFanOut: boolean): boolean {
+  /** Parks the current upstream, if there is one. Returns false if that is not possible now. */
+  #leaveShard(isFanOut: boolean): boolean {
+    if (!this.#mayLeaveShard(isFanOut)) return false;
+    if (this.upstreams.current !== undefined)
+      this.upstreams.leave(this.#parts.connection.checkpoint.answered);
+    return true;
+  }
+
+  #mayLeaveShard(isFanOut: boolean): boolean {
     const { connection, buffers } = this.#parts;
     const { drainMs } = connection;
     // No replica would see a pause in the requests of a connection that keeps changing shards.
@@ -241,20 +309,67 @@ export class Router {
       connection.end('shutdown', 'the gateway is stopping');
       return false;
     }
-    if (buffers.output.incompleteBytes > 0 || buffers.output.isAheadOfCheckpoint) return false;
-    if (shard === this.upstreams.current) return true;
-    if (this.upstreams.current !== undefined) this.upstreams.leave(connection.checkpoint.answered);
+    return buffers.output.incompleteBytes === 0 && !buffers.output.isAheadOfCheckpoint;
+  }
+
+  /** A new shard must get the channels that it has taken over before any others. Returns false to wait. */
+  #moveChannels(): boolean {
+    if (!this.subscriptions.haveMovedChannels) return true;
+    if (!this.#leaveShard(false)) return false;
+    this.subscriptions.moveChannels();
+    return this.#parts.connection.isOpen;
+  }
+
+  #continueFanOut({ nextSlot = 0, merge }: FanOut): void {
+    const next = this.#parts.shards.ownerOf(nextSlot);
+    if (next?.status?.slots.first !== nextSlot) return;
+    if (merge === 'confirmations') this.subscriptions.moveChannels();
+    if (!this.#parts.connection.isOpen) return;
+    this.upstreams.enter(next);
+    this.subscriptions.countChannels();
+  }
+
+  /** Returns true if the lanes have ended, and the connection is at one shard again. */
+  #runLanes(lanes: LaneGroup): boolean {
+    const { connection, buffers } = this.#parts;
+    lanes.deliver();
+    if (!connection.isOpen) return false;
+    const obstacle = feedLanes(lanes, this.#held, this.#admission, this.#parts);
+    if (obstacle === 'order') this.#noteDelay(this.#held.known);
+    lanes.send();
+    if (!lanes.isOver) {
+      this.#isIncomplete = obstacle === 'incomplete';
+      return false;
+    }
+    // Parts can be longer than their requests, and the positions at a shard must never go back.
+    const { position, shard } = lanes.close();
+    buffers.input.renumber(Math.max(position, buffers.input.start));
+    connection.skipTo(buffers.input.start);
+    this.lanes = undefined;
+    this.#lastCommand = '';
+    this.rescan();
     this.upstreams.enter(shard);
     return true;
   }
 
+  #noteDelay(head: RequestHead | undefined): void {
+    const { connection, shards } = this.#parts;
+    if (head === this.#delayed) return;
+    this.#delayed = head;
+    if (shards.ordersBySlot) return;
+    this.#delays += 1;
+    if (this.#delays % SLOW_PIPELINE_WAITS === 0) connection.noteSlowPipeline();
+  }
+
   #noteSent({ name, key }: NamedRequest, shard: Shard): void {
-    if (shard.number === 0) this.hasUsedFirstShard ||= !USES_NO_DATA.test(name);
+    if (shard.number === 0) this.upstreams.hasUsedFirstShard ||= !USES_NO_DATA.test(name);
     if (USES_WATCHES.has(name)) this.upstreams.watching = shard;
+    if (SHARD_CHANNEL_COMMANDS.has(name)) this.subscriptions.countChannels();
+    if (name === 'reset') this.subscriptions.endElsewhere();
     if (ENDS_TRANSACTION.has(name)) this.#transaction = 'none';
     else if (this.#transaction === 'none' && name === 'multi') this.#transaction = 'keyless';
     else if (this.#transaction === 'keyless' && key !== undefined) this.#transaction = 'bound';
-    this.#awaitsState = name === 'select' || name === 'reset';
+    this.#lastCommand = name;
   }
 
   #setFanOut(fanOut: FanOut | undefined): void {

@@ -1,5 +1,5 @@
 /** Moves a connection between the shards, and keeps its upstreams at those that it is not using. */
-import { leaveStream, newUpstream } from '../upstream.ts';
+import { leaveStream, newUpstream, type Upstream } from '../upstream.ts';
 import type { Shard } from '../shards.ts';
 import { ParkedUpstream } from './parked-upstream.ts';
 import type { RoutingParts } from './routed-connection.ts';
@@ -7,8 +7,12 @@ import type { RoutingParts } from './routed-connection.ts';
 export class Upstreams {
   /** The shard that got the last request which can change the watched keys. Only its watches are valid. */
   watching: Shard;
+  /** Whether a request may have read or changed the data of shard 0. */
+  hasUsedFirstShard = false;
   readonly #parts: RoutingParts;
   readonly #parked = new Map<Shard, ParkedUpstream>();
+  /** The upstreams that lanes are using. */
+  readonly #lent = new Map<Shard, Upstream>();
   #isBetweenShards = false;
   /** An invalidation could not be sent to shard 0, so all keys are invalidated as soon as possible. */
   #owesInvalidation = false;
@@ -23,11 +27,27 @@ export class Upstreams {
     return this.#isBetweenShards ? undefined : this.#parts.connection.upstream.shard;
   }
 
-  /** All subscriptions of a connection are at one shard, which can therefore count and end them. */
-  get subscribed(): Shard | undefined {
-    const { upstream } = this.#parts.connection;
-    if (upstream.state.isSubscribed) return upstream.shard;
-    return this.#parked.values().find((parked) => parked.upstream.state.isSubscribed)?.upstream.shard;
+  /** The current upstream comes first. */
+  get all(): Upstream[] {
+    const all = this.#isBetweenShards ? [...this.#lent.values()] : [this.#parts.connection.upstream];
+    for (const { upstream } of this.#parked.values()) all.push(upstream);
+    return all;
+  }
+
+  /** Returns the upstream at the shard. A new one is parked, and has the connection's login. */
+  at(shard: Shard): Upstream {
+    const known = this.all.find((upstream) => upstream.shard === shard);
+    if (known !== undefined) return known;
+    const parked = this.#add(shard);
+    parked.follow(this.#parts.connection.upstream.state);
+    return parked.upstream;
+  }
+
+  /** The other shards may stay unknown until a client has authenticated, but any shard can say `NOAUTH`. */
+  ownerOf(slot: number): Shard | undefined {
+    const { connection, shards } = this.#parts;
+    const owner = shards.ownerOf(slot);
+    return owner ?? (connection.upstream.state.isAuthenticated ? undefined : shards.available(this.current));
   }
 
   get heldBytes(): number {
@@ -46,9 +66,7 @@ export class Upstreams {
 
   /** Only shard 0 knows the target of a `REDIRECT`. A new stream there invalidates all keys by itself. */
   forwardInvalidation(keys: readonly string[] | null): void {
-    const { connection, shards } = this.#parts;
-    const upstream =
-      this.current === shards.first ? connection.upstream : this.#parked.get(shards.first)?.upstream;
+    const upstream = this.all.find(({ shard }) => shard.number === 0);
     this.#owesInvalidation = upstream?.stream?.invalidate(this.#owesInvalidation ? null : keys) === false;
   }
 
@@ -59,7 +77,7 @@ export class Upstreams {
     // A replica may still be queuing the open transaction again, or be about to close a drained stream.
     const isRebuilding = checkpoint.replayFrom < answered && upstream.stream?.startedAt === answered;
     if (isRebuilding || connection.drainMs !== undefined) leaveStream(upstream, 'abandon');
-    this.#parked.set(upstream.shard, new ParkedUpstream({ ...upstream, state }, answered, this.#parts));
+    this.park({ ...upstream, state }, answered);
     upstream.stream = undefined;
     this.#isBetweenShards = true;
     buffers.input.rewind(checkpoint.replayFrom);
@@ -67,10 +85,28 @@ export class Upstreams {
   }
 
   enter(shard: Shard): void {
-    const parked = this.#parked.get(shard) ?? this.#add(shard);
-    this.#parked.delete(shard);
+    const { connection, buffers } = this.#parts;
+    const { checkpoint, blockedMs, upstream: last } = connection;
+    const { replayFrom, answered } = checkpoint;
+    const parked = this.#take(shard);
     this.#isBetweenShards = false;
-    parked.enter(shard === this.watching);
+    connection.upstream = parked.upstream;
+    const reentry = { replayFrom, answered, blockedMs, keepsWatches: shard === this.watching };
+    buffers.output.add(parked.enter(connection, last.state, reentry));
+  }
+
+  /** Gives an upstream to a lane, which returns it with `park`. The connection must be between shards. */
+  lend(shard: Shard): ParkedUpstream {
+    const parked = this.#take(shard);
+    this.hasUsedFirstShard ||= shard.number === 0;
+    this.#lent.set(shard, parked.upstream);
+    return parked;
+  }
+
+  /** `incomplete` is the beginning of a push. */
+  park(upstream: Upstream, answered: number, incomplete = ''): void {
+    this.#lent.delete(upstream.shard);
+    this.#parked.set(upstream.shard, new ParkedUpstream(upstream, answered, this.#parts, incomplete));
   }
 
   /** Called when the state of the connection has changed. */
@@ -80,20 +116,24 @@ export class Upstreams {
 
   tick(elapsedMs: number): void {
     const { connection, shards } = this.#parts;
-    const { shard: own, state } = connection.upstream;
+    const { state, stream } = connection.upstream;
     // In this mode, the client relies on invalidations even from the shards that it has never used.
-    if (state.fields.tracking?.[0] === 'bcast') {
-      for (const shard of shards.needed)
-        if (shard !== own && !this.#parked.has(shard)) this.#add(shard).follow(state);
-    }
+    if (state.fields.tracking?.[0] === 'bcast') for (const shard of shards.needed) this.at(shard);
     for (const parked of this.#parked.values()) parked.tick(elapsedMs);
     if (this.#owesInvalidation) this.forwardInvalidation(null);
-    if ((this.subscribed ?? own) !== own) connection.upstream.stream?.listen();
+    if (this.#parked.values().some(({ upstream }) => upstream.state.isSubscribed)) stream?.listen();
   }
 
   close(): void {
-    for (const { upstream } of this.#parked.values()) leaveStream(upstream, 'close');
+    for (const upstream of this.all) leaveStream(upstream, 'close');
     this.#parked.clear();
+    this.#lent.clear();
+  }
+
+  #take(shard: Shard): ParkedUpstream {
+    const parked = this.#parked.get(shard) ?? this.#add(shard);
+    this.#parked.delete(shard);
+    return parked;
   }
 
   #add(shard: Shard): ParkedUpstream {

@@ -92,6 +92,7 @@ export class PlayedReplica implements LinkSocket {
   readonly streams = new Map<number, SeenStream>();
   readonly renewals: [number, readonly ConnectionRange[]][] = [];
   readonly answers: (readonly Answer[])[] = [];
+  slowedReports = 0;
   isCongested = false;
   isSilent = false;
   closeReason: string | undefined;
@@ -139,7 +140,8 @@ export class PlayedReplica implements LinkSocket {
     invalidate: (number, keys) => this.stream(number).signals.push(`invalidate ${keys?.join(' ') ?? 'all'}`),
     renew: (highest, ranges) => this.renewals.push([highest, ranges]),
     answers: (answers) => this.answers.push(answers),
-    slowed: () => undefined,
+    slowed: () => (this.slowedReports += 1),
+    channels: (number, count) => this.stream(number).signals.push(`channels ${count}`),
     ping: () => undefined,
     goodbye: () => undefined,
   };

@@ -9,7 +9,7 @@ import type { Effects } from '../database/changes/effects.ts';
 import { type Command, fitsArity } from '../declaration/command.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
-import { isRerouted, SPLIT_PENDING } from '../sharding/refusals.ts';
+import { CROSS_SLOT, isRerouted, SPLIT_PENDING } from '../sharding/refusals.ts';
 import { KEPT_READ_BYTES_MAX, keptReplyBytesMax } from '../state/gateway-limits.ts';
 import type { ResumableSession } from '../state/gateways.ts';
 import { replyText, replyTextLength } from '../state/reply-text.ts';
@@ -79,6 +79,8 @@ export class SessionRequest {
   readonly #code: number;
   readonly #changesOnlyKeys: boolean;
   readonly #awaitsSplit: boolean;
+  /** A gateway that had not heard of the shards yet sends the command again, in parts. */
+  readonly #mayBeDivided: boolean;
   readonly #revision: number;
   readonly #effectsMark: number;
   readonly #replyBytesMax: number;
@@ -103,6 +105,7 @@ export class SessionRequest {
     this.#code = code;
     this.#changesOnlyKeys = command.scope === 'keyspace';
     this.#awaitsSplit = store.state.shard?.isSplitPending === true && FOR_ALL_SHARDS.test(command.name);
+    this.#mayBeDivided = command.routing.division !== undefined && !store.rules.keepsUndividedRefusals;
     this.#revision = store.state.revision;
     this.#effectsMark = store.effects.mark();
     this.#replyBytesMax = keptReplyBytesMax(budgetBytes);
@@ -140,7 +143,8 @@ export class SessionRequest {
   /** Updates the session. Returns the outcome that replaces the reply if the command must be rolled back. */
   #record(reply: Reply): ErrorReply | undefined {
     if (reply === UNKEPT_READ || reply instanceof NoRoom) return reply;
-    if (reply instanceof ErrorReply && isRerouted(reply)) return reply;
+    if (reply instanceof ErrorReply && (isRerouted(reply) || (reply === CROSS_SLOT && this.#mayBeDivided)))
+      return reply;
     if (reply === WAITING) {
       const { process, number, ticket } = this.#wait() as Wait;
       this.#session.wait = { position: this.#position, process, number, ticket };

@@ -37,6 +37,8 @@ export interface DataRules<Keyspace> {
   readonly sessionsBudgetShare: number;
   /** See `GATEWAY_FAIR_SHARE`. */
   readonly gatewayFairShare: number;
+  /** Whether a gateway's session counts a command such as `MGET` as executed after `CROSSSLOT`. */
+  readonly keepsUndividedRefusals: boolean;
 
   // Work and memory.
 

@@ -74,6 +74,7 @@ export const CURRENT_RULES: StoreRules = {
   waitsBudgetShare: 1 / 2,
   sessionsBudgetShare: 1 / 4,
   gatewayFairShare: GATEWAY_FAIR_SHARE,
+  keepsUndividedRefusals: false,
 
   // Work and memory.
   chargesBytes: true,

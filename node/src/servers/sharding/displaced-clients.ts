@@ -9,7 +9,7 @@ import { encodePush } from '../resp/wire/encoder.ts';
 import type { ServerContext } from '../resp/server-context.ts';
 import { namesShardedEvents } from './request-place.ts';
 
-const CHANNEL_HAS_MOVED = 'one of its shard channels has moved to another shard';
+export const CHANNEL_HAS_MOVED = 'one of its shard channels has moved to another shard';
 
 interface Port extends ServerContext {
   readonly clients: ReadonlyMap<number, Connection>;
@@ -29,12 +29,16 @@ export function displaceClients(server: Port, { from, to }: OwnershipChange): vo
 /** The messages from before the handover are already queued, and the broker delivers no later ones. */
 function leaveRange(connection: Connection, kept: SlotRange, server: ServerContext): void {
   const { client } = connection;
-  const { tracking, subscriber } = client;
+  const { tracking, subscriber, resumableSubscriber } = client;
   tracking?.invalidate(null);
+  if (resumableSubscriber !== undefined) {
+    if (!resumableSubscriber.isDisplaced) return;
+    if (resumableSubscriber.bookmark.isResumable) return connection.interrupt(CHANNEL_HAS_MOVED);
+    return connection.disconnect('missed-messages', CHANNEL_HAS_MOVED);
+  }
   if (subscriber === undefined) return;
   const moved = [...subscriber.names('shard')].filter((name) => !containsSlot(kept, keySlot(name)));
   if (moved.length === 0) return;
-  if (client.isResumable) return connection.disconnect('missed-messages', CHANNEL_HAS_MOVED);
   if (followsChannelsByReconnecting(client)) return closeAfterMessages(connection, server);
   for (const name of moved) {
     subscriber.remove('shard', name);

@@ -267,6 +267,11 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     if (stream !== undefined) stream.listensElsewhere = true;
   }
 
+  channels(id: number, count: number): void {
+    const connection = this.#connections.get(id);
+    if (connection !== undefined) connection.client.shardChannelsElsewhere = count;
+  }
+
   invalidate(id: number, keys: readonly string[] | null): void {
     this.#streams.get(id)?.receiveInvalidation(keys);
   }

@@ -8,7 +8,7 @@ import type { LinkStream } from './link-stream.ts';
 
 /** The connection that a stream carries. */
 export interface StreamConnection {
-  readonly client: { readonly authenticated: boolean };
+  readonly client: { readonly authenticated: boolean; shardChannelsElsewhere: number };
   /** See `GracefulClose`. */
   closeGracefully(elapsedMs: number): void;
 }

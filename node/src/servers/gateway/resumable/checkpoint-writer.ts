@@ -106,7 +106,7 @@ export class CheckpointWriter {
   }
 
   choiceAt(position: number): readonly string[] | undefined {
-    return this.#choices.find(([each]) => each === position)?.[1];
+    return this.#choices.findLast(([each]) => each === position)?.[1];
   }
 
   addChoices(choices: readonly Choice[]): void {
@@ -173,7 +173,8 @@ export class CheckpointWriter {
     const fits = this.#stateText.length <= STATE_BYTES_MAX;
     const isAnchored = this.#isAnchored();
     // An anchored stream can still be parked. If it is lost, the next replica refuses its state.
-    const mayPark = isAnchored && state.protocol === 3 && this.#source.isSharded;
+    const mayChangeShards = state.protocol === 3 || this.#stream.opening.spreadsChannels === true;
+    const mayPark = isAnchored && mayChangeShards && this.#source.isSharded;
     const isResumable =
       fits &&
       state.isResumable &&
@@ -216,7 +217,9 @@ export class CheckpointWriter {
     const sessionId = this.#source.sessionIdOf(state.user);
     const subscriptions = this.#bookmark?.saved ?? null;
     const isAnchored = this.#isAnchored() || undefined;
-    const text = encodeState({ ...state, sessionId, choices: this.#choices, subscriptions, isAnchored });
+    const anchoredChannels = isAnchored && this.#bookmark?.shardChannels;
+    const choices = this.#choices;
+    const text = encodeState({ ...state, sessionId, choices, subscriptions, isAnchored, anchoredChannels });
     if (text === this.#stateText) return undefined;
     this.#stateText = text;
     return text;

@@ -127,12 +127,15 @@ export function restoreModes(caller: Caller, state: ConnectionState): string | u
 
 const SUBSCRIBE_COMMAND = { channel: 'subscribe', pattern: 'psubscribe', shard: 'ssubscribe' } as const;
 
+export function hasMovedChannels({ server }: Caller, { subscriptions }: SavedState): boolean {
+  const slots = server.sharding?.replication.ownership?.slots;
+  if (slots === undefined || subscriptions === null) return false;
+  return subscriptions.topics.some(([kind, name]) => kind === 'shard' && !containsSlot(slots, keySlot(name)));
+}
+
 function restoreSubscriptions(caller: Caller, { subscriptions }: SavedState): string | undefined {
   if (subscriptions === null) return undefined;
-  const slots = caller.server.sharding?.replication.ownership?.slots;
   for (const [kind, name] of subscriptions.topics) {
-    if (kind === 'shard' && slots !== undefined && !containsSlot(slots, keySlot(name)))
-      return 'one of its shard channels has moved to another shard';
     const command = SUBSCRIBE_COMMAND[kind];
     if (!mayRun(caller, command, [name])) return 'the client may no longer subscribe to one of its channels';
     const reply = commandEntry(command)?.run?.(caller, [name]);
@@ -184,6 +187,7 @@ const FIELD_CHECKS: Readonly<Record<keyof SavedState, (value: unknown) => boolea
   isTransactionFailed: isBoolean,
   isResumable: (value) => value === true,
   isAnchored: (value) => value === undefined || value === true,
+  anchoredChannels: (value) => value === undefined || Number.isSafeInteger(value),
   sessionId: (value) => value === null || (Number.isSafeInteger(value) && (value as number) >= 0),
   choices: (value) => Array.isArray(value) && value.every(isChoice),
   subscriptions: (value) => value === null || isSavedSubscriptions(value),

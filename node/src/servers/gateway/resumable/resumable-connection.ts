@@ -17,6 +17,7 @@ import type { CommandEntry } from '../../resp/commands/command-entry.ts';
 import type { ConnectionParts } from '../../resp/dispatch/connection-parts.ts';
 import type { Handling, Resumption } from '../../resp/dispatch/request-hooks.ts';
 import type { ClientReply } from '../../resp/wire/client-reply.ts';
+import { CHANNEL_HAS_MOVED } from '../../sharding/displaced-clients.ts';
 import type { RefusalCounts } from '../../sharding/refusal-counts.ts';
 import { selectAtOnce } from '../../resp/commands/select-command.ts';
 import { drawSessionId } from '../../resp/commands/session-commands.ts';
@@ -25,6 +26,7 @@ import { type CheckpointSource, CheckpointWriter, type StateChange } from './che
 import {
   captureState,
   decodeState,
+  hasMovedChannels,
   isSameState,
   restoreModes,
   restoreState,
@@ -344,11 +346,17 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   }
 
   #restore(saved: SavedState): void {
+    if (hasMovedChannels(this.#caller, saved)) {
+      // The gateway takes those channels to their new shard, and then tries again.
+      const mayRetry = this.#stream.opening.spreadsChannels === true;
+      return mayRetry ? this.holder.detach(CHANNEL_HAS_MOVED) : this.holder.end(CHANNEL_HAS_MOVED);
+    }
     this.#executed = this.holder.session?.executed ?? this.#start.answered;
     this.#latest = { ...this.#latest, state: saved };
     this.#writer.addChange(this.#latest);
     this.#writer.addChoices(saved.choices);
-    this.#writer.passBookmark({ number: 0, isResumable: true, saved: saved.subscriptions ?? undefined });
+    const subscriptions = saved.subscriptions ?? undefined;
+    this.#writer.passBookmark({ number: 0, isResumable: true, saved: subscriptions, shardChannels: 0 });
     if (this.#stream.opening.blockedMs > 0) this.#blockedAfter = this.#stream.opening.answered;
     const problem = restoreState(this.#caller, this.#parts.transaction, saved);
     if (problem === undefined) this.#accept();
@@ -368,10 +376,13 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
    */
   #subscribed(names: readonly string[]): void {
     const { client, server } = this.#caller;
+    if (client.subscriber?.isSubscribed !== true) return;
     const earlier = this.choice;
-    if (earlier === undefined) {
+    const shard = String(this.slots.ownership?.shard ?? 0);
+    // In a fan-out, each shard begins its own subscriptions.
+    if (earlier === undefined || (this.#previous === this.#stream.visitAfter && earlier[2] !== shard)) {
       const { slot, count } = server.replica.broker.logged.position();
-      return this.#writer.addChoices([[this.#position, [String(slot), String(count)]]]);
+      return this.#writer.addChoices([[this.#position, [String(slot), String(count), shard]]]);
     }
     const from = { slot: Number(earlier[0]), count: Number(earlier[1]) };
     if (client.resumableSubscriber?.mayHaveMissed(from, names) !== false) this.holder.end(LATE_SUBSCRIPTION);

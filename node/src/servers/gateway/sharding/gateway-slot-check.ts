@@ -3,7 +3,7 @@
  * if it was wrong. See docs/internals/gateway.md.
  */
 import { containsSlot, type Ownership } from '../../../../lib/sharding/ownership.ts';
-import { mergeOf, shardOfCursor } from '../../../../lib/gateway-protocol/shard-rules.ts';
+import { DIVIDED_COMMANDS, mergeOf, shardOfCursor } from '../../../../lib/gateway-protocol/shard-rules.ts';
 import { SUBSCRIBE_COMMANDS } from '../../../kv/acl/other-commands.ts';
 import { CROSS_SLOT, NotOwned, SPLIT_PENDING } from '../../../kv/sharding/refusals.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
@@ -11,6 +11,7 @@ import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Outcome } from '../../../replica/replica-api.ts';
 import { isLogged, type PendingRequest } from '../../resp/output/reply-queue.ts';
 import type { CommandEntry } from '../../resp/commands/command-entry.ts';
+import { NO_CHANNELS } from '../../resp/commands/pubsub-commands.ts';
 import { fullName } from '../../resp/commands/connection-command.ts';
 import type { ConnectionParts } from '../../resp/dispatch/connection-parts.ts';
 import type { CheckedArguments, SlotCheck } from '../../resp/dispatch/request-hooks.ts';
@@ -33,7 +34,7 @@ export interface StreamProgress {
 const SPLITTING = 'a split of this shard has not finished';
 const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
 const OTHER_SUBSCRIPTIONS = new ErrorReply(
-  'CROSSSLOT this connection has subscriptions at another shard: use a separate connection for this channel',
+  'CROSSSLOT this connection has subscriptions at another shard: upgrade its gateway, or use a separate connection for this channel',
 );
 
 export class GatewaySlotCheck implements SlotCheck {
@@ -97,6 +98,12 @@ export class GatewaySlotCheck implements SlotCheck {
     const { command, database, route, previousPosition } = request;
     if (outcome === SPLIT_PENDING) this.#parts.connection.interrupt(SPLITTING);
     else if (outcome instanceof NotOwned) this.#redirect(previousPosition, outcome.slot);
+    else if (
+      outcome === CROSS_SLOT &&
+      this.#stream.opening.isUnrouted === true &&
+      DIVIDED_COMMANDS.has(command)
+    )
+      this.#redirect(previousPosition, 0);
     // A replica that was behind may have dispatched the read before it knew of any shards.
     else if (!isLogged(route) && this.#lacksVisit(command, database, previousPosition))
       this.#redirect(previousPosition, 0);
@@ -149,9 +156,12 @@ export class GatewaySlotCheck implements SlotCheck {
     const own = isOnce ? args.slice(3) : args;
     const database = transaction.selected ?? connection.client.database;
     const isScan = command === 'scan' && database === 0;
+    const usesSubscriptions =
+      SUBSCRIBE_COMMANDS.has(command) ||
+      (command === 'sunsubscribe' && connection.client.shardChannelsElsewhere > 0);
     if (
       (isOnce || transaction.open) &&
-      (isScan || SUBSCRIBE_COMMANDS.has(command) || mergeOf(command, database) !== undefined)
+      (isScan || usesSubscriptions || mergeOf(command, database) !== undefined)
     )
       return new ErrorReply(
         `CROSSSLOT '${command}' may need other shards: send it outside of ${isOnce ? 'PXKV.ONCE' : 'MULTI'}`,
@@ -160,6 +170,8 @@ export class GatewaySlotCheck implements SlotCheck {
     if (previous === this.#stream.visitAfter && this.#awaitsSplit()) return 'later';
     if (this.#scripts.holds(command, own)) return 'later';
     if (isScan) return prepareScan(args, ownership);
+    if (previous === this.#stream.visitAfter && (command === 'ssubscribe' || command === 'sunsubscribe'))
+      return this.#ownChannels(args, ownership);
     return this.#refusalOf(command, own, ownership) ?? args;
   }
 
@@ -170,6 +182,13 @@ export class GatewaySlotCheck implements SlotCheck {
         return this.#refuseSubscription([0], ownership);
       case 'ssubscribe':
         return this.#refuseSubscription(args.map(keySlot), ownership);
+      case 'sunsubscribe': {
+        const mayBeElsewhere = this.#stream.opening.spreadsChannels === true && !this.#parts.transaction.open;
+        const slot = keySlot(args[0] ?? '');
+        return mayBeElsewhere && args.length > 0 && !containsSlot(ownership.slots, slot)
+          ? new NotOwned(slot)
+          : undefined;
+      }
       case 'spublish': {
         const slot = keySlot(args[0] ?? '');
         return containsSlot(ownership.slots, slot) ? undefined : new NotOwned(slot);
@@ -183,14 +202,25 @@ export class GatewaySlotCheck implements SlotCheck {
     }
   }
 
+  /** In a fan-out, each shard takes its part of the named channels, or of all the client's channels. */
+  #ownChannels(names: readonly string[], { slots }: Ownership): readonly string[] {
+    const named =
+      names.length > 0 ? names : [...(this.#parts.connection.client.subscriber?.names('shard') ?? [])];
+    const own = named.filter((name) => containsSlot(slots, keySlot(name)));
+    return own.length > 0 ? own : NO_CHANNELS;
+  }
+
   #refuseSubscription(
     [slot = 0, ...others]: readonly number[],
     { slots }: Ownership,
   ): ErrorReply | undefined {
-    if (others.some((other) => other !== slot)) return CROSS_SLOT;
+    if (others.some((other) => other !== slot))
+      return this.#stream.opening.isUnrouted === true ? new NotOwned(0) : CROSS_SLOT;
     if (containsSlot(slots, slot)) return undefined;
     const isSubscribed = this.#parts.connection.client.subscriber?.isSubscribed === true;
-    return isSubscribed ? OTHER_SUBSCRIPTIONS : new NotOwned(slot);
+    return isSubscribed && this.#stream.opening.spreadsChannels !== true
+      ? OTHER_SUBSCRIPTIONS
+      : new NotOwned(slot);
   }
 
   /** A redirection would lose the earlier watches, and the client would repeat its transaction forever. */

@@ -47,6 +47,8 @@ export class Client {
   isOnClusterPort = false;
   /** Set if the target of a `REDIRECT` would be at another shard, which the client's gateway can reach. */
   forwardInvalidation: ((keys: readonly string[] | null) => void) | undefined;
+  /** The shard channels that the client's gateway keeps for it at other shards. */
+  shardChannelsElsewhere = 0;
   /** Unlike `subscriber`, it survives `RESET`, whose reply needs a bookmark too. */
   resumableSubscriber: ResumableSubscriber | undefined;
   lastCommand = '';

@@ -28,6 +28,12 @@ const FLAGS = ['pubsub', 'noscript', 'loading', 'stale'] as const;
 /** This much fits every memory budget, so most subscriptions need not read the status of the replica. */
 const UNCHECKED_BYTES_MAX = 16 * 1024 * 1024;
 
+/**
+ * The arguments of a command whose channels are all at other shards. Unlike any other empty list, it does not
+ * stand for all channels.
+ */
+export const NO_CHANNELS: readonly string[] = [];
+
 export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
     syntax: 'SUBSCRIBE channel ...',
@@ -114,10 +120,14 @@ function subscribe(command: string, kind: ChannelKind): Run {
     return new Confirmations(
       names.map((name) => {
         subscriber.add(kind, name);
-        return [command, name, subscriber.count(kind)];
+        return [command, name, countOf(caller, kind)];
       }),
     );
   };
+}
+
+function countOf(caller: Caller, kind: ChannelKind): number {
+  return subscriberOf(caller).count(kind) + (kind === 'shard' ? caller.client.shardChannelsElsewhere : 0);
 }
 
 /** A hash slot can move while `SSUBSCRIBE` is queued in a transaction. No message would then arrive here. */
@@ -149,12 +159,13 @@ function refuseNames(
 
 function unsubscribe(command: string, kind: ChannelKind): Run {
   return (caller, args) => {
+    if (args === NO_CHANNELS) return new Confirmations([]);
     const subscriber = subscriberOf(caller);
     const names = args.length > 0 ? args : [...subscriber.names(kind)];
     return new Confirmations(
       (names.length > 0 ? names : [null]).map((name) => {
         if (name !== null) subscriber.remove(kind, name);
-        return [command, name, subscriber.count(kind)];
+        return [command, name, countOf(caller, kind)];
       }),
     );
   };

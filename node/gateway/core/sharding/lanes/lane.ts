@@ -1,0 +1,315 @@
+/**
+ * Runs parts of requests at one shard, while other lanes of the connection use the other shards. It borrows
+ * the connection's upstream there, and gives it an input of its own, which it sends again after a failure.
+ */
+import type { Checkpoint } from '../../../../lib/gateway-protocol/frames.ts';
+import { CarriedState } from '../../carried-state.ts';
+import { ChunkQueue } from '../../chunk-queue.ts';
+import type { MoveReason } from '../../gateway-io.ts';
+import { KeptInput } from '../../kept-input.ts';
+import { FAILED_ATTEMPTS_MAX, LANE_UNSENT_BYTES_MAX } from '../../limits.ts';
+import { MovePace } from '../../move-pace.ts';
+import type { StreamOwner } from '../../stream.ts';
+import { isCutOff, isServed, isStranded, leaveStream, type Upstream } from '../../upstream.ts';
+import type { ParkedUpstream } from '../parked-upstream.ts';
+import { ReplyScanner } from '../reply-scanner.ts';
+import type { RoutingParts } from '../routed-connection.ts';
+import { Fifo } from './fifo.ts';
+import type { LaneRequest, Part } from './lane-request.ts';
+
+export interface LaneOwner {
+  /** Takes the next piece of the reply to a part. */
+  receive(part: Part, piece: string, isLast: boolean): void;
+  /** Takes a complete push, which must follow the reply to `after`. */
+  push(text: string, after: LaneRequest | undefined): void;
+  /** The shard has not run these parts, and never will. The first of them needs `slot`. */
+  disowned(parts: readonly Part[], slot: number): void;
+}
+
+export interface LaneStart {
+  /** It lies beyond all positions that the upstream has seen. */
+  readonly position: number;
+  readonly state: CarriedState;
+  readonly keepsWatches: boolean;
+}
+
+export class Lane implements StreamOwner {
+  readonly upstream: Upstream;
+  readonly #owner: LaneOwner;
+  readonly #context: RoutingParts;
+  readonly #pace = new MovePace();
+  #input: KeptInput;
+  #answered: number;
+  /** The position of the last part. */
+  #end: number;
+  /** The texts of the last parts, which `place` adds to the input in one chunk. */
+  #added: string[] = [];
+  readonly #unanswered = new Fifo<Part>();
+  /** The number of the latest request that has had a part here. */
+  #latestNumber = 0;
+  /** Set while a redirected part may be behind those of later requests. */
+  #isReordered = false;
+  /** The output after the last checkpoint. */
+  readonly #incomplete = new ChunkQueue();
+  /** Set if output that did not fit in memory has been passed on before its checkpoint. */
+  #isAheadOfCheckpoint = false;
+  readonly #scanner = new ReplyScanner();
+  /** The beginning of the push that is being read. It is undefined during a reply. */
+  #push: string | undefined;
+  /** The replies to the first unanswered part that have been skipped. */
+  #skippedReplies = 0;
+  /** The latest request that this shard has answered, wholly or in part. */
+  #newest: LaneRequest | undefined;
+
+  constructor(parked: ParkedUpstream, start: LaneStart, owner: LaneOwner, context: RoutingParts) {
+    const { position, state, keepsWatches } = start;
+    this.upstream = parked.upstream;
+    this.#owner = owner;
+    this.#context = context;
+    this.#input = new KeptInput(position);
+    this.#answered = this.#end = position;
+    const reentry = { replayFrom: position, answered: position, blockedMs: 0, keepsWatches };
+    this.#incomplete.push(parked.enter(this, state, reentry));
+    this.#followLeader();
+  }
+
+  get answered(): number {
+    return this.#answered;
+  }
+
+  /** The output after the last checkpoint. In an idle lane, it is the beginning of a push. */
+  get incompleteOutput(): string {
+    return [...this.#incomplete].join('');
+  }
+
+  get heldBytes(): number {
+    const outputBytes = this.#incomplete.memoryBytes + (this.#push?.length ?? 0);
+    return this.#input.memoryBytes + outputBytes + this.upstream.state.text.length;
+  }
+
+  /** Whether the application has all that the shard has sent, and expects no further reply from it. */
+  get isIdle(): boolean {
+    return this.#answered === this.#end && !this.#isAheadOfCheckpoint && this.#newest?.isDelivered !== false;
+  }
+
+  get isFull(): boolean {
+    return this.#end - this.#input.end + this.#input.unsentBytes >= LANE_UNSENT_BYTES_MAX;
+  }
+
+  get isWaiting(): boolean {
+    return this.#needsStream() && !isServed(this.upstream);
+  }
+
+  get isHeld(): boolean {
+    return this.#unanswered.length > 0 && isCutOff(this.upstream);
+  }
+
+  /** Whether the reply to the request may depend on further output of this lane. */
+  mayCarry(request: LaneRequest | undefined): boolean {
+    const { first } = this.#unanswered;
+    return first !== undefined && (first.request === request || this.#isReordered);
+  }
+
+  add(part: Part): void {
+    const { number } = part.request;
+    this.#isReordered = this.#unanswered.length > 0 && (this.#isReordered || number < this.#latestNumber);
+    this.#latestNumber = Math.max(this.#latestNumber, number);
+    this.#unanswered.push(part);
+    this.#added.push(part.text);
+    part.end = this.#end += part.text.length;
+  }
+
+  /** Sends what has been added, on a new stream if necessary. */
+  place(): void {
+    const { upstream } = this;
+    const input = this.#input;
+    if (this.#added.length > 0) input.add(this.#added.join(''));
+    this.#added = [];
+    if (upstream.stream === undefined && this.#needsStream() && this.#pace.mayResume) this.#open();
+    if (input.unsentBytes > 0 && !isCutOff(upstream)) upstream.stream?.send(input, false);
+  }
+
+  /** Gives the replica more credit if memory allows it. `sharers` is the number of lanes. */
+  grantCredit(replyBytes: number, sharers: number): void {
+    this.#context.buffers.grantCredit(
+      this.upstream.stream,
+      replyBytes + this.#incomplete.memoryBytes,
+      sharers,
+    );
+  }
+
+  tick(elapsedMs: number): void {
+    const { upstream } = this;
+    this.#pace.tick(elapsedMs, isStranded(upstream));
+    upstream.stream?.confirm();
+    // The client is busy, even if it needs only other shards.
+    upstream.stream?.listen();
+    if (this.#pace.mustLeave) this.#abandonStream('failure', 'it has no quorum or is not serving');
+    else this.#followLeader();
+  }
+
+  /** Removes and returns the parts that no replica has received whole. */
+  withdrawUnsent(): Part[] {
+    const input = this.#input;
+    const parts = this.#unanswered.takeAll();
+    for (const part of parts) if (part.end <= input.sentEnd) this.#unanswered.push(part);
+    const unsent = parts.slice(this.#unanswered.length);
+    const [first] = unsent;
+    if (first === undefined) return [];
+    this.#end = Math.max(this.#answered, first.end - first.text.length);
+    const isBegun = input.end - input.unsentBytes > this.#end;
+    if (isBegun && !this.#abandonStream('failure', 'it has no quorum')) return [];
+    input.truncate(this.#end);
+    return unsent;
+  }
+
+  // --- Events of the stream ---------------------------------------------------------------------
+
+  receiveOutput(bytes: string, checkpoint: Checkpoint | undefined): void {
+    const { connection, budget } = this.#context;
+    this.#incomplete.push(bytes);
+    this.#isAheadOfCheckpoint =
+      checkpoint === undefined &&
+      (this.#isAheadOfCheckpoint || !budget.mayKeep(this.#incomplete.memoryBytes));
+    if (checkpoint !== undefined || this.#isAheadOfCheckpoint) this.#readOutput();
+    if (checkpoint !== undefined && connection.isOpen) this.#adopt(checkpoint);
+    connection.place();
+    if (checkpoint?.isResumable === false) this.endedByReplica('its stream can no longer be resumed');
+  }
+
+  sendInput(): void {
+    this.#context.connection.place();
+  }
+
+  move(reason: MoveReason, detail: string): void {
+    const { connection } = this.#context;
+    if (reason === 'detached' && this.#unanswered.length > 0 && !this.isWaiting) this.#pace.attemptFailed();
+    if (this.#pace.isHopeless)
+      return connection.end('replica', `a request failed ${FAILED_ATTEMPTS_MAX} times in a row (${detail})`);
+    if (this.#abandonStream(reason, detail)) connection.place();
+  }
+
+  redirected(slot: number): void {
+    if (!this.#abandonStream('redirected', `hash slot ${slot} belongs to another shard`)) return;
+    this.upstream.state = this.upstream.state.withoutSession();
+    this.upstream.link = undefined;
+    this.#input = new KeptInput(this.#answered);
+    this.#end = this.#answered;
+    this.#skippedReplies = 0;
+    this.#owner.disowned(this.#unanswered.takeAll(), slot);
+    this.#context.connection.place();
+  }
+
+  forwardInvalidation(keys: readonly string[] | null): void {
+    this.#context.connection.forwardInvalidation(keys);
+  }
+
+  endedByReplica(detail: string): void {
+    this.#context.connection.end('replica', `${detail} (shard ${this.upstream.shard.number})`);
+  }
+
+  // --- Output -----------------------------------------------------------------------------------
+
+  #readOutput(): void {
+    const scanner = this.#scanner;
+    const { connection } = this.#context;
+    for (let text = this.#incomplete.take(); text !== ''; text = this.#incomplete.take()) {
+      for (let at = 0; at < text.length && connection.isOpen;) {
+        if (scanner.isBetweenReplies) this.#push = text[at] === '>' ? '' : undefined;
+        const piece = text.slice(at, (at = scanner.read(text, at)));
+        if (this.#push === undefined) this.#readReply(piece, scanner.isBetweenReplies);
+        else this.#readPush(this.#push + piece, scanner.isBetweenReplies);
+      }
+    }
+  }
+
+  #readReply(piece: string, isLast: boolean): void {
+    const part = this.#unanswered.first;
+    if (part === undefined) return this.endedByReplica('a replica has sent a reply without a request');
+    if (this.#skippedReplies < part.commands - 1) {
+      this.#skippedReplies += Number(isLast);
+      return;
+    }
+    if (isLast) {
+      this.#unanswered.shift();
+      this.#skippedReplies = 0;
+    }
+    if (part.request.number > (this.#newest?.number ?? -1)) this.#newest = part.request;
+    this.#owner.receive(part, piece, isLast);
+  }
+
+  #readPush(text: string, isComplete: boolean): void {
+    const { connection, budget } = this.#context;
+    this.#push = isComplete ? undefined : text;
+    if (isComplete) this.#owner.push(text, this.#newest);
+    else if (!budget.mayKeep(text.length))
+      connection.end('memory', `a push from shard ${this.upstream.shard.number} does not fit in the buffers`);
+  }
+
+  #adopt({ answered, state, wantsConfirmation }: Checkpoint): void {
+    const { upstream } = this;
+    const reported = state === undefined ? upstream.state : new CarriedState(state);
+    if (answered < this.#answered) {
+      // The replica sent this while its stream was parked.
+      upstream.state = reported.updatedFrom(upstream.state, this.#answered);
+      return upstream.stream?.confirm();
+    }
+    if (
+      answered > this.#input.sentEnd ||
+      answered >= (this.#unanswered.first?.end ?? Number.POSITIVE_INFINITY)
+    )
+      return this.endedByReplica(`a checkpoint at ${answered} does not match the replies before it`);
+    if (answered > this.#answered) this.#pace.answered();
+    this.#answered = answered;
+    this.#input.forget(answered);
+    upstream.state = reported;
+    if (wantsConfirmation || answered < this.#end) upstream.stream?.confirm();
+  }
+
+  // --- Streams ----------------------------------------------------------------------------------
+
+  #needsStream(): boolean {
+    return this.#answered < this.#end || this.upstream.state.expectsPushes;
+  }
+
+  #open(): void {
+    const { upstream } = this;
+    const link = upstream.shard.replicas.choose(upstream.link);
+    if (link === undefined) return;
+    const answered = this.#answered;
+    const isSettled = this.#input.sentEnd <= answered && link.allowsDormancy;
+    const start = { replayFrom: answered, answered, blockedMs: 0 };
+    this.#pace.streamOpened();
+    this.#context.connection.openStream(upstream, link, this, isSettled ? { ...start, isSettled } : start);
+  }
+
+  /** Returns to the last checkpoint. If that is impossible, it ends the connection and returns false. */
+  #abandonStream(reason: MoveReason, detail: string): boolean {
+    const { connection } = this.#context;
+    if (this.#isAheadOfCheckpoint) {
+      connection.end(
+        'not_resumable',
+        `it lost its replica (${detail}) while a reply did not fit in the buffers`,
+      );
+      return false;
+    }
+    leaveStream(this.upstream, 'abandon');
+    this.#input.rewind(this.#answered);
+    this.#incomplete.clear();
+    this.#pace.streamLost();
+    connection.noteMove(reason, detail);
+    return true;
+  }
+
+  /** An upstream tries each leader only once, and only if the application cannot notice the move. */
+  #followLeader(): void {
+    const { upstream } = this;
+    const { shard, stream, link, state } = upstream;
+    const { preferred } = shard.replicas;
+    if (stream === undefined || link === undefined || preferred === upstream.triedLeader) return;
+    if (!shard.replicas.hasBetterThan(link) || this.#isAheadOfCheckpoint) return;
+    if (state.expectsPushes || state.fields.isWatching === true) return;
+    upstream.triedLeader = preferred;
+    this.#abandonStream('leader', 'another replica is preferred');
+  }
+}
