@@ -24,6 +24,7 @@ const SPECS: readonly OptionSpec[] = [
   },
   { name: 'standby', help: 'run the simulation of standby clusters instead' },
   { name: 'shards', help: 'run the simulation of shards instead' },
+  { name: 'sharded-gateways', help: 'run the simulation of shards, with gateways in every seed' },
   { name: 'threads', value: 'N', help: 'parallel runs (default: one per processor)' },
   { name: 'quiet', help: 'print only the totals' },
   ...HELP_OPTIONS,
@@ -40,6 +41,7 @@ const LABELS: Readonly<Record<Subject, string>> = {
   gateways: ' with gateways',
   standby: ' with standbys',
   shards: ' with shards',
+  'sharded-gateways': ' with shards and gateways',
 };
 
 interface Options extends SeedRange {
@@ -58,9 +60,9 @@ function parse(argv: readonly string[]): Options | string {
     'Simulates one cluster per seed: npm run simulate -- [options]',
   );
   if (answer !== undefined) return answer;
-  const [subject = 'replicas', other] = (['gateways', 'standby', 'shards'] as const).filter((name) =>
-    line.has(name),
-  );
+  const [subject = 'replicas', other] = (
+    ['gateways', 'standby', 'shards', 'sharded-gateways'] as const
+  ).filter((name) => line.has(name));
   if (other !== undefined) throw new InvalidInput(`--${other}`, true, `cannot be combined with --${subject}`);
   const one = line.has('seed');
   return {

@@ -36,6 +36,7 @@ export const GATE: readonly Stage[] = [
       'npm run simulate -- --seeds 20 --quiet',
       'npm run simulate -- --standby --seeds 200 --quiet',
       'npm run simulate -- --shards --seeds 100 --quiet',
+      'npm run simulate -- --sharded-gateways --seeds 30 --quiet',
       'npm test -- node/simulation/cluster/',
     ],
   },

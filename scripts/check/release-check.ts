@@ -156,7 +156,10 @@ export const RELEASE_CHECK: readonly Stage[] = [
   },
   {
     name: 'shard-seeds',
-    commands: ['npm run simulate -- --shards --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 20000'],
+    commands: [
+      'npm run simulate -- --shards --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 20000',
+      'npm run simulate -- --sharded-gateways --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 2000',
+    ],
   },
   { name: 'mutants', commands: ['npm run mutants'] },
   {

@@ -14,6 +14,9 @@ import { AMPLE_BUFFER_BYTES, type GatewayWorld } from './world.ts';
 export type Value = string | null | readonly Value[];
 
 export interface Request {
+  /**
+   * It is empty for a further reply to the previous request, like the second confirmation of `SSUBSCRIBE`.
+   */
   readonly words: readonly string[];
   /** The invariant that an unexpected reply violates. */
   readonly invariant: string;
@@ -44,7 +47,7 @@ export class ApplicationConnection implements TransportListener {
   /** Called when all requests have been answered, and when the connection has closed. */
   onIdle: () => void = () => undefined;
   /** Set for a subscriber, which is disconnected if it may have missed messages. */
-  onMessage: ((payload: string) => void) | undefined;
+  onMessage: ((payload: string, channel: string) => void) | undefined;
   /** The application has sent `QUIT` or ended its output, and expects all replies and then the end. */
   isLeaving = false;
   /** Set for a connection that writes during the faults, when a disk may be full. */
@@ -87,7 +90,9 @@ export class ApplicationConnection implements TransportListener {
   send(requests: readonly Request[]): void {
     if (this.unanswered.length === 0) this.#sentAtMs = this.#world.time.now;
     this.unanswered.push(...requests);
-    this.record.wire.write(encodeCommands(requests.map(({ words }) => words)));
+    this.record.wire.write(
+      encodeCommands(requests.map(({ words }) => words).filter(({ length }) => length > 0)),
+    );
   }
 
   /** Ends the output as a client does at its timeout, but still checks the replies. */
@@ -170,7 +175,8 @@ export class ApplicationConnection implements TransportListener {
 
   #check(reply: Value): void {
     const { time, trace, count } = this.#world;
-    if (this.onMessage !== undefined && reply?.[0] === 'message') return this.onMessage(reply[2] as string);
+    if (this.onMessage !== undefined && (reply?.[0] === 'message' || reply?.[0] === 'smessage'))
+      return this.onMessage(reply[2] as string, reply[1] as string);
     const request = this.unanswered.shift();
     const text = `${this.name} got ${brief(reply)} for ${brief(request?.words ?? 'no request')}`;
     if (request === undefined) throw new Violation(`OutputOnce: ${text}`);

@@ -152,6 +152,7 @@ export class SimulatedGateway {
     this.#world.trace.event(`${this.request.name}: ${Object.values(event).join(', ')}`);
     if (event.kind === 'preferred')
       this.#outageSinceMs = (event.address ?? event.shard) === undefined ? this.#world.time.now : undefined;
+    if (event.kind === 'divided') this.#world.count('command divided');
     if (event.kind !== 'moved' && event.kind !== 'closed') return;
     this.#world.count(`connection ${event.kind} (${event.reason})`);
     const record = this.#records.get(event.client) as ConnectionRecord;

@@ -37,6 +37,10 @@ export function fixed(words: readonly string[], reply: Value = 'OK'): Request {
   return { words, invariant: 'StateCarriesOver', expect: () => reply };
 }
 
+function divided(words: readonly string[], expect: () => Value): Request {
+  return { words, invariant: 'PartsRunOnce', expect };
+}
+
 export class Program {
   readonly #connection: ApplicationConnection;
   readonly #random: Random;
@@ -82,6 +86,9 @@ export class Program {
       () => [this.#pop()],
       () => [this.#publish()],
       () => this.#changeState(),
+      ...(prefixes > 1
+        ? [() => this.#severalKeys(), () => this.#spreadPipeline(), () => this.#spreadPipeline()]
+        : []),
     ])();
   }
 
@@ -152,6 +159,46 @@ export class Program {
       ...(padding === '' ? [] : [fixed(['ECHO', padding], padding)]),
       { words: ['DEL', keys.textKey], invariant: 'ReplayIsFaithful', expect: remove },
     ];
+  }
+
+  /** Commands whose keys are in several hash slots, and may be named twice. */
+  #severalKeys(): Request[] {
+    const random = this.#random;
+    const all = this.#databases[this.#database] as readonly Keys[];
+    const draw = (): Keys[] => Array.from({ length: random.integer(2, 5) }, () => random.pick(all));
+    const texts = (list: readonly Keys[]): string[] => list.map(({ textKey }) => textKey);
+    const present = (list: readonly Keys[]): string =>
+      String(list.filter(({ text }) => text !== null).length);
+    const [set, read, counted, removed] = [draw(), draw(), draw(), draw()];
+    const values = set.map(() => this.#unique() + this.#padding(10_000));
+    const commands = [
+      divided(['MSET', ...set.flatMap(({ textKey }, at) => [textKey, values[at] as string])], () => {
+        for (const [at, keys] of set.entries()) keys.text = values[at] as string;
+        return 'OK';
+      }),
+      divided(['MGET', ...texts(read)], () => read.map(({ text }) => text)),
+      divided([random.pick(['EXISTS', 'TOUCH']), ...texts(counted)], () => present(counted)),
+      divided([random.pick(['DEL', 'UNLINK']), ...texts(removed)], () => {
+        const count = present([...new Set(removed)]);
+        for (const keys of removed) keys.text = null;
+        return count;
+      }),
+    ];
+    return random.shuffle(commands).slice(random.integer(0, 2));
+  }
+
+  /** Requests that may run at several shards at once. Those for one key reveal their order. */
+  #spreadPipeline(): Request[] {
+    const random = this.#random;
+    return Array.from({ length: random.integer(2, 10) }, () => {
+      this.#prefix = random.integer(0, this.#world.options.keyPrefixes.length - 1);
+      return random.pick<() => Request[]>([
+        () => [this.increment()],
+        () => [this.#readCounter()],
+        () => [this.#append()],
+        () => this.#scripts(),
+      ])();
+    }).flat();
   }
 
   /**

@@ -14,6 +14,7 @@ import { QUARANTINE_MUTANTS } from './quarantine.ts';
 import { REQUEST_PATH_MUTANTS } from './request-path.ts';
 import { SNAPSHOT_MUTANTS } from './snapshots.ts';
 import { SESSION_MUTANTS } from './sessions.ts';
+import { SHARDED_GATEWAY_MUTANTS } from './sharded-gateways.ts';
 import { SHARD_MUTANTS } from './shards.ts';
 import { STANDBY_MUTANTS } from './standby.ts';
 import { STORAGE_MUTANTS } from './storage.ts';
@@ -42,6 +43,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...GATEWAY_MUTANTS,
   ...STANDBY_MUTANTS,
   ...SHARD_MUTANTS,
+  ...SHARDED_GATEWAY_MUTANTS,
   ...CLOCK_MUTANTS,
   ...REQUEST_PATH_MUTANTS,
 ];

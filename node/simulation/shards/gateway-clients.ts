@@ -15,12 +15,16 @@ import {
 } from '../gateway/world.ts';
 import { eventually } from '../groups/world.ts';
 import type { Random } from '../random.ts';
+import { ChannelApplications } from './channel-applications.ts';
 import { HASH_TAGS } from './hash-tags.ts';
 import type { Shards } from './shards.ts';
 import { SpanningApplications } from './spanning-applications.ts';
 import type { ShardWorld } from './world.ts';
 
-const LOAD_MS = 300;
+const LOAD_MS = 600;
+const SMALL_BUFFERS_SHARE = 0.1;
+/** Long replies then wait for their turn, but those of a divided command still fit. */
+const SMALL_BUFFER_BYTES = 192 * 1024;
 
 /** A simulated gateway dials every machine, so it needs no addresses from the replicas. */
 const EMPTY_DIRECTORY: ShardDirectory = {
@@ -37,6 +41,7 @@ export class GatewayClients implements ServingMachines, PortOwner {
   readonly #shards: Shards;
   readonly #fleet: GatewayFleet;
   readonly #applications: Applications;
+  readonly #channels: ChannelApplications;
   #endMs = 0;
 
   constructor(random: Random, world: ShardWorld, shards: Shards) {
@@ -51,6 +56,7 @@ export class GatewayClients implements ServingMachines, PortOwner {
     this.#shards = shards;
     this.#fleet = new GatewayFleet(random.fork('fleet'), gatewayWorld);
     this.#applications = new Applications(random.fork('applications'), gatewayWorld, this.#fleet);
+    this.#channels = new ChannelApplications(random.fork('channels'), world, this.#applications);
   }
 
   get machines(): Machine[] {
@@ -81,11 +87,14 @@ export class GatewayClients implements ServingMachines, PortOwner {
     const spanning = new SpanningApplications(this.#random.fork('spanning'), world, applications);
     eventually(world, () => this.#fleet.fault);
     this.#complete(applications.createUsers());
-    this.#complete(spanning.createKeys());
+    this.#complete(spanning.prepare());
+    const subscriber = this.#channels.subscribe();
+    this.#complete(subscriber);
     this.#endMs = world.time.now + LOAD_MS;
     this.#fleet.injectFaultsUntil(this.#endMs);
     applications.runUntil(this.#endMs);
     spanning.runUntil(this.#endMs);
+    this.#channels.runUntil(this.#endMs, subscriber);
   }
 
   checkOutcome(): void {
@@ -95,6 +104,9 @@ export class GatewayClients implements ServingMachines, PortOwner {
     this.#complete(this.#applications.audit());
     eventually(this.#world, () => this.#applications.ledger.fault);
     this.#applications.ledger.check();
+    this.#complete(this.#channels.publishLast());
+    eventually(this.#world, () => this.#channels.fault);
+    this.#channels.check();
   }
 
   #complete(connection: ApplicationConnection): void {
@@ -108,7 +120,7 @@ function drawOptions(random: Random): GatewayRunOptions {
     ...drawGatewayRunOptions(random),
     applications: random.integer(2, 3),
     quorumTimeoutMs: 30_000,
-    bufferBytes: AMPLE_BUFFER_BYTES,
+    bufferBytes: random.chance(SMALL_BUFFERS_SHARE) ? SMALL_BUFFER_BYTES : AMPLE_BUFFER_BYTES,
     longShare: random.pick([0, 0, 0.05]),
     linkDelayMeanMs: random.pick([0.2, 2]),
     thinkMeanMs: random.pick([5, 20]),

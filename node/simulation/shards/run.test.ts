@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { missingEvents } from '../testing/missing-events.ts';
-import { runShardsSeed } from './run.ts';
+import { runShardedGatewaysSeed, runShardsSeed } from './run.ts';
 
 /** About one run in eight uses the cluster port, and one in seven of those has the rarest event. */
 const SEEDS_MAX = 500;
@@ -42,4 +42,8 @@ test('a seed with shards and gateways repeats exactly, with or without a readabl
 
 test('the final audit waits for a replica that has just restarted', () => {
   assert.doesNotThrow(() => runShardsSeed(85_031));
+});
+
+test('shard channels move while the first command of their connection is visiting the shards', () => {
+  assert.doesNotThrow(() => runShardedGatewaysSeed(331));
 });

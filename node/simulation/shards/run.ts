@@ -43,16 +43,17 @@ export function runShardsSeed(seed: number, readable?: (line: string) => void): 
   const hasAccident = isPlain && random.fork('accident').chance(CLOCK_ACCIDENT_SHARE);
   const usesPort = isPlain && !hasAccident && random.fork('uses cluster port').chance(CLUSTER_PORT_SHARE);
   const options = usesPort ? withClusterPort(drawn, random.fork('cluster port options')) : drawn;
-  const result = runInWorld(options, readable, (world) => {
-    if (hasSlip) return new SlipRun(random, world).run();
-    const run = new ShardsRun(random, world);
-    run.prepare();
-    if (hasAccident) run.injectClockAccident();
-    else run.injectFaults();
-    run.recover();
-    run.checkOutcome();
-  });
+  const result = runInWorld(options, readable, (world) =>
+    hasSlip ? new SlipRun(random, world).run() : new ShardsRun(random, world).run(hasAccident),
+  );
   return { seed, ...result };
+}
+
+/** Like `runShardsSeed`, but the clients are always applications behind gateways. */
+export function runShardedGatewaysSeed(seed: number, readable?: (line: string) => void): CountedResult {
+  const random = new Random(seed).fork('shards');
+  const options = drawShardRunOptions(random.fork('options'), 1);
+  return { seed, ...runInWorld(options, readable, (world) => new ShardsRun(random, world).run(false)) };
 }
 
 class ShardsRun {
@@ -94,8 +95,16 @@ class ShardsRun {
       );
   }
 
+  run(hasClockAccident: boolean): void {
+    this.#prepare();
+    if (hasClockAccident) this.#injectClockAccident();
+    else this.#injectFaults();
+    this.#recover();
+    this.#checkOutcome();
+  }
+
   /** The cluster has data and sessions before it is sharded. */
-  prepare(): void {
+  #prepare(): void {
     const first = this.#shards.bootstrap(VERSION);
     // The clients of the cluster port list and flush keys themselves.
     if (this.#directClients === undefined) eventually(this.#world, () => this.#listings.prepare());
@@ -108,7 +117,7 @@ class ShardsRun {
     this.#directClients?.start();
   }
 
-  injectFaults(): void {
+  #injectFaults(): void {
     const { time } = this.#world;
     const endMs = time.now + FAULTS_MS_MAX;
     this.#shards.onChange = (group) => this.#disturb(group);
@@ -120,7 +129,7 @@ class ShardsRun {
   }
 
   /** The source's log time jumps ahead after its first target was seeded, which then stays far behind. */
-  injectClockAccident(): void {
+  #injectClockAccident(): void {
     const world = this.#world;
     const shards = this.#shards;
     world.isCalm = true;
@@ -132,7 +141,7 @@ class ShardsRun {
   }
 
   /** Once the faults have ended, all splits must finish. */
-  recover(): void {
+  #recover(): void {
     const world = this.#world;
     const driver = this.#driver;
     world.trace.event('the faults end');
@@ -147,7 +156,7 @@ class ShardsRun {
     eventually(world, () => this.#listings.fault);
   }
 
-  checkOutcome(): void {
+  #checkOutcome(): void {
     const { running, checker } = this.#shards;
     for (const clients of this.#slots) {
       eventually(this.#world, () => clients.workload.audit());

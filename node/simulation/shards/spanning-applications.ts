@@ -1,4 +1,5 @@
 /** Applications behind gateways that check the order of requests and the listings across shards. */
+import { PIPELINE_ORDERS } from '../../lib/sharding/gateway-settings.ts';
 import { Violation } from '../violation.ts';
 import type { ApplicationConnection, Request, Value } from '../gateway/application-connection.ts';
 import type { Applications } from '../gateway/applications.ts';
@@ -10,11 +11,14 @@ import type { ShardWorld } from './world.ts';
 const THINK_MEAN_MS = 10;
 const PATTERN = '*round';
 const KEYS = HASH_TAGS.map((tag) => `${tag}round`).toSorted();
+const COPIES = HASH_TAGS.map((tag) => `${tag}copy`);
+const PIPELINE_LENGTH_MAX = 24;
 
 export class SpanningApplications {
   readonly #random: Random;
   readonly #world: ShardWorld;
   readonly #applications: Applications;
+  readonly #order: (typeof PIPELINE_ORDERS)[number];
   #cursor = '0';
   readonly #scanned = new Set<string>();
 
@@ -22,11 +26,16 @@ export class SpanningApplications {
     this.#random = random;
     this.#world = world;
     this.#applications = applications;
+    this.#order = random.pick(PIPELINE_ORDERS);
+    world.count(`pipeline order ${this.#order}`);
   }
 
-  createKeys(): ApplicationConnection {
+  prepare(): ApplicationConnection {
     const connection = this.#applications.connect();
-    connection.send(KEYS.map((key) => fixed(['SET', key, '0'])));
+    connection.send([
+      fixed(['CONFIG', 'SET', 'pipeline-order', this.#order]),
+      ...[...KEYS, ...COPIES].map((key) => fixed(['SET', key, '0'])),
+    ]);
     return connection;
   }
 
@@ -35,10 +44,38 @@ export class SpanningApplications {
     let rounds = 0;
     this.#repeat(endMs, () => {
       const round = String((rounds += 1));
-      return keys.map((key) => ({ words: ['INCR', key], invariant: 'RunsExactlyOnce', expect: () => round }));
+      const [first, last] = keys.map((key): Request => ({
+        words: ['INCR', key],
+        invariant: 'RunsExactlyOnce',
+        expect: () => round,
+      }));
+      return [first as Request, fixed(['MSET', ...COPIES.flatMap((key) => [key, round])]), last as Request];
     });
-    this.#repeat(endMs, () => readBackward(keys));
+    if (this.#order === 'connection') this.#repeat(endMs, () => readBackward(keys));
+    this.#countInPipelines(endMs);
     this.#repeat(endMs, () => [this.#random.chance(0.3) ? listKeys() : this.#scan()]);
+  }
+
+  /** It does not wait for its replies, so that its requests are in flight at any step of a split. */
+  #countInPipelines(endMs: number): void {
+    const { time } = this.#world;
+    const random = this.#random;
+    const connection = this.#applications.connect();
+    const counts = new Map<string, number>();
+    const increment = (key: string): Request => {
+      const count = (counts.get(key) ?? 0) + 1;
+      counts.set(key, count);
+      return { words: ['INCR', key], invariant: 'SlotOrderHolds', expect: () => String(count) };
+    };
+    const send = (): void => {
+      if (time.now >= endMs || connection.record.wire.isClosed) return;
+      if (connection.unanswered.length < PIPELINE_LENGTH_MAX)
+        connection.send(
+          Array.from({ length: random.integer(1, 4) }, () => increment(`${random.pick(HASH_TAGS)}hits`)),
+        );
+      time.schedule(random.exponential(THINK_MEAN_MS / 2), send);
+    };
+    send();
   }
 
   #repeat(endMs: number, draw: () => Request[]): void {
@@ -69,11 +106,28 @@ export class SpanningApplications {
   }
 }
 
-/** Another connection increments the keys in their order, so no key may be behind the one after it. */
+/**
+ * Another connection increments the first key, sets the copies, and increments the last key. No value may
+ * therefore be behind one that is written after it.
+ */
 function readBackward(keys: readonly string[]): Request[] {
   let least = 0;
   const expect = (reply: Value): Value => String((least = Math.max(least, Number(reply))));
-  return keys.toReversed().map((key) => ({ words: ['GET', key], invariant: 'RunsInOrder', expect }));
+  const [first, last] = keys.map((key): Request => ({
+    words: ['GET', key],
+    invariant: 'RunsInOrder',
+    expect,
+  }));
+  const expectCopies = (reply: Value): Value => {
+    const due = COPIES.map((_key, at) => Math.max(least, Number(reply?.[at])));
+    least = Math.max(...due);
+    return due.map(String);
+  };
+  return [
+    last as Request,
+    { words: ['MGET', ...COPIES], invariant: 'RunsInOrder', expect: expectCopies },
+    first as Request,
+  ];
 }
 
 function listKeys(): Request {

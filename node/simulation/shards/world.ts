@@ -23,8 +23,8 @@ export interface ShardRunOptions extends RunOptions {
 
 export type ShardWorld = World<ShardRunOptions>;
 
-export function drawShardRunOptions(random: Random): ShardRunOptions {
-  const theme = random.chance(GATEWAYS_SHARE) ? 'gateways' : random.pick(THEMES);
+export function drawShardRunOptions(random: Random, gatewaysShare = GATEWAYS_SHARE): ShardRunOptions {
+  const theme = random.chance(gatewaysShare) ? 'gateways' : random.pick(THEMES);
   // Applications check that their waits do not end early.
   const hasExactClocks = theme === 'gateways';
   return {
