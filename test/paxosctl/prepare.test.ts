@@ -16,6 +16,7 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { startupActionOf } from '../../node/ctl/offline/startup-instructions.ts';
+import { parseRestoredCluster } from '../../node/lib/sharding/restored-shards.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { flipBit } from '../testing/flip-bit.ts';
 import { allOnDisk, paxosctl, paxosctlAt, type Said } from '../testing/paxosctl.ts';
@@ -259,4 +260,26 @@ test('prepare makes nothing by an order that is withdrawn while it waits for a s
   assert.match(said.error, /this recovery is cancelled/);
   assert.deepEqual(readdirSync(directory), before);
   assert.deepEqual(readdirSync(volume).toSorted(), ['orders.json', 'replica']);
+});
+
+test('a restored directory replaces that of the replica only if the orders name its cluster', async (t) => {
+  const volume = temporaryDirectory(t);
+  const [backup, orders] = [path.join(temporaryDirectory(t), 'backup'), path.join(volume, 'orders.json')];
+  const cluster = await RealCluster.start(t, 1);
+  succeeded(await paxosctl(['backup', backup, `--endpoints=127.0.0.1:${cluster.address(0).adminPort}`]));
+  const said = await paxosctl(['restore', backup, '--dir', path.join(volume, 'restored')]);
+  const { cluster: restored } = parseRestoredCluster(said.error) ?? assert.fail(said.error);
+  mkdirSync(path.join(volume, 'replica/old'), { recursive: true });
+  for (const [restoredCluster, expected] of [
+    [undefined, ['replica', 'restored']],
+    [NEW_CLUSTER, ['replica', 'restored']],
+    [restored, ['before-restore', 'replica']],
+    [restored, ['before-restore', 'replica']],
+  ] as const) {
+    writeFileSync(orders, JSON.stringify({ ...NOTHING, restoredCluster }));
+    const place = ['--dir', path.join(volume, 'replica'), '--pod', SEED, '--address', '{pod}'];
+    succeeded(await paxosctl(['prepare', '--orders', orders, ...place]));
+    assert.deepEqual(readdirSync(volume).toSorted(), [...expected, 'orders.json'].toSorted());
+  }
+  assert.deepEqual(readdirSync(path.join(volume, 'before-restore')), ['old']);
 });

@@ -18,6 +18,7 @@ import { inOrder } from './in-order.ts';
 import { hasBackup, listArchives, type ListedArchive, windowsText } from './listed-archives.ts';
 import { stampOf } from '../../src/codec/entry-records.ts';
 import type { RestoreTarget } from './restore-target.ts';
+import { isReplacedBy, type ShardArchive } from './shards/common-time.ts';
 import { inLogTime } from './target-time.ts';
 
 export interface ChosenArchive extends ListedArchive {
@@ -84,7 +85,21 @@ export async function archiveFor(
   warn: Warn,
   option = 'from',
 ): Promise<ChosenArchive> {
-  const all = await listArchives(destination, warn, target.cluster);
+  return await chooseArchive(
+    destination,
+    await listArchives(destination, warn, target.cluster),
+    target,
+    option,
+  );
+}
+
+/** Like `archiveFor`, among these archives of the destination. */
+export async function chooseArchive(
+  destination: Destination,
+  all: readonly ListedArchive[],
+  target: RestoreTarget,
+  option = 'from',
+): Promise<ChosenArchive> {
   if (!all.some(hasBackup)) {
     const of = target.cluster === undefined ? '' : ` of cluster ${target.cluster}`;
     throw refused(
@@ -96,9 +111,9 @@ export async function archiveFor(
   for (const listed of all) candidates.push({ ...listed, target: await inLogTime(listed, target) });
   // The latest state may belong to a cluster that has no backup yet. Its predecessor must not be restored in
   // its place.
-  const fitting = candidates.filter(
-    (each) => isNewest(target) || startsFor(each.catalog, each.target).length > 0,
-  );
+  const fitting = isNewest(target)
+    ? await withoutReplacedShards(candidates)
+    : candidates.filter((each) => startsFor(each.catalog, each.target).length > 0);
   if (fitting.length > 1)
     throw refused(
       `${destination.url} has several clusters: ${fitting.map(windowsText).join('; ')}`,
@@ -115,6 +130,18 @@ export async function archiveFor(
     `${timeText(target.timeMs)} is not in the archive: ${all.map(windowsText).join('; ')}`,
     `choose a --time in that range${clock}, or omit it to restore the latest state`,
   );
+}
+
+/** The groups that one shard has had continue each other, so the choice of the last one is no guess. */
+async function withoutReplacedShards(all: readonly ChosenArchive[]): Promise<readonly ChosenArchive[]> {
+  if (all.length < 2) return all;
+  const shards: ShardArchive[] = [];
+  for (const { archive, catalog } of all) {
+    const record = await archive.readShardRecord();
+    if (record !== undefined) shards.push({ cluster: archive.cluster, catalog, record });
+  }
+  const replaced = shards.filter((each) => shards.some((other) => isReplacedBy(each, other)));
+  return all.filter(({ archive }) => !replaced.some(({ cluster }) => cluster === archive.cluster));
 }
 
 /** Throws `CommandFailure` if the end of the log cannot be reached from the newest backup. */

@@ -39,6 +39,8 @@ import { ALL_ADDRESSES } from '../../lib/addresses.ts';
 const NEXT = 'next';
 /** Incomplete until it is renamed. */
 const UNFINISHED = 'next.unfinished';
+/** The restore of a shard leaves its result under this name. It is used only if an instruction names it. */
+const RESTORED = 'restored';
 const COPIES = 'survivors.unfinished';
 /** The polling interval of a pod that is waiting for new instructions. */
 const POLL_MS = 1_000;
@@ -50,7 +52,8 @@ export const PREPARE: Command = {
   notes:
     'Runs before the replica starts. Renames the directory to removed-ID if its replica was removed, or to ' +
     'retired-ID if its cluster was replaced by a recovery. ID is the ID of the replica. If a sibling ' +
-    'directory named "next" exists, moves it into the place of the replica directory. Marks the directory ' +
+    'directory named "next" exists, moves it into the place of the replica directory. Does the same ' +
+    'with "restored", if it holds the cluster that has replaced this shard. Marks the directory ' +
     'as a copy if its volume belongs to a different PersistentVolumeClaim than before. While another pod ' +
     'recovers the cluster from a lost quorum, waits and lets that pod read the directory.',
   options: [
@@ -84,6 +87,8 @@ export const PREPARE: Command = {
     takeNext(directory);
     for (;;) {
       const orders = readOrders(file);
+      if (await takeRestored(directory, orders.restoredCluster))
+        output.note(`Moved the restored directory of cluster ${orders.restoredCluster} into place.`);
       const identity = hasNoOrders(orders) ? undefined : await identityOf(directory);
       if (identity === undefined) return EXIT.ok;
       const action = startupActionOf(identity, orders, pod);
@@ -251,6 +256,18 @@ async function whileOrdered(
 /** The current recovery instruction, for comparison with an earlier one. */
 function orderText(file: string): string | undefined {
   return JSON.stringify(readOrders(file).recovery);
+}
+
+/** Returns whether the volume had a restored directory of that cluster. */
+async function takeRestored(directory: string, cluster: string | undefined): Promise<boolean> {
+  const parent = path.dirname(directory);
+  const restored = path.join(parent, RESTORED);
+  if (cluster === undefined || (await identityOf(restored))?.cluster !== cluster) return false;
+  // The old directory may be unreadable, so its name does not depend on its content.
+  if (existsSync(directory)) setAside(directory, 'before-restore');
+  renameSync(restored, directory);
+  syncDirectory(parent);
+  return true;
 }
 
 function takeNext(directory: string): void {

@@ -27,8 +27,8 @@ import {
 import { STANDARD_STREAM } from '../../lib/cli/output-file.ts';
 import { revisionAfter } from '../../src/replication/revisions.ts';
 import { restoredState } from '../../src/replication/seeds.ts';
-import type { RestoredShards } from '../../lib/sharding/restored-shards.ts';
-import { restoreNotes } from '../offline/replicated-data.ts';
+import { restoredClusterText, type RestoredShards } from '../../lib/sharding/restored-shards.ts';
+import { restoreNotes, stalenessNotes } from '../offline/replicated-data.ts';
 import type { Omissions } from '../offline/omissions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import type { ReplicaState } from '../offline/replica-state.ts';
@@ -40,8 +40,10 @@ import {
 } from '../offline/restore-directory.ts';
 import { writeSeed } from '../offline/seed.ts';
 import {
+  chosenLineage,
   chosenShard,
   requireChosenShard,
+  requireJoinable,
   SHARD_RESTORE_OPTIONS,
   shardRestoreNotes,
 } from '../offline/shard-restore.ts';
@@ -61,9 +63,11 @@ export const RESTORE: Command = {
     'always an independent primary, even if the data comes from a standby.\n' +
     'Restore a sharded cluster one shard at a time, start all shards, and run paxosctl shards join. The ' +
     'restore of shard 0 from an archive prints the number of shards and the --time for the others. ' +
-    '--cluster and --backup refer to shard 0, unless --alone is given.',
+    '--cluster and --backup refer to shard 0, unless --alone is given. With --alone, one shard is ' +
+    'restored while the others keep running.',
   options: [
     ...DIRECTORY_OPTIONS,
+    { name: 'dry-run', help: 'read and check all data, but create no directory' },
     {
       name: 'from',
       value: 'URL',
@@ -77,11 +81,13 @@ export const RESTORE: Command = {
   async run(invocation: Invocation): Promise<ExitCode> {
     const { line, output, signal } = invocation;
     const directories = line.texts('dir');
-    const addresses = memberAddresses(directories, line.texts('address'));
+    const isDryRun = line.has('dry-run');
+    const needsNone = isDryRun && directories.length === 0;
+    const addresses = needsNone ? [] : memberAddresses(directories, line.texts('address'));
     const progress = new Progress(output.streams, 'restore');
     const chosen = chosenShard(line);
     const read = line.has('from') ? archiveReader(invocation, progress) : fileReader(invocation, progress);
-    if (line.has('if-empty') && directories.every(holdsReplica)) {
+    if (line.has('if-empty') && !needsNone && directories.every(holdsReplica)) {
       if (output.json) output.value([]);
       output.note('The directories already hold replicas: nothing was restored.');
       return EXIT.ok;
@@ -103,6 +109,13 @@ export const RESTORE: Command = {
     const keys = size - (omittedKeys?.size ?? 0);
     const certain = Math.min(revision, omissions?.intactRevision ?? revision);
     const revisions = { certain, next: revisionAfter(revision, Date.now()) };
+    const content = `${counted(keys, 'key')} at slot ${state.applier.applied} (revision ${revision}), from ${origin}`;
+    if (isDryRun) {
+      const fields = { keys, revision, time, shard, shards: whole?.count };
+      output.result(fields, `Nothing was changed. A restore would have ${content}.`);
+      for (const paragraph of omissions?.report ?? []) output.note(paragraph);
+      return EXIT.ok;
+    }
     for (const directory of directories) beginRestore(directory);
     for (const [index, directory] of directories.entries()) {
       const { id: replica } = members[index] as Member;
@@ -124,7 +137,7 @@ export const RESTORE: Command = {
       MEMBER_COLUMNS,
     );
     output.note(
-      `Cluster ${cluster}: ${counted(keys, 'key')} at slot ${state.applier.applied} (revision ${revision}), from ${origin}.\n` +
+      `${restoredClusterText({ cluster, content })}\n` +
         `Its revisions continue at ${revisions.next}, so that no revision known to clients is reused.`,
     );
     for (const paragraph of [...restoreNotes(state.applier.replication), ...(omissions?.report ?? [])])
@@ -151,6 +164,7 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
   const destination = destinationOf(line, 'from', signal);
   const rules = skipRulesOf(line);
   const shard = chosenShard(line) ?? 0;
+  const lone = { shard, lineage: chosenLineage(line) };
   const isWhole = line.has('shard') && !line.has('alone');
   const given = targetOf(line);
   // The other shards get the log time that the restore of shard 0 has printed. That restore has already
@@ -164,8 +178,7 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
     const { loneSource, requireAllShards, shardSources } =
       await import('../archive/shards/archived-shards.ts');
     const sources = isWhole ? await shardSources(destination, target, warn, alignment) : undefined;
-    const source =
-      sources === undefined ? await loneSource(destination, shard, target, warn) : sources[shard];
+    const source = sources === undefined ? await loneSource(destination, lone, target, warn) : sources[shard];
     if (source === undefined)
       throw refused(
         `the archive has no shard ${shard} at that time`,
@@ -178,6 +191,10 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
       (text) => progress.show(undefined, text),
       rules,
     );
+    if (line.has('alone')) {
+      requireJoinable(state.applier.replication, lone.lineage);
+      for (const note of stalenessNotes(state.applier.replication)) warn(note);
+    }
     // A replay that stops at a failed command ends earlier, but the other shards need not.
     const whole = sources && {
       count: sources.length,
@@ -192,7 +209,7 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
 function fileReader({ line, operands: [file] }: Invocation, progress: Progress): Reader {
   if (file === undefined)
     throw new CommandFailure(EXIT.usage, 'FILE must be given, or an archive with --from');
-  for (const { name } of [...TARGET_OPTIONS, ...SKIP_OPTIONS, ...S3_OPTIONS]) {
+  for (const { name } of [...TARGET_OPTIONS, { name: 'lineage' }, ...SKIP_OPTIONS, ...S3_OPTIONS]) {
     if (line.has(name))
       throw new InvalidInput(`--${name}`, line.text(name), 'needs an archive, given with --from');
   }

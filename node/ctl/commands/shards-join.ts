@@ -11,6 +11,7 @@ import { Connections } from '../client/connections.ts';
 import { parseEndpoints } from '../client/endpoint.ts';
 import { ClusterLink } from '../replication/cluster-link.ts';
 import { ReplicationClient } from '../replication/replication-client.ts';
+import { compareDefinitions } from '../sharding/definition-differences.ts';
 import { advanceJoin, type Joined } from '../sharding/join-shards.ts';
 
 const RETRY_MS = 200;
@@ -22,7 +23,8 @@ export const SHARDS_JOIN: Command = {
   notes:
     'A shard serves no key of database 0 after paxosctl restore or paxosctl recover, because it may have ' +
     'forgotten a split. Start it, and then name ALL shards, including the new shard of an unfinished split. ' +
-    'The shards will reach each other at these addresses. The command is safe to repeat.',
+    'The shards will reach each other at these addresses. The command warns of users, functions and ' +
+    'settings that differ between the shards, and is safe to repeat.',
   examples: ['--shards 2 --group 10.0.0.1,10.0.0.2,10.0.0.3 --group 10.0.1.1,10.0.1.2,10.0.1.3'],
   options: [
     { name: 'group', value: 'URL,...', help: 'admin endpoints of one shard (repeatable)', repeatable: true },
@@ -61,6 +63,7 @@ export const SHARDS_JOIN: Command = {
         ]);
         if (rows.some(({ state }) => state === 'unused'))
           output.note('An unused group owns no hash slot. Stop its replicas, and delete their directories.');
+        for (const warning of await compareDefinitions(outcome, signal)) output.warn(warning);
         return EXIT.ok;
       }
     }

@@ -1,15 +1,22 @@
 /** The options and checks of `paxosctl restore` for one shard of a cluster. */
+import { parseClusterId } from '../../lib/admin-api/request-fields.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
 import { type RestoredShards, restoredShardsText } from '../../lib/sharding/restored-shards.ts';
+import type { ReplicationState } from '../../src/replication/state.ts';
 import type { ShardState } from '../cluster/cluster-shards.ts';
 
 export const SHARD_RESTORE_OPTIONS: readonly OptionSpec[] = [
   { name: 'shard', value: 'N', help: 'restore this shard of a sharded cluster; begin with 0' },
   { name: 'alone', help: 'with --shard: ignore the archives of the other shards, to replace a lost one' },
+  {
+    name: 'lineage',
+    value: 'ID',
+    help: 'with --alone: accept only data that can join the shards of this lineage',
+  },
 ];
 
 /** Throws `InvalidInput`. */
@@ -22,6 +29,28 @@ export function chosenShard(line: CommandLine): number | undefined {
   if (shard > 0 && line.has('from') && !['time', 'backup', 'alone'].some((name) => line.has(name)))
     throw new InvalidInput('--time', undefined, 'must be the time that the restore of shard 0 has printed');
   return shard;
+}
+
+/** Throws `InvalidInput`. */
+export function chosenLineage(line: CommandLine): string | undefined {
+  const lineage = line.text('lineage');
+  if (lineage === undefined) return undefined;
+  if (!line.has('alone')) throw new InvalidInput('--lineage', lineage, 'needs --alone');
+  return parseClusterId(lineage, '--lineage');
+}
+
+/** For a shard that is restored alone. Throws `CommandFailure` if the running shards would not accept it. */
+export function requireJoinable(state: ReplicationState | undefined, lineage: string | undefined): void {
+  if (state === undefined || state.ownership === null)
+    throw refused(
+      'sharding was not enabled at that time, so the data cannot join the other shards',
+      'choose a later time. For an earlier state, restore it without --alone, as a new cluster',
+    );
+  if (lineage !== undefined && state.lineage !== lineage)
+    throw refused(
+      `the data has the lineage ${state.lineage}, so it cannot join the shards of the lineage ${lineage}`,
+      'choose another time or cluster: paxosctl archive list shows them',
+    );
 }
 
 /** Throws `CommandFailure`. A cluster without shards counts as shard 0. */
@@ -46,7 +75,7 @@ export function shardRestoreNotes(
   clock: string | undefined,
 ): string[] {
   const join = `Shard ${shard} serves database 0 only after paxosctl shards join, which needs all shards to be running.`;
-  if (whole === undefined) return [join];
+  if (whole === undefined) return [`${join} If it replaces a shard, stop all replicas of that one first.`];
   // The printed time is a log time, even if the given one was not.
   const option = clock === 'cluster' ? ', and with --clock cluster' : ', and without --clock';
   return [

@@ -11,6 +11,8 @@ export interface Orders {
   readonly removedReplicas: readonly string[];
   readonly retiredClusters: readonly string[];
   readonly recovery: RecoveryOrder | undefined;
+  /** The cluster that has replaced this shard in a restore. */
+  readonly restoredCluster?: string | undefined;
   /** The UID of each pod's volume claim, by the name of the pod. Operators before 0.3.0 do not write it. */
   readonly volumeClaims?: Readonly<Record<string, string>> | undefined;
 }
@@ -81,9 +83,8 @@ export function readOrders(file: string): Orders {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new InvalidInput('--orders', file, `must hold JSON (${reason})`, { cause });
   }
-  const { removedReplicas, retiredClusters, recovery, volumeClaims } = (value ?? {}) as Readonly<
-    Record<string, unknown>
-  >;
+  const { removedReplicas, retiredClusters, recovery, restoredCluster, volumeClaims } = (value ??
+    {}) as Readonly<Record<string, unknown>>;
   if (!areTexts(removedReplicas) || !areTexts(retiredClusters) || !isRecoveryOrNone(recovery)) {
     throw new InvalidInput(
       '--orders',
@@ -94,7 +95,10 @@ export function readOrders(file: string): Orders {
   if (volumeClaims !== undefined && !isTextsByName(volumeClaims)) {
     throw new InvalidInput('--orders', file, 'must hold volumeClaims as an object of pod names and UIDs');
   }
-  return { removedReplicas, retiredClusters, recovery: recovery ?? undefined, volumeClaims };
+  if (restoredCluster !== undefined && typeof restoredCluster !== 'string')
+    throw new InvalidInput('--orders', file, 'must hold restoredCluster as the ID of a cluster');
+  const orders = { removedReplicas, retiredClusters, recovery: recovery ?? undefined, volumeClaims };
+  return restoredCluster === undefined ? orders : { ...orders, restoredCluster };
 }
 
 function isTextsByName(value: unknown): value is Record<string, string> {

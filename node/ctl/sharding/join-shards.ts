@@ -1,6 +1,6 @@
 /** Joins restored or recovered shards, unless a shard that was left out may own some of their hash slots. */
 import { isFenced, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
-import { CALLERS_ROUTE, parseShardCallers } from '../../lib/admin-api/shard-callers.ts';
+import { CALLERS_ROUTE, parseShardCallers, type ShardCaller } from '../../lib/admin-api/shard-callers.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import { type CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { type AbsentTarget, absentTarget } from '../../lib/shard-status/absent-target.ts';
@@ -63,10 +63,15 @@ export async function advanceJoin(
       'name it with --group. If it will never run again, pass --without-target, which loses its writes',
     );
   requireShardCount(statuses, count);
+  const joining = statuses.filter(({ ownership }) => ownership?.needsJoin === true).map(shardOf);
+  // The old group of a restored shard polls only the other shards.
+  const isReplaced = ({ shard, isFenced: hasStopped }: ShardCaller): boolean =>
+    joining.includes(shard) && !hasStopped;
   for (const group of groups) {
     const mayGainSlots = group.status.ownership?.needsJoin === true || group.status === absent?.source;
-    // A shard that has taken the range of a fenced one in a later split polls only the others.
-    const failure = mayGainSlots || reinstates ? await checkCallers(group, statuses, signal) : undefined;
+    // So does a shard that has taken the range of a fenced one in a later split.
+    const objects = mayGainSlots || reinstates ? () => true : isReplaced;
+    const failure = await checkCallers(group, statuses, objects, signal);
     if (failure !== undefined) return failure;
   }
   const planned = plan.kind === 'steps' ? plan.steps : [];
@@ -90,10 +95,14 @@ function requireShardCount(statuses: readonly ReplicationStatus[], count: number
     );
 }
 
-/** A forgotten shard that is running still polls its source. Returns a failure until none can be doing so. */
+/**
+ * A group that was left out still polls the shards that it knows. Returns a failure until no group for which
+ * `objects` holds can be doing so.
+ */
 async function checkCallers(
   { client, status }: Group,
   named: readonly ReplicationStatus[],
+  objects: (caller: ShardCaller) => boolean,
   signal: AbortSignal,
 ): Promise<CommandFailure | undefined> {
   const { results, failures } = await client.link.askAll({
@@ -104,6 +113,7 @@ async function checkCallers(
   if (results.length === 0) throw failures[0] as Error;
   const unnamed = results
     .flatMap(({ callers }) => callers)
+    .filter(objects)
     .find(
       ({ lineage, cluster }) => lineage === status.lineage && !named.some((each) => each.cluster === cluster),
     );

@@ -22,8 +22,8 @@ const REAL = group('real', 'original', LOWER);
 const LEFTOVER = { ...REAL };
 const COPY = group('copy', 'copy', {});
 
-/** `review` takes the groups by their addresses. The poller has last seen the one at `a`. */
-function guarded() {
+/** `review` takes the groups by their addresses. The poller has last seen the first one of `asked`. */
+function guarded(own = OWN, asked = FIRST) {
   const seen = { gate: '', steps: [] as string[], notices: [] as string[] };
   const world = { nowMs: 0, isSlow: false, linearizable: undefined as ReplicationStatus | Error | undefined };
   let groups: Readonly<Record<string, ReplicationStatus>> = {};
@@ -45,9 +45,10 @@ function guarded() {
   const review = (running: typeof groups): string => {
     groups = running;
     world.nowMs += 1_000;
-    const lower = [{ shard: 0, addresses: FIRST.endpoints, sighting: sight('a')[0], isSilent: false }];
-    guard.review(OWN, lower);
-    guard.review(OWN, lower);
+    const { shard, endpoints: addresses } = asked;
+    const lower = [{ shard, addresses, sighting: sight(addresses[0] ?? '')[0], isSilent: false }];
+    guard.review(own, lower);
+    guard.review(own, lower);
     return [seen.gate, ...seen.steps.splice(0)].join();
   };
   return { review, world, notices: seen.notices };
@@ -113,4 +114,17 @@ test('a conflict that cannot be confirmed is logged once, with the cause', () =>
   for (let round = 0; round < 3; round += 1) assert.equal(review({ a: COPY, b: COPY }), 'open');
   assert.equal(notices.length, 1);
   assert.match(notices[0] ?? '', /cannot confirm .*a: no quorum/);
+});
+
+test('shard 0 stops if a shard of its own lineage leads to its replacement', () => {
+  const shards = [{ ...FIRST, endpoints: ['e'] }, SECOND];
+  const running = (lineage: string) => ({
+    d: group('second', lineage, { ...UPPER, shards }),
+    e: group('restored', lineage, { ...LOWER, shards }),
+  });
+  assert.equal(guarded(REAL, SECOND).review(running('original')), 'suspended');
+  assert.equal(guarded(REAL, SECOND).review(running('copy')), 'open');
+  assert.equal(guarded(REAL, SECOND).review({ ...running('original'), e: REAL }), 'open');
+  assert.equal(guarded(REAL, SECOND).review({ d: OWN }), 'open');
+  assert.equal(guarded(REAL, SECOND).review({}), 'open');
 });

@@ -19,7 +19,7 @@ import {
 /** A search is repeated at this interval, or as soon as the lower shard reports something else. */
 const SEARCH_INTERVAL_MS = 1_000;
 
-/** A shard that begins at a lower hash slot than this one. */
+/** A shard that begins at a lower hash slot than this one. For shard 0, every other shard counts. */
 export interface LowerShard {
   readonly shard: number;
   readonly addresses: readonly string[];

@@ -14,10 +14,15 @@ export const REFUSALS_MAX = 20;
 /** Fewer failed requests in a row are normal when a replica of the other shard stops. */
 export const FAILURES_MAX = 20;
 
+/** No cluster has this ID, so the other shard reports a gap and continues at the end of its messages. */
+const UNKNOWN_POSITION: Cursor = { cluster: '0', slot: 0, count: 0 };
+
 export interface MessageReaderOptions {
   readonly shard: number;
   /** Where to begin if the log has no cursor. */
   readonly first: Cursor;
+  /** The logged cursor of a restored or recovered shard. Its old group may have published later messages. */
+  readonly outdated?: string | undefined;
   readonly replica: Pick<ReplicaApi, 'broker' | 'definitions' | 'write'>;
   readonly fetch: (after: Cursor) => Promise<RelayedBatch>;
   /** Called for each failure of `fetch` from the `FAILURES_MAX`th in a row. */
@@ -38,9 +43,10 @@ export class MessageReader {
 
   /** Handles one batch. */
   async step(): Promise<'published' | 'idle' | 'failed'> {
-    const { shard, first, replica, fetch, failing, lost } = this.#options;
+    const { shard, first, outdated, replica, fetch, failing, lost } = this.#options;
     const logged = relayCursorOf(replica.definitions, shard);
-    const cursor = logged === NO_CURSOR ? first : parseCursor(logged);
+    const stored = logged === NO_CURSOR ? first : parseCursor(logged);
+    const cursor = logged === outdated ? UNKNOWN_POSITION : stored;
     const batch = await fetch(this.#quiet?.logged === logged ? this.#quiet.end : cursor).catch(
       (error: unknown) => error as Error,
     );
@@ -65,7 +71,8 @@ export class MessageReader {
     });
     this.#refusals = typeof outcome === 'number' ? 0 : this.#refusals + 1;
     if (outcome !== 1) return 'failed';
-    if (gap === 'messages' || (gap === 'events' && replica.broker.logged.isOn))
+    if (logged === outdated) lost('this shard was restored or recovered');
+    else if (gap === 'messages' || (gap === 'events' && replica.broker.logged.isOn))
       lost(isRefused ? 'this shard could not log them' : 'that shard no longer has them');
     return texts.length > 0 ? 'published' : 'idle';
   }

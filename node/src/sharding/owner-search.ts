@@ -1,6 +1,7 @@
 /**
  * Finds out who serves the first hash slot of a shard, according to a lower shard. A shard never gives that
- * hash slot away, so any other group that serves it has displaced the shard (invariant OneOwner). Pure.
+ * hash slot away, so any other group that serves it has displaced the shard (invariant OneOwner). Shard 0 has
+ * no lower shard, and asks the higher ones instead. Pure.
  */
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { mayBeCopyOf, originOf } from '../../lib/shard-status/displacement.ts';
@@ -27,7 +28,10 @@ export interface Rival {
   readonly kind: 'rival';
   readonly cluster: string;
   readonly address: string;
-  /** False if the search began at a group that may only have borrowed an address, as in a restore drill. */
+  /**
+   * False if the search began at a group that may only have borrowed an address, as in a restore drill, and
+   * for shard 0, which cannot log a fence.
+   */
   readonly isCertain: boolean;
 }
 
@@ -64,7 +68,11 @@ export function searchOwner(
   done: (verdict: Verdict) => void,
 ): void {
   reader.survey(addresses, (all) => {
-    const sightings = all.filter(({ replication }) => mayBeCopyOf(replication, own));
+    const isFirst = own.ownership.slots.first === 0;
+    // The shards of a restored copy list their own shard 0, which has not replaced this one.
+    const sightings = all.filter(({ replication }) =>
+      isFirst ? replication.lineage === own.lineage : mayBeCopyOf(replication, own),
+    );
     const majority = majorityAmong(sightings, addresses.length);
     const candidates = majority.length > 0 ? majority : withoutLeftovers(sightings);
     if (candidates.some(({ replication }) => vouchesFor(replication, own))) return done(CONFIRMED);
@@ -72,7 +80,7 @@ export function searchOwner(
     const start = preferQuorum(siblings) ?? preferQuorum(candidates);
     if (start === undefined) return done(silence(addresses));
     const isCertain = majority.length > 0 && originOf(start.replication) === originOf(own);
-    followMap(start, { own, reader, isCertain, done }, true);
+    followMap(start, { own, reader, isCertain: isCertain && !isFirst, done }, true);
   });
 }
 
@@ -83,7 +91,7 @@ interface Search {
   readonly done: (verdict: Verdict) => void;
 }
 
-/** Each step leads to a shard that begins at a higher hash slot, so the search ends. */
+/** Each step leads to shard 0, or to a shard that begins at a higher hash slot, so the search ends. */
 function followMap({ address, replication }: Sighting, search: Search, isStart: boolean): void {
   const { own, reader, isCertain, done } = search;
   const slot = own.ownership.slots.first;
@@ -91,12 +99,12 @@ function followMap({ address, replication }: Sighting, search: Search, isStart: 
     if (status instanceof Error) return done({ kind: 'unknown', failure: `${address}: ${status.message}` });
     if (status.cluster !== replication.cluster || !isServing(status)) return done(UNKNOWN);
     const { slots } = status.ownership;
-    // Of two groups that begin at the same hash slot, only a lower shard can tell which one it has replaced.
-    if (isStart && slots.first >= slot) return done(UNKNOWN);
+    // Of two groups that begin at the same hash slot, only another shard can tell which one was replaced.
+    if (isStart && (slot === 0 ? slots.first === 0 : slots.first >= slot)) return done(UNKNOWN);
     if (containsSlot(slots, slot))
       return done({ kind: 'rival', cluster: status.cluster, address, isCertain });
     const next = entryFor(status, slot);
-    if (next === undefined || next.firstSlot <= slots.first) return done(UNKNOWN);
+    if (next === undefined || (slot > 0 && next.firstSlot <= slots.first)) return done(UNKNOWN);
     const addresses = next.endpoints.map(addressOf);
     reader.survey(addresses, (sightings) => {
       if (sightings.some((each) => each.replication.cluster === own.cluster)) return done(CONFIRMED);

@@ -132,9 +132,12 @@ export class PollingDirectory implements ShardDirectory {
   }
 
   #lowerShards({ replication }: ShardReport, others: readonly KnownShard[]): LowerShard[] {
-    const first = (replication.target ?? replication.ownership)?.slots.first ?? 0;
+    const { ownership, target } = replication;
+    const first = (target ?? ownership)?.slots.first ?? 0;
+    const isOwner = (shard: number): boolean =>
+      ownership?.shards.some((each) => each.shard === shard) === true;
     return others
-      .filter(({ firstSlot }) => firstSlot < first)
+      .filter(({ shard, firstSlot }) => (first === 0 ? isOwner(shard) : firstSlot < first))
       .map(({ shard, endpoints }) => {
         const { sighting, isSilent } = this.#pollers.get(shard) as ShardPoller;
         return { shard, addresses: endpoints.map(addressOf), sighting, isSilent };

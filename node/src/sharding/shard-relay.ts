@@ -1,7 +1,10 @@
 /** While this replica leads a shard, it reads the pub/sub messages of all other shards by long polling. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { LogThrottle } from '../../lib/logging/log-throttle.ts';
+import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
+import type { Ownership } from '../../lib/sharding/ownership.ts';
 import type { Observer } from '../events/replica-events.ts';
+import { relayCursorOf } from '../kv/state/relay-cursors.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import { MessageReader } from './message-reader.ts';
 import type { PollingDirectory } from './polling-directory.ts';
@@ -32,6 +35,10 @@ class ShardRelay {
   #wanted: readonly number[] = [];
   /** The target of a split reads its source from where it has replayed the handover. */
   #source: { readonly shard: number; readonly cursor: Cursor } | undefined;
+  /** The cursors while this shard waits for its `join`, by the number of the other shard. */
+  #beforeJoin: readonly string[] | undefined;
+  /** Those of them that belong to the shards which it has joined. */
+  #outdated = new Map<number, string | undefined>();
 
   constructor(replica: ReplicaApi, directory: PollingDirectory, observe: Observer) {
     this.#replica = replica;
@@ -46,12 +53,22 @@ class ShardRelay {
       const cursor = { ...BEGINNING, slot: this.#replica.broker.logged.position().slot };
       this.#source = { shard: ownership.shard, cursor };
     }
+    if (ownership !== null) this.#noteJoin(ownership);
     const isLeading = ownership !== null && target === null && this.#replica.status().role === 'leader';
     this.#wanted = shards
       .filter(({ report }) => isLeading && report?.replication.target === null)
       .map(({ shard }) => shard);
     for (const shard of this.#wanted)
       if (!this.#running.has(shard) && this.#mayRead(shard)) void this.#read(shard);
+  }
+
+  #noteJoin({ needsJoin, shards }: Ownership): void {
+    const before = this.#beforeJoin;
+    if (!needsJoin && before !== undefined)
+      this.#outdated = new Map(shards.map(({ shard }) => [shard, before[shard]]));
+    this.#beforeJoin = needsJoin
+      ? Array.from({ length: SHARDS_MAX }, (_, shard) => relayCursorOf(this.#replica.definitions, shard))
+      : undefined;
   }
 
   /** The directory has no link to this shard itself, and none at all once it is closed. */
@@ -63,6 +80,7 @@ class ShardRelay {
     const reader = new MessageReader({
       shard,
       first: this.#source?.shard === shard ? this.#source.cursor : BEGINNING,
+      outdated: this.#outdated.get(shard),
       replica: this.#replica,
       fetch: (after) => this.#fetch(shard, after),
       lost: (reason) => {

@@ -7,7 +7,7 @@ import { timeText } from '../../../lib/cli/output.ts';
 import type { Warn } from '../cluster-archive.ts';
 import type { Destination } from '../destination.ts';
 import { listArchives, type ListedArchive } from '../listed-archives.ts';
-import { archiveFor, requireWholeLog, startsFor } from '../point-in-time.ts';
+import { archiveFor, chooseArchive, requireWholeLog, startsFor } from '../point-in-time.ts';
 import type { RestoreTarget } from '../restore-target.ts';
 import {
   archivesAt,
@@ -18,6 +18,7 @@ import {
 } from './common-time.ts';
 import { type ClockedArchive, endInTimeOf, shiftedTimes } from './shard-clocks.ts';
 import { shardFolder, shardsAt } from './shard-folder.ts';
+import type { ShardRecord } from './shard-record.ts';
 
 /** The arguments of `stateAt` for one shard. */
 export interface ShardSource {
@@ -71,19 +72,37 @@ export async function shardSources(
   });
 }
 
-/** Returns the source of one shard, regardless of the others. It skips the targets of failed splits. */
+/**
+ * Returns the source of one shard, regardless of the others. It skips the targets of failed splits, and the
+ * archives of other lineages than the given one. Throws `CommandFailure`.
+ */
 export async function loneSource(
   root: Destination,
-  shard: number,
+  { shard, lineage }: { readonly shard: number; readonly lineage: string | undefined },
   target: RestoreTarget,
   warn: Warn,
 ): Promise<ShardSource> {
   const destination = shardFolder(root, shard);
-  if (shard === 0 || target.cluster !== undefined) return { destination, target };
-  const candidates: string[] = [];
-  for (const { archive } of await listArchives(destination, warn))
-    if ((await archive.readShardRecord())?.isOwner !== false) candidates.push(archive.cluster);
-  return { destination, target: candidates.length === 1 ? { ...target, cluster: candidates[0] } : target };
+  if (target.cluster !== undefined) return { destination, target };
+  const related: (ListedArchive & { readonly record: ShardRecord | undefined })[] = [];
+  for (const listed of await listArchives(destination, warn)) {
+    const record = await listed.archive.readShardRecord();
+    if (lineage === undefined || record?.lineage === lineage) related.push({ ...listed, record });
+  }
+  if (lineage !== undefined && related.length === 0)
+    throw refused(
+      `${root.url} has no archive of shard ${shard} in the lineage ${lineage}`,
+      'check --from and --lineage. paxosctl archive list shows the archives',
+    );
+  const owners = related.filter(({ record }) => record?.isOwner !== false);
+  const takenAtMs = Math.min(...owners.map(({ record }) => record?.takenAtMs ?? 0));
+  if (owners.length > 0 && target.clock !== 'archiver' && (target.timeMs ?? Infinity) < takenAtMs)
+    throw refused(
+      `shard ${shard} did not exist yet at that time, because a split created it at ${timeText(takenAtMs)}`,
+      'choose a later time. For an earlier state of its keys, restore all shards into a new cluster',
+    );
+  const { archive } = await chooseArchive(destination, owners.length > 0 ? owners : related, target);
+  return { destination, target: { ...target, cluster: archive.cluster } };
 }
 
 /** The data of a shard may name another one that was not archived. Throws `CommandFailure`. */

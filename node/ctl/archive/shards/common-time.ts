@@ -65,7 +65,25 @@ export function missingFromArchive(shard: number, time: string): Error {
 function archivesOf<Archive extends ShardArchive>(shard: number, all: readonly Archive[]): Archive[] {
   return all
     .filter(({ record }) => record.shard === shard)
-    .toSorted((a, b) => Number(b.record.isOwner) - Number(a.record.isOwner) || reachMs(b) - reachMs(a));
+    .toSorted(
+      (a, b) =>
+        Number(b.record.isOwner) - Number(a.record.isOwner) || leadOf(b, a) || reachMs(b) - reachMs(a),
+    );
+}
+
+/** Whether `other` has taken the place of `archive`, by a restore or a forced recovery of that one shard. */
+export function isReplacedBy(archive: ShardArchive, other: ShardArchive): boolean {
+  const [own, { lineage, shard, isOwner }] = [archive.record, other.record];
+  return lineage === own.lineage && shard === own.shard && isOwner && leadOf(other, archive) > 0;
+}
+
+/**
+ * The revisions of a group begin above those of the one that it replaces, which may still be archived later.
+ * Returns 0 unless both have a backup.
+ */
+function leadOf(one: ShardArchive, other: ShardArchive): number {
+  const [ours, theirs] = [one, other].map(({ catalog }) => catalog.backups.at(-1)?.revision);
+  return ours === undefined || theirs === undefined ? 0 : ours - theirs;
 }
 
 /** A target that was promoted after a forced recovery has no `take`. */

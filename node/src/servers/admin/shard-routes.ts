@@ -14,6 +14,7 @@ import { HEARTBEAT_MS } from '../../sharding/shard-poller.ts';
 import { identityMismatch, routingTag } from '../../sharding/shard-report.ts';
 import type { Measure } from '../../sharding/survey/shard-survey.ts';
 import { figuresHandler, subscribersHandler } from './survey-handlers.ts';
+import { addShardDefinitionsRoute } from './shard-definitions-route.ts';
 
 /** Twice the longest wait that a replica asks for. */
 const WAIT_MS_MAX = 30_000;
@@ -46,6 +47,7 @@ export class ShardRoutes {
 
   add(routes: Express): void {
     const { directory, replica, measure } = this.#parts;
+    addShardDefinitionsRoute(routes, replica);
     const onlyReads = onlyMethods('GET', 'HEAD');
     routes
       .route('/v1/shards')
