@@ -5043,6 +5043,10 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 16
+                    lineage:
+                      description: The id that all shards share. It stays when one of them is restored or recovered.
+                      type: string
+                      maxLength: 32
                     ready:
                       description: The number of ready shards.
                       type: integer
@@ -5297,6 +5301,65 @@ spec:
                   description: Present while gateways report that spec.routing.pipelineOrder slows pipelines down.
                   type: string
                   maxLength: 1024
+                shardRestore:
+                  description: The restore of this shard alone, which the annotation paxoskv.dev/restore-shard requests.
+                  type: object
+                  required:
+                    - token
+                  properties:
+                    token:
+                      description: The beginning of the annotation. It changes with every request, so an annotation acts only once.
+                      type: string
+                      maxLength: 64
+                    request:
+                      description: The last request.
+                      type: object
+                      required:
+                        - annotation
+                        - phase
+                        - message
+                      properties:
+                        annotation:
+                          description: The annotation's value, possibly truncated.
+                          type: string
+                          maxLength: 512
+                        phase:
+                          description: The replicas keep running while the archive is verified, and are stopped while it is restored. The shard keeps its old data until the phase is Starting. A failed request is never retried.
+                          type: string
+                          enum:
+                            - Verifying
+                            - Restoring
+                            - Starting
+                            - Joining
+                            - Completed
+                            - Failed
+                        message:
+                          description: A human-readable message.
+                          type: string
+                          maxLength: 1024
+                    result:
+                      description: The last restore that has replaced the data.
+                      type: object
+                      required:
+                        - toCluster
+                        - content
+                      properties:
+                        fromCluster:
+                          description: The id of the replaced cluster.
+                          type: string
+                          maxLength: 32
+                        toCluster:
+                          description: The id of the restored cluster.
+                          type: string
+                          maxLength: 32
+                        content:
+                          description: The amount of the restored data, and its point in time.
+                          type: string
+                          maxLength: 1024
+                    ignoredRequest:
+                      description: Why the annotation has no effect.
+                      type: string
+                      maxLength: 1024
                 binding:
                   description: The Secret with everything that a client needs to connect (servicebinding.io).
                   type: object

@@ -10,6 +10,7 @@ import { REPLACE } from './commands/replace.ts';
 import { REPORT } from './commands/report.ts';
 import { RESTORE } from './commands/restore.ts';
 import { SHARDS_CHECK } from './commands/shards-check.ts';
+import { SHARDS_RESTORE } from './commands/shards-restore.ts';
 import { STANDBY_PAIR } from './commands/standby-pair.ts';
 import { STANDBY_PROMOTE } from './commands/standby-promote.ts';
 import { STANDBY_STATUS } from './commands/standby-status.ts';
@@ -29,6 +30,7 @@ export const PLUGIN: Program<Command> = {
     REPLACE,
     BACKUP,
     RESTORE,
+    SHARDS_RESTORE,
     HIBERNATE_ON,
     HIBERNATE_OFF,
     SHARDS_CHECK,

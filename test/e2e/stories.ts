@@ -42,6 +42,7 @@ export const STORIES: readonly Story[] = [
   { name: 'shards-grown', labels: [], images: ['earlier releases'] },
   { name: 'shards-power-loss', labels: [] },
   { name: 'shards-restored', labels: [] },
+  { name: 'shard-put-back', labels: [] },
   { name: 'spread', labels: [] },
   { name: 'node-replaced', labels: [] },
   { name: 'customized', labels: [] },

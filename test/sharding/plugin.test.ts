@@ -199,3 +199,23 @@ test('hibernate, backup and logs include every shard', async (t) => {
     /=replica,paxoskv.dev\/cluster in \(demo,demo-s1\)/,
   );
 });
+
+test('shards restore requests the restore of one shard with its token, and reports the outcome', async (t) => {
+  const kubectl = new StandInKubectl(t);
+  const time = '2026-03-01T14:30:00Z';
+  const command = `shards restore demo --shard 1 --time ${time}`;
+  const showRequest = (phase: string): void => {
+    const request = { annotation: `first,time=${time}`, phase, message: 'the reason' };
+    describeShards(kubectl, {}, { status: { shardRestore: { token: 'first', request } } });
+  };
+  describeShards(kubectl);
+  assertSays(await kubectl.run('shards restore demo --replace-data'), 2, /--shard/);
+  assertSays(await kubectl.run('shards restore demo-s1 --time noon'), 2, /"noon", but must be a date/);
+  assertSays(await kubectl.run(`${command} --replace-data`), 4, /has not offered a restore of demo-s1/);
+  showRequest('Restoring');
+  assertSays(await kubectl.run(`${command} --no-wait`), 0, /demo-s1 will be restored/);
+  showRequest('Failed');
+  assertSays(await kubectl.run(command), 2, /needs a confirmation.*--replace-data/s);
+  kubectl.answer('patch paxosclusters.paxoskv.dev demo-s1', {});
+  assertSays(await kubectl.run(`${command} --replace-data`), 4, /the restore failed: the reason/);
+});

@@ -1,10 +1,8 @@
 /** `standby promote` makes a standby the primary by force. It does not need the other Kubernetes cluster. */
-import { createInterface } from 'node:readline';
-import { isatty } from 'node:tty';
 import { EXIT } from '../../../node/lib/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../../node/lib/cli/failure.ts';
 import { requireUnpaused } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
+import { confirm } from '../confirmation.ts';
 import { ownSite, replicationOf } from '../pair.ts';
 import { awaitRequest, requestRole } from '../role-request.ts';
 import { WAIT_OPTIONS, waiterOf } from '../waiting.ts';
@@ -36,7 +34,13 @@ export const STANDBY_PROMOTE: Command = {
         ? `${own.title} has the role ${role}, so the other cluster may have newer writes. They would be lost.`
         : `${own.title} has all writes up to ${new Date(following.completeThroughMs).toISOString()}. Later writes may be lost.`,
     );
-    if (!line.has('primary-is-stopped')) await confirm(name);
+    if (!line.has('primary-is-stopped'))
+      await confirm({
+        name,
+        operation: 'forced promotion',
+        claim: 'the old primary is stopped and will not start again',
+        hint: 'stop the old primary, and add --primary-is-stopped',
+      });
     const request = await requestRole(own, 'promotion', cluster);
     if (line.has('no-wait')) {
       output.result({ name, done: false, completeThrough: null }, `${own.title} will be promoted`);
@@ -50,22 +54,3 @@ export const STANDBY_PROMOTE: Command = {
     return EXIT.ok;
   },
 };
-
-async function confirm(name: string): Promise<void> {
-  if (!isatty(0))
-    throw new CommandFailure(
-      EXIT.usage,
-      'a forced promotion needs a confirmation, but there is no terminal',
-      'stop the old primary, and add --primary-is-stopped',
-    );
-  const lines = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await new Promise<string>((resolve) => {
-    lines.once('close', () => resolve(''));
-    lines.question(
-      `Type "${name}" to confirm that the old primary is stopped and will not start again: `,
-      resolve,
-    );
-  });
-  lines.close();
-  if (answer.trim() !== name) throw refused('the promotion was not confirmed, so nothing was changed');
-}

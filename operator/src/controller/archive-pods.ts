@@ -3,6 +3,7 @@ import { type ArchiveComponent, COMPONENT_LABEL } from '../desired/labels.ts';
 import { DESTINATION_ANNOTATION } from '../desired/archive/archiver.ts';
 import { GENERATION_ANNOTATION } from '../desired/owned-object.ts';
 import type { RestorePod } from '../plan/observed.ts';
+import { RESTORE_SHARD_ANNOTATION } from '../resource/annotations.ts';
 import type { ArchiveLocation } from '../resource/spec/archive-location.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 import { type ContainerStatus, statusOf } from './read-objects.ts';
@@ -71,6 +72,8 @@ export function readRestorePod(objects: ClusterObjects, nowMs: number): RestoreP
   const { name, uid, deletionTimestamp, annotations, ownerReferences } = pod.metadata;
   const cluster = objects.resource.metadata;
   const ended = containerOf(pod)?.state?.terminated;
+  const trouble = troubleOf(pod, nowMs);
+  const hasFailed = statusOf(pod).phase === 'Failed' || exitCodeOf(pod) > 0;
   return {
     name,
     uid,
@@ -80,7 +83,9 @@ export function readRestorePod(objects: ClusterObjects, nowMs: number): RestoreP
       ownerReferences?.[0]?.uid !== cluster.uid ||
       annotations?.[GENERATION_ANNOTATION] !== String(cluster.generation),
     result: ended?.exitCode === 0 ? (ended.message ?? '').replace(NEXT_STEPS, '') : undefined,
-    trouble: troubleOf(pod, nowMs),
+    trouble,
+    task: annotations?.[RESTORE_SHARD_ANNOTATION],
+    failure: hasFailed ? (trouble ?? 'it was evicted') : undefined,
   };
 }
 

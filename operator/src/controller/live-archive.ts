@@ -11,7 +11,7 @@ import {
   type ReplicaEndpoint,
   ReplicaFailure,
 } from '../replica-client/replica-client.ts';
-import { BACKUP_ANNOTATION } from '../resource/annotations.ts';
+import { BACKUP_ANNOTATION, RESTORE_SHARD_ANNOTATION } from '../resource/annotations.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import { ownBackupOf } from '../resource/status/shards.ts';
 import {
@@ -56,10 +56,13 @@ export class LiveArchive {
         : undefined;
   }
 
-  async observe(): Promise<Pick<Observed, 'archiver' | 'backupRequest' | 'restorePod'>> {
+  async observe(): Promise<
+    Pick<Observed, 'archiver' | 'backupRequest' | 'shardRestoreRequest' | 'restorePod'>
+  > {
     return {
       archiver: await this.#archiver(),
       backupRequest: this.#cluster.metadata.annotations[BACKUP_ANNOTATION],
+      shardRestoreRequest: this.#cluster.metadata.annotations[RESTORE_SHARD_ANNOTATION],
       restorePod: await this.#restorePod(),
     };
   }
@@ -115,8 +118,8 @@ export class LiveArchive {
     const pod = readRestorePod(this.#objects, this.#tools.clockMs());
     if (pod === undefined) return undefined;
     const source = seedSource(this.#cluster);
-    const needed =
-      source === undefined ? archiveSecrets(spec.bootstrap?.recovery.source) : sourceSecrets(source);
+    const archive = pod.task === undefined ? spec.bootstrap?.recovery.source : spec.backup?.destination;
+    const needed = source === undefined ? archiveSecrets(archive) : sourceSecrets(source);
     const lacking = await this.#tools.secrets.lackingOf(metadata.namespace, needed);
     return {
       ...pod,

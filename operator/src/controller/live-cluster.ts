@@ -5,6 +5,8 @@
 import { randomBytes } from 'node:crypto';
 import { firstClaim, restorePod, seedPod, shardSeedPod } from '../desired/restore-pod.ts';
 import { IMAGE_USER } from '../desired/pod-user.ts';
+import { isSharded } from '../desired/shard-labels.ts';
+import { shardRestorePod } from '../desired/sharding/shard-restore-pod.ts';
 import { keepsEarlierSpreading } from '../desired/spreading.ts';
 import { promotionPod } from '../desired/standby/replicator.ts';
 import { statefulSet as desiredStatefulSet } from '../desired/stateful-set.ts';
@@ -28,6 +30,7 @@ import { isSuspended } from '../plan/hibernation.ts';
 import type { MemorySettings, Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
 import { isNotPrimary } from '../plan/standby/standby-status.ts';
 import { holdMemoryLimit, isLimitLowered } from '../plan/steps/memory-limit.ts';
+import { stopsReplicas } from '../plan/steps/shard-restore.ts';
 import {
   type ReplicaClient,
   type ReplicaEndpoint,
@@ -35,6 +38,7 @@ import {
 } from '../replica-client/replica-client.ts';
 import { AWAIT_RESTORE_ANNOTATION, REPLACE_MEMBER_ANNOTATION } from '../resource/annotations.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../resource/paxos-cluster.ts';
+import { isRestorePhase } from '../resource/status/shard-restore.ts';
 import {
   type CachedObjects,
   type ClusterObjects,
@@ -66,6 +70,7 @@ import type { ClusterReader, ClusterWriter } from './reconcile.ts';
 import type { ClusterNetwork } from '../desired/cluster-network.ts';
 import type { WatchPeriods } from './watch-periods.ts';
 import { replicaEndpoint } from './replica-endpoint.ts';
+import { runningShardRestore } from './sharding/live-shard-restore.ts';
 import { LiveShards } from './sharding/live-shards.ts';
 import { awaitsTurn } from './sharding/siblings.ts';
 import { hasShardedData, isSplitTarget } from '../plan/sharding/shard-survey.ts';
@@ -324,6 +329,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const input = this.#input(this.#clusterOf(objects), objects, {
       ...credentials,
       podCount,
+      isRestoringShard: stopsReplicas(observed),
       orders,
       leaderKnown,
       followerKnown: isFollowerKnown(objects.pods, decision.servingFollowers),
@@ -363,7 +369,9 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const cluster = this.#clusterOf(objects);
     const { users: before = [], ...rest } = status;
     if (isNotPrimary(status) || isSplitTarget(observed.reports)) return rest;
-    const isUnused = cluster.spec.users === undefined && before.length === 0;
+    // A restored shard may have users that have left the spec since.
+    const isRestored = isRestorePhase(status, 'Starting', 'Joining');
+    const isUnused = cluster.spec.users === undefined && before.length === 0 && !isRestored;
     if (isUnused || isSuspended(cluster.spec) || observed.deleting) return status;
     const leader = this.#endpoint(status.leader ?? '', objects, credentials);
     const users = await applyUsers({ ...cluster, ...credentials }, before, async (wanted) => {
@@ -440,14 +448,18 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
   }
 
   async #startRestore(): Promise<void> {
-    const { api } = this.#dependencies;
+    const { api, cached } = this.#dependencies;
     const { objects, credentials } = await this.#lastObservation();
     const cluster = this.#clusterOf(objects);
     const input = this.#input(cluster, objects, { ...NOTHING_DECIDED, ...credentials });
-    const pod = firstDataPod(cluster, input);
+    const ofShard = runningShardRestore(cached, cluster);
+    const pod =
+      ofShard === undefined
+        ? firstDataPod(cluster, input)
+        : shardRestorePod(input, ofShard, cluster.metadata.generation);
     if (pod === undefined) return;
     try {
-      await api.create(PERSISTENT_VOLUME_CLAIM, firstClaim(input));
+      if (ofShard?.isDryRun !== true) await api.create(PERSISTENT_VOLUME_CLAIM, firstClaim(input));
     } catch (error) {
       // An earlier attempt or the user has already created it.
       if (!(error instanceof AlreadyExists)) throw error;
@@ -502,6 +514,7 @@ function plannedSpec(cluster: PaxosCluster): Observed['spec'] {
     restores: spec.bootstrap !== undefined || seeds,
     seeds,
     isShard: spec.shardOf !== undefined,
+    isSharded: isSharded(cluster),
     storageClassName: spec.storage.storageClassName,
   };
 }
@@ -509,6 +522,7 @@ function plannedSpec(cluster: PaxosCluster): Observed['spec'] {
 type Decided = Pick<
   DesiredStateInput,
   | 'podCount'
+  | 'isRestoringShard'
   | 'voterCount'
   | 'lostVoterCount'
   | 'leaderKnown'

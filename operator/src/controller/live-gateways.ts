@@ -68,9 +68,7 @@ export async function observeGateways(
     (exist ? undefined : versionObstacle(cluster, reports));
   const misscheduledNodes = await countMisscheduled(sources, cluster, daemonSet?.['status'] ?? {});
   const { status, isCurrent } = readDaemonSet(daemonSet, cluster, misscheduledNodes);
-  // With the lineage, a gateway accepts the other cluster even if its own has never answered.
-  const isPaired = cluster.spec.standby?.source?.gatewayEndpoints !== undefined;
-  const clusterId = isPaired ? cluster.status.standby?.lineage : cluster.status.clusterId;
+  const clusterId = pinnedId(cluster);
   const published = dataOf(cached.find(SECRET, { namespace, name: gatewayAuthorityName(name) }));
   const isUpdating =
     exist && (obstacle !== undefined || !isCurrent || status.updatedNodes < status.nodes + misscheduledNodes);
@@ -88,6 +86,15 @@ export async function observeGateways(
       outdated: bound && { acceptsTls: 'tls-uri' in bound, acceptsPlaintext: bound['ssl'] !== 'true' },
     },
   };
+}
+
+/** The `--cluster-id` of the gateways. A change restarts them. */
+function pinnedId({ spec, status }: PaxosCluster): string | undefined {
+  // With the lineage, a gateway accepts the other cluster even if its own has never answered.
+  if (spec.standby?.source?.gatewayEndpoints !== undefined) return status.standby?.lineage;
+  // It also accepts a restored or recovered shard 0, which the gateways of release 0.4.0 do not.
+  const isOlder = status.members?.some(({ version }) => version?.startsWith('0.4.') === true) === true;
+  return (isOlder ? undefined : status.shards?.lineage) ?? status.clusterId;
 }
 
 /** Says why the replicas must keep accepting both TLS and plaintext, although the spec asks for only one. */

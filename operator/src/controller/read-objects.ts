@@ -310,9 +310,16 @@ export function readOrders(configMap: LooseObject | undefined): Orders | undefin
     // A user has changed them. The operator overwrites them.
     return undefined;
   }
-  const { removedReplicas, retiredClusters, recovery, volumeClaims } = (orders ?? {}) as Partial<Orders>;
+  const { removedReplicas, retiredClusters, recovery, restoredCluster, volumeClaims } = (orders ??
+    {}) as Partial<Orders>;
   if (!Array.isArray(removedReplicas) || !Array.isArray(retiredClusters)) return undefined;
-  return { removedReplicas, retiredClusters, recovery, ...(volumeClaims && { volumeClaims }) };
+  return {
+    removedReplicas,
+    retiredClusters,
+    recovery,
+    ...(restoredCluster !== undefined && { restoredCluster }),
+    ...(volumeClaims && { volumeClaims }),
+  };
 }
 
 /** What the claim template of the StatefulSet requests. */

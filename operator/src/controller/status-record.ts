@@ -57,6 +57,7 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     ...(status.restore === undefined ? {} : { restore: status.restore }),
     ...(status.standby === undefined ? {} : { standby: readStandby(status.standby) }),
     ...(status.shards === undefined ? {} : { shards: readShards(status.shards) }),
+    ...(status.shardRestore === undefined ? {} : { shardRestore: status.shardRestore }),
     conditions: (status.conditions ?? []).map((condition) => ({
       type: condition.type,
       status: condition.status,
@@ -198,6 +199,7 @@ export function writtenStatus(
     restore: status.restore,
     standby: status.standby && writtenStandby(status.standby),
     shards: status.shards && writtenShards(status.shards),
+    shardRestore: status.shardRestore,
     binding: isHeldUp || isBoundToAuth ? last?.binding : { name: serviceBindingName(metadata.name) },
     conditions: status.conditions.map(({ sinceMs, ...condition }) => ({
       ...condition,

@@ -13,6 +13,8 @@ export interface DesiredStateInput {
    * time.
    */
   readonly podCount: number;
+  /** Whether the other shards keep serving although `podCount` is 0, because only this one is restored. */
+  readonly isRestoringShard?: boolean;
   /** Whether the volumes of surplus pods may be deleted: they belong to no member. */
   readonly surplusVolumesGo: boolean;
   /** 0 before the cluster is bootstrapped. */
@@ -73,7 +75,7 @@ export interface GatewayState {
 }
 
 export interface GatewayRollout {
-  /** The lineage, if the gateways know both clusters of a pair. */
+  /** The lineage, if the gateways know both clusters of a pair, or if the cluster is sharded. */
   readonly clusterId: string;
   /** The generation of the spec. */
   readonly generation: number;

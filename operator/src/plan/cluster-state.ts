@@ -1,9 +1,11 @@
 /** What an observation says about the cluster: the input of every rule and condition. */
+import type { ShardRestoreStatus } from '../resource/status/shard-restore.ts';
 import type { Step } from './decision.ts';
 import type { Observed } from './observed.ts';
 import { findQuorum, type QuorumFinding } from './quorum.ts';
 import { type KnownCluster, knownCluster } from './steps/bootstrap.ts';
 import { cutOffPods, excludedPods } from './steps/serving-label.ts';
+import { shardRestoreOf } from './steps/shard-restore-status.ts';
 import { type ClusterView, viewOf } from './cluster-view.ts';
 
 export interface ClusterState {
@@ -18,6 +20,8 @@ export interface ClusterState {
   readonly cutOff: readonly string[];
   /** The names of the ready pods that must get no clients. */
   readonly excluded: readonly string[];
+  /** The next `status.shardRestore`. */
+  readonly shardRestore: ShardRestoreStatus | undefined;
 }
 
 /** What the operator does next. */
@@ -33,13 +37,15 @@ export function clusterStateOf(observed: Observed): ClusterState {
   const clusterId = cluster.kind === 'known' ? cluster.clusterId : undefined;
   const view = viewOf(observed, clusterId);
   const cutOff = cutOffPods(observed, clusterId);
+  const quorum = findQuorum(observed, clusterId, view);
   return {
     observed,
     cluster,
     clusterId,
     view,
-    quorum: findQuorum(observed, clusterId, view),
+    quorum,
     cutOff,
     excluded: excludedPods(observed, view, cutOff),
+    shardRestore: shardRestoreOf(observed, quorum),
   };
 }

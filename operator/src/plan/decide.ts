@@ -26,6 +26,7 @@ import { roll } from './steps/rolling-update.ts';
 import { removeTopMember } from './steps/scale-down.ts';
 import { addLearner, promote } from './steps/scale-up.ts';
 import { labelServing, servingPods } from './steps/serving-label.ts';
+import { finishedRestorePod, restoreShard, stopsReplicas } from './steps/shard-restore.ts';
 import { blockedTlsChange } from './steps/tls-change.ts';
 import { annotateVolumes } from './steps/annotate-volumes.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -51,10 +52,12 @@ function decideForReplicas(observed: Observed): Decision {
   const plan = takesNoStep ? { step: undefined, waiting: [] } : planOf(state);
   const status = statusOf(state, plan, conditionsOf(state, plan));
   // During hibernation, these actions remove what is left of the requests that it has ended.
-  const requested = isReadOnly ? [] : requestActions(state, status.standby);
+  const requested = isReadOnly
+    ? []
+    : [...requestActions(state, status.standby), ...finishedRestorePod(observed)];
   const actions = takesNoStep ? requested : actionsOf(state, plan, requested);
-  const podCount =
-    restore(observed, state.clusterId) === undefined ? podCountOf(observed, state.clusterId, state.view) : 0;
+  const isRestoring = stopsReplicas(observed) || restore(observed, state.clusterId) !== undefined;
+  const podCount = isRestoring ? 0 : podCountOf(observed, state.clusterId, state.view);
   const events = observed.deleting ? [] : eventsOf(observed, plan, status);
   const serving = servingPods(observed, state.excluded);
   return {
@@ -80,29 +83,35 @@ function decideForReplicas(observed: Observed): Decision {
  * is executed.
  */
 function planOf(state: ClusterState): Plan {
-  const { observed, view } = state;
-  const proposals: (Step | undefined)[] =
-    state.cluster.kind === 'conflict'
-      ? []
-      : state.cluster.kind === 'none'
-        ? [
-            correctStorage(observed) ?? restore(observed, undefined) ?? proposeBootstrap(observed),
-            ...updatesOf(state),
-          ]
-        : [
-            recover(observed, state.quorum),
-            ...(view === undefined ? [] : changesOf(observed, view)),
-            correctStorage(observed),
-            ...updatesOf(state),
-            // Last, since a snapshot that keeps failing must not hold up other steps.
-            holdMemoryLimit(observed),
-          ];
+  const { observed, shardRestore } = state;
+  const proposals = [
+    restoreShard(observed, shardRestore),
+    ...(stopsReplicas(observed) ? [] : proposalsOf(state)),
+  ];
   const steps = proposals.filter((step) => step !== undefined);
   const isRecovering = observed.status.recovery?.done === false;
   return {
     step: isRecovering ? steps[0] : steps.find(({ actions }) => actions.length > 0),
     waiting: steps.filter(({ actions }) => actions.length === 0),
   };
+}
+
+function proposalsOf(state: ClusterState): (Step | undefined)[] {
+  const { observed, cluster, view } = state;
+  if (cluster.kind === 'conflict') return [];
+  if (cluster.kind === 'none')
+    return [
+      correctStorage(observed) ?? restore(observed, undefined) ?? proposeBootstrap(observed),
+      ...updatesOf(state),
+    ];
+  return [
+    recover(observed, state.quorum),
+    ...(view === undefined ? [] : changesOf(observed, view)),
+    correctStorage(observed),
+    ...updatesOf(state),
+    // Last, since a snapshot that keeps failing must not hold up other steps.
+    holdMemoryLimit(observed),
+  ];
 }
 
 /** Changes the members one at a time: the previous members are needed until a change is complete. */

@@ -46,7 +46,7 @@ export type Action =
       readonly seed: string;
       readonly initialMembers: readonly { readonly id: string; readonly pod: string }[];
     }
-  /** Creates the first volume, and the pod that restores an archive onto it. */
+  /** Creates the pod that restores an archive, and the first volume if the pod needs it. */
   | { readonly kind: 'startRestore' }
   /** Opens or aborts a switchover. The cluster ignores a step that is repeated or outdated. */
   | {

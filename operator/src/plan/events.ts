@@ -1,4 +1,5 @@
 /** The events of a reconcile: its steps, and what has changed in the status. */
+import { withoutOtherShards } from '../resource/status/conditions.ts';
 import { backupEvents } from './backup-status.ts';
 import type { Plan } from './cluster-state.ts';
 import { refusesWrites } from './conditions/writable.ts';
@@ -9,16 +10,18 @@ import { OOM_KILLED, podFailureEvents } from './pod-trouble.ts';
 import { standbyEvents } from './standby/standby-status.ts';
 import { LIMIT_BELOW_DATA } from './steps/memory-limit.ts';
 import { restoreEvents } from './steps/restore.ts';
+import { shardRestoreEvents } from './steps/shard-restore-status.ts';
 
 export function eventsOf(observed: Observed, { step, waiting }: Plan, next: RecordedStatus): PlannedEvent[] {
   const events = [
     ...restoreEvents(observed.status.restore, next.restore),
+    ...shardRestoreEvents(observed.status.shardRestore, next.shardRestore),
     ...standbyEvents(observed.status.standby, next.standby),
     ...backupEvents(observed.status, next),
     ...podFailureEvents(observed.status, next),
   ];
   // A step that is refused or stuck gets one event, not one for each reconcile.
-  const reported = new Set(observed.status.conditions.map(({ message }) => message));
+  const reported = new Set(observed.status.conditions.map(({ message }) => withoutOtherShards(message)));
   if (step?.event !== undefined && step.actions.length > 0)
     if (step.needsPerson !== true || !reported.has(step.event.message)) events.push(step.event);
   for (const { event } of waiting)

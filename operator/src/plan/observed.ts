@@ -16,6 +16,7 @@ import type { UserStatus } from '../resource/status/users.ts';
 import type { Condition as ResourceCondition, ConditionType } from '../resource/status/conditions.ts';
 import type { BackupStatus, RestoreStatus } from '../resource/status/backup.ts';
 import type { ShardOrigin } from '../resource/spec/shards.ts';
+import type { ShardRestoreStatus } from '../resource/status/shard-restore.ts';
 import type { ShardsStatus } from '../resource/status/shards.ts';
 
 /** The part of a `PaxosCluster`'s spec that decisions depend on. */
@@ -31,6 +32,8 @@ export interface PlannedSpec {
   readonly seeds?: boolean;
   /** Whether the cluster is a shard of another one, and so must never start empty. */
   readonly isShard?: boolean;
+  /** Whether it has `spec.shards`, or is a shard of a cluster that has. */
+  readonly isSharded?: boolean;
   readonly replacement?: PaxosClusterSpec['replacement'];
   readonly storageClassName?: string | undefined;
 }
@@ -182,6 +185,10 @@ export interface RestorePod extends ObjectIdentity {
   /** How much a running seed has copied. */
   readonly percent?: number | undefined;
   readonly trouble: string | undefined;
+  /** Set if it restores one shard in place: see `restoreTaskOf`. Such a pod is never restarted. */
+  readonly task?: string | undefined;
+  /** Why it has ended without success. */
+  readonly failure?: string | undefined;
 }
 
 export interface RequestedStorage {
@@ -448,6 +455,7 @@ export interface RecordedStatus {
   readonly restore?: RestoreStatus;
   readonly standby?: RecordedStandby;
   readonly shards?: RecordedShards;
+  readonly shardRestore?: ShardRestoreStatus;
 }
 
 /** In bytes. A field is undefined if it is not set. */
@@ -486,6 +494,8 @@ export interface Observed {
   readonly awaitRestore: string | undefined;
   /** The annotation `paxoskv.dev/backup`. */
   readonly backupRequest?: string | undefined;
+  /** The annotation `paxoskv.dev/restore-shard`. */
+  readonly shardRestoreRequest?: string | undefined;
   /** The annotation `paxoskv.dev/replace-member`. */
   readonly replaceRequest?: string | undefined;
   /** Undefined before the cluster has members, and if the API server did not answer in time. */
@@ -541,6 +551,8 @@ export interface Orders {
   readonly removedReplicas: readonly string[];
   /** The same for directories of these clusters. */
   readonly retiredClusters: readonly string[];
+  /** A pod whose volume has a restored directory of this cluster starts with that one. */
+  readonly restoredCluster?: string | undefined;
   /**
    * The UID of each pod's volume claim, by the name of the pod. A volume that gets another claim was restored
    * or cloned.

@@ -27,7 +27,7 @@ const LAG_REPORTED_MIN = 1_024;
 const MIB = 1024 * 1024;
 
 export function statusOf(state: ClusterState, plan: Plan, conditions: readonly Condition[]): RecordedStatus {
-  const { observed, view, clusterId, cutOff } = state;
+  const { observed, view, clusterId, cutOff, shardRestore } = state;
   const { statefulSet, pods, status, generation } = observed;
   if (observed.deleting) return status;
   const updated = pods.filter(
@@ -62,6 +62,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     ...(backup === undefined ? {} : { backup }),
     ...(restore === undefined ? {} : { restore }),
     ...(standby === undefined ? {} : { standby }),
+    ...(shardRestore === undefined ? {} : { shardRestore }),
     conditions: conditions.map((condition) => dated(condition, observed)),
   };
 }
@@ -80,10 +81,17 @@ function quantityOf(bytes: number | undefined): string | undefined {
 /** Fields that the operator records once and then relies on. */
 type Latches = Pick<RecordedStatus, 'clusterId' | 'bootstrap' | 'recovery' | 'refusedRecovery'>;
 
-function latchesOf({ observed, clusterId }: ClusterState, { step, waiting }: Plan): Latches {
+function latchesOf({ observed, clusterId, shardRestore }: ClusterState, { step, waiting }: Plan): Latches {
   let { bootstrap, recovery } = observed.status;
   const refusal = step?.refusal ?? waiting.find((each) => each.refusal !== undefined)?.refusal;
   const refusedRecovery = refusal ?? refusalOf(observed);
+  const toCluster = shardRestore?.result?.toCluster;
+  if (toCluster !== undefined && toCluster !== observed.status.shardRestore?.result?.toCluster) {
+    // This ends an unfinished recovery, whose seed may hold its new cluster already.
+    if (recovery?.done === false)
+      recovery = { ...recovery, fromCluster: recovery.toCluster, toCluster, done: true };
+    return { clusterId: toCluster, bootstrap, recovery, refusedRecovery };
+  }
   for (const action of step?.actions ?? []) {
     if (action.kind === 'recordBootstrap') bootstrap = action.latch;
     if (action.kind !== 'recordRecovery') continue;

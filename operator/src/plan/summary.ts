@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { type ConditionType, isShardReason } from '../resource/status/conditions.ts';
 import { statusMessage } from '../resource/status/message.ts';
+import { isRestorePhase } from '../resource/status/shard-restore.ts';
 import { refusesWrites } from './conditions/writable.ts';
 import type { Condition } from './decision.ts';
 import { isHibernationReason } from './hibernation.ts';
@@ -63,10 +64,12 @@ function faultOf(find: Conditions, observed: Observed): Summary | undefined {
   );
 }
 
-function lostVolume({ status: { members, recovery }, reports }: Observed): Summary | undefined {
-  // A recovery gives every pod a new replica on purpose.
-  if (recovery?.done === false) return undefined;
-  const lost = members.flatMap(({ id, pod = '' }) => ((reports.get(pod)?.id ?? id) === id ? [] : [pod]));
+function lostVolume({ status, reports }: Observed): Summary | undefined {
+  // A recovery and a restore give every pod a new replica on purpose.
+  if (status.recovery?.done === false || isRestorePhase(status, 'Starting')) return undefined;
+  const lost = status.members.flatMap(({ id, pod = '' }) =>
+    (reports.get(pod)?.id ?? id) === id ? [] : [pod],
+  );
   if (lost.length === 0) return undefined;
   return {
     reason: 'VolumeLost',

@@ -14,3 +14,6 @@ export const SWITCHOVER_ANNOTATION = 'paxoskv.dev/switchover';
 
 /** On a standby, `STANDBY_ID/TOKEN` requests a forced promotion, and confirms that the primary is stopped. */
 export const PROMOTE_ANNOTATION = 'paxoskv.dev/promote';
+
+/** On the resource of a shard, replaces its data from the archive: see `shard-restore-request.ts`. */
+export const RESTORE_SHARD_ANNOTATION = 'paxoskv.dev/restore-shard';

@@ -22,7 +22,9 @@ export interface ApplicationReport {
 }
 
 const report = { increments: 0, jobs: 0, closedConnections: 0, longestWaitMs: 0, faults: [] as string[] };
-const [counter, queue] = [`${hostname()}:counter`, `${hostname()}:queue`];
+/** With a hash tag, the program uses only one shard. */
+const prefix = `${process.env['HASH_TAG'] ?? ''}${hostname()}`;
+const [counter, queue] = [`${prefix}:counter`, `${prefix}:queue`];
 
 function note(fault: unknown): void {
   if (report.faults.length < FAULTS_MAX) report.faults.push(String(fault));

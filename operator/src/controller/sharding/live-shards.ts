@@ -16,6 +16,7 @@ import type { ObservedShard, ObservedShards, ShardResource } from '../../plan/ob
 import type { ReplicaClient, ReplicaEndpoint } from '../../replica-client/replica-client.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../../resource/paxos-cluster.ts';
 import type { ShardOrigin } from '../../resource/spec/shards.ts';
+import { isRestorePhase } from '../../resource/status/shard-restore.ts';
 import { activePods, archivePodsOf, creationFailureOf, isRunning, troubleOf } from '../archive-pods.ts';
 import {
   type CachedObjects,
@@ -106,8 +107,10 @@ export class LiveShards {
     this.#found.set(shard, { resource: live, leader });
     const [replication, figures] =
       leader === undefined ? [] : await Promise.all([replicas.replication(leader), replicas.figures(leader)]);
+    // A shard must not join while replicas of the cluster that it replaces may be running.
+    const isChanging = status.recovery?.done === false || isRestorePhase(status, 'Restoring', 'Starting');
     // Another pod may have the leader's address by now.
-    const isOwn = replication?.cluster === status.clusterId && status.recovery?.done !== false;
+    const isOwn = replication?.cluster === status.clusterId && !isChanging;
     return {
       resource: this.#resourceOf(parsed.cluster),
       ...(isOwn && { replication, figures }),

@@ -3,14 +3,20 @@ import { SHARD_LABEL, SHARD_OF_LABEL } from '../../desired/labels.ts';
 import { isSharded, rootName, shardLabels, shardsSelector } from '../../desired/shard-labels.ts';
 import { POD } from '../../kube/builtin-kinds.ts';
 import type { PaxosCluster } from '../../resource/paxos-cluster.ts';
+import type { ShardsStatus } from '../../resource/status/shards.ts';
 import type { PaxosClusterStatus } from '../../resource/status/status.ts';
 import { type CachedObjects, type LooseObject, PAXOS_CLUSTER } from '../cluster-objects.ts';
+
+/** The `status.shards` of the cluster to which the shard belongs. */
+export function shardsStatusFor(cached: CachedObjects, cluster: PaxosCluster): ShardsStatus | undefined {
+  const root = cached.find(PAXOS_CLUSTER, { namespace: cluster.metadata.namespace, name: rootName(cluster) });
+  return ((root?.['status'] ?? {}) as PaxosClusterStatus).shards;
+}
 
 /** Whether the shard must leave its serving pods alone, because another one updates or a split runs. */
 export function awaitsTurn(cached: CachedObjects, cluster: PaxosCluster): boolean {
   if (!isSharded(cluster)) return false;
-  const root = cached.find(PAXOS_CLUSTER, { namespace: cluster.metadata.namespace, name: rootName(cluster) });
-  const { shards } = (root?.['status'] ?? {}) as PaxosClusterStatus;
+  const shards = shardsStatusFor(cached, cluster);
   return shards !== undefined && shards.updating !== (cluster.spec.shardOf?.shard ?? 0);
 }
 

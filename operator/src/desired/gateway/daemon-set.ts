@@ -99,7 +99,7 @@ function container(input: DesiredStateInput, gateway: GatewaySpec, clusterId: st
     command: ['paxoskv-gateway'],
     args: [
       `--endpoints=${services.map((name) => `${serviceHost(name, metadata.namespace)}:${PORTS.redis}`).join()}`,
-      // A pod of another cluster can get the address of a replica. A recovery changes the id.
+      // A pod of another cluster can get the address of a replica. Without shards, a recovery changes the id.
       `--cluster-id=${clusterId}`,
       `--listen-host=${network.listenHost}`,
       `--drain-time=${DRAIN_SECONDS}s`,

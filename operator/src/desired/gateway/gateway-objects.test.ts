@@ -28,6 +28,17 @@ function selecting(labels: Labels | undefined): string[] {
   });
 }
 
+test('the gateways stop with the replicas, unless only shard 0 is being restored', () => {
+  for (const isRestoringShard of [false, true]) {
+    const input = { ...INPUT, podCount: 0, isRestoringShard };
+    assert.equal(find('DaemonSet', 'demo-gateway', input) !== undefined, isRestoringShard);
+    assert.equal(
+      surplusObjects(input).some(({ kind }) => kind === 'DaemonSet'),
+      !isRestoringShard,
+    );
+  }
+});
+
 test('no selector confuses gateways and replicas', () => {
   const labels = specOf(find('DaemonSet')).template.metadata.labels as Labels;
   const own = ['NetworkPolicy', 'Service', 'DaemonSet', 'ServiceMonitor'].map(

@@ -36,21 +36,25 @@ export function gatewayObjects(input: DesiredStateInput): OwnedObject[] {
     networkPolicy.enabled ? policy(input) : undefined,
     withAppProtocols(service(input), input.tls),
     externalService(input),
-    rollout !== undefined && input.podCount > 0 ? gatewayDaemonSet(input, gateway, rollout) : undefined,
+    rollout !== undefined && !isStopped(input) ? gatewayDaemonSet(input, gateway, rollout) : undefined,
     binding(input),
     monitor(input),
   ].filter((object) => object !== undefined);
 }
 
+function isStopped({ podCount, isRestoringShard }: DesiredStateInput): boolean {
+  return podCount === 0 && isRestoringShard !== true;
+}
+
 /** The objects that are deleted unless `gatewayObjects` returns them. */
 export function optionalGatewayObjects(input: DesiredStateInput): ObjectHeader[] {
-  const { metadata, spec, gateways, podCount } = input;
+  const { metadata, spec, gateways } = input;
   const daemonSet = gatewayHeader(input, 'DaemonSet');
   const bySetting = (['NetworkPolicy', 'ServiceMonitor', 'PodMonitor'] as const).map((kind) =>
     gatewayHeader(input, kind),
   );
   bySetting.push(gatewayHeader(input, 'Service', { name: gatewayExternalName(metadata.name) }));
-  if (spec.gateway !== undefined) return podCount === 0 ? [daemonSet, ...bySetting] : bySetting;
+  if (spec.gateway !== undefined) return isStopped(input) ? [daemonSet, ...bySetting] : bySetting;
   // Stopping gateways still accept connections, so their policy stays until they are gone.
   if (gateways?.exist === true) return [daemonSet];
   const own = gatewayName(metadata.name);

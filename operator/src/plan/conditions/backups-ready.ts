@@ -1,3 +1,4 @@
+import { withoutOtherShards } from '../../resource/status/conditions.ts';
 import { backupFailure, steadyMessage } from '../backup-status.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
@@ -21,7 +22,7 @@ export function backupsReady(state: ClusterState): Condition {
   const before = status.conditions.find(
     (each) => each.type === type && each.observedGeneration === generation,
   );
-  return { type, ...finding, message: steadyMessage(message, before?.message) };
+  return { type, ...finding, message: steadyMessage(message, withoutOtherShards(before?.message ?? '')) };
 }
 
 /** Adds what is wrong with new settings, and what applies in their place. */

@@ -11,6 +11,7 @@ import {
 } from '../../../testing/observed-example.ts';
 import { conditionAfter, statusAfter } from '../../../testing/reconciled-status.ts';
 import { decide } from '../decide.ts';
+import type { Observed, ShardResource } from '../observed.ts';
 import { RETRY_MS_MIN, TARGET_START_MS_MAX } from './splits.ts';
 import { ShardWorld, TIME } from './testing/shard-world.ts';
 
@@ -371,3 +372,101 @@ test('the cluster is progressing during a split, and until every shard is update
     assert.match(conditionText(world, 'Progressing'), /^True ShardProgressing: demo-s1: /);
   }
 });
+
+test('a problem of shard 0 does not hide that of another shard', () => {
+  const world = new ShardWorld(2).settle();
+  world.statuses.set(1, statusAfter(VOTER_DOWN));
+  world.reconcile({ pods: VOTER_DOWN.pods, reports: VOTER_DOWN.reports });
+  assert.match(conditionText(world, 'Degraded'), /^True VoterMissing: .*Other shards: demo-s1: voters that/);
+  world.reconcile({ reports: new Map() });
+  assert.match(conditionText(world, 'Degraded'), /^True ShardDegraded: demo-s1: voters that/);
+});
+
+test('the cluster does not repeat good news from a shard whose status is outdated or paused', () => {
+  const world = new ShardWorld(2).settle();
+  world.changes.set(1, { replication: undefined });
+  world.reconcile();
+  assert.match(
+    conditionText(world, 'Degraded'),
+    /^Unknown ShardDegraded: demo-s1: the leader .* not responding/,
+  );
+  world.changes.set(1, { resource: { uid: 'demo-s1', status: statusAfter(healthy()), isCurrent: false } });
+  world.reconcile();
+  assert.match(conditionText(world, 'Degraded'), /^Unknown ShardDegraded: demo-s1: .* current spec/);
+  world.changes.clear();
+  const spec = { ...healthy().spec, paused: true };
+  world.statuses.set(1, statusAfter(healthy(3, { spec })));
+  world.reconcile();
+  assert.match(conditionText(world, 'Progressing'), /^True ShardProgressing: demo-s1: it is paused/);
+  world.reconcile({ spec });
+  assert.match(conditionText(world, 'Progressing'), /^False Paused/);
+});
+
+function archiving(destination: string, backupError: string | null = null): Pick<Observed, 'archiver'> {
+  const backup = {
+    name: 'b',
+    time: TIME,
+    slot: 1,
+    revision: 1,
+    keys: 1,
+    bytes: 10,
+    durationMs: 1,
+    requests: [],
+  };
+  const report = {
+    destination,
+    cluster: 'c',
+    otherClusters: [],
+    backups: [backup],
+    running: null,
+    nextBackupAt: null,
+    log: { slot: 1, time: TIME },
+    windows: [{ from: TIME, to: TIME }],
+    errors: { backup: backupError, log: null, retention: null },
+    untilMs: Infinity,
+  };
+  return { archiver: { report, trouble: undefined } };
+}
+
+function resourceOf(changes: Partial<Observed>, isCurrent = true): ShardResource {
+  return { uid: 'demo-s1', status: statusAfter(healthy(3, changes)), isCurrent };
+}
+
+test('the backup status counts only what every shard has at the present destination', () => {
+  const world = new ShardWorld(2).settle();
+  for (const [resource, condition, bytes] of [
+    [resourceOf(archiving('new')), /^True Archiving/, 20],
+    [resourceOf(archiving('new', 'the disk is full')), /^False .*demo-s1: the disk is full/, 20],
+    [resourceOf(archiving('old'), false), /^Unknown ShardBackupsNotReady: demo-s1: /, undefined],
+    [resourceOf({}), /^Unknown ShardBackupsNotReady: demo-s1: /, undefined],
+    [undefined, /^False ShardBackupsNotReady: demo-s1: .* does not exist/, undefined],
+  ] as const) {
+    world.changes.set(1, { resource });
+    world.reconcile(archiving('new'));
+    assert.match(conditionText(world, 'BackupsReady'), condition);
+    assert.equal(world.status.backup?.lastBackup?.bytes, bytes);
+    assert.equal(world.status.backup?.restorableUntil, bytes && TIME);
+  }
+});
+
+for (const stage of STAGES)
+  test(`shard 0 is restored alone to the time at which a target was ${stage}, after further splits`, () => {
+    const world = splitUntil(stage);
+    const past = world.copyOf(0, 'restored');
+    world.desired = 4;
+    const { lineage } = world.settle().group(0).state;
+    const others = [1, 2, 3].map((shard) => world.group(shard));
+    // The cluster itself once began as a restored copy, which must not be restored again.
+    const restore = { phase: 'Completed', message: restoredShardsText({ count: 2, time: TIME }) } as const;
+    const shardRestore = { token: 't', result: { toCluster: past.cluster, content: '' } };
+    world.status = { ...world.status, restore, shardRestore };
+    world.groups.set(0, past);
+    world.resources.delete(1);
+    world.reconcile();
+    assert.match(conditionText(world, 'Degraded'), /^True ShardDegraded: demo: it has not joined/);
+    assert.deepEqual(world.resources.get(1), { shard: 1 });
+    assert.deepEqual(slotsOf(world.settle()), ['0-4095', '8192-12287', '4096-8191', '12288-16383']);
+    assert.deepEqual(past.state.ownership?.slots, { first: 0, last: 4_095 });
+    assert.deepEqual([past.state.lineage, world.status.shards?.lineage], [lineage, lineage]);
+    assert.ok(others.every((group, index) => group === world.group(index + 1)));
+  });

@@ -53,11 +53,11 @@ function withBackups(
 ): Pick<RecordedStatus, 'shards' | 'backup'> {
   const ownBackup = needed[0]?.resource?.status.backup;
   if (ownBackup === undefined || needed.length === 1) return { shards };
-  const all = needed.map(({ name, resource }, index) => ({
-    ...shards.members[index],
-    ...resource?.status.backup,
-    name,
-  }));
+  const all = needed.map(({ name, resource }, index) => {
+    const backup = resource?.status.backup;
+    // After a change of the destination, a shard reports its earlier archive until its new archiver works.
+    return { ...shards.members[index], ...(backup?.destination === ownBackup.destination && backup), name };
+  });
   return { shards: { ...shards, ownBackup }, backup: wholeBackup(ownBackup, all, status.backup) };
 }
 

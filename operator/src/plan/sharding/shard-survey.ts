@@ -46,8 +46,9 @@ export function surveyShards(observed: ObservedShards, own: RecordedStatus): Sha
       : each,
   );
   const starts = firstSlotsOf(all, own);
+  const wasReplacedAlone = own.recovery !== undefined || own.shardRestore?.result !== undefined;
   const isRestoring =
-    (!isResponding(all[0]) || all[0].replication.ownership?.needsJoin === true) && own.recovery === undefined;
+    (!isResponding(all[0]) || all[0].replication.ownership?.needsJoin === true) && !wasReplacedAlone;
   return {
     ...observed,
     all,

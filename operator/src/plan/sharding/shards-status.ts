@@ -46,10 +46,13 @@ export function shardsStatusOf(survey: ShardSurvey, { status, nowMs }: Observed)
   const isComplete = members.length === desired && before?.split === undefined;
   const lastFailure =
     failureOf(survey) ?? (before?.count === members.length ? before.lastFailure : undefined);
+  const joined = owners.find(({ replication }) => replication?.ownership?.needsJoin === false);
+  const lineage = joined?.replication?.lineage ?? before?.lineage;
   return {
     desired,
     count: members.length,
     ...(minimum !== undefined && { minimum }),
+    ...(lineage !== undefined && { lineage }),
     ready,
     text: `${ready}/${desired}${remarkOn(members)}`,
     ...(updating !== undefined && { updating }),

@@ -9,14 +9,15 @@ import type { ClusterView } from '../cluster-view.ts';
 import { EXIT_REMOVED } from '../exit-codes.ts';
 
 /** A pod younger than this may have received the previous content of the ConfigMap from the kubelet. */
-const ORDER_PATIENCE_MS = 20_000;
+export const ORDER_PATIENCE_MS = 20_000;
 /** Each recovery adds one entry. At this limit, the entries take about 4 KiB. */
 const RETIRED_CLUSTERS_MAX = 100;
 
 /** Keeps earlier orders. Adds a removed replica only when no change of members needs it any more. */
 export function ordersOf(observed: Observed, view: ClusterView | undefined): Orders {
-  const { recovery } = observed.status;
+  const { recovery, shardRestore } = observed.status;
   return {
+    ...(shardRestore?.result && { restoredCluster: shardRestore.result.toCluster }),
     removedReplicas:
       view === undefined || !view.settled
         ? (observed.orders?.removedReplicas ?? [])
@@ -46,15 +47,18 @@ export function volumeClaims({ name, volumes }: Observed): Record<string, string
 }
 
 /**
- * Former clusters that a recovery replaced, the newest last. A pod that did not run meanwhile may still
- * belong to any of them. The status has the last one, the stored orders have the others.
+ * Former clusters that a recovery or the restore of a shard replaced, the newest last. A pod that did not run
+ * meanwhile may still belong to any of them. The status has the last ones, the stored orders have the others.
  */
 export function retiredClusters({ status, orders }: Observed): string[] {
-  const { clusterId, recovery } = status;
+  const { clusterId, recovery, shardRestore } = status;
   const ordered = orders?.retiredClusters ?? [];
   const retired = new Set(recovery?.done === true ? [...ordered, recovery.fromCluster] : ordered);
+  if (shardRestore?.result?.fromCluster !== undefined) retired.add(shardRestore.result.fromCluster);
   return [...retired]
-    .filter((cluster) => cluster !== clusterId && cluster !== recovery?.toCluster)
+    .filter(
+      (cluster) => cluster !== clusterId && (recovery?.done !== false || cluster !== recovery.toCluster),
+    )
     .slice(-RETIRED_CLUSTERS_MAX);
 }
 

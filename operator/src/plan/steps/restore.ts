@@ -56,12 +56,12 @@ export function refuseEmptyCluster({ spec, status, name, shards }: Observed): St
       `the restored volume was lost before its replica started: delete this PaxosCluster and ${claims}, and create it again`,
     );
   if (spec.restores !== true && spec.isShard === true) {
-    const message = `the volumes of this shard are empty, and a shard never starts without its data: restore ${claims}, or restore a backup into a new PaxosCluster`;
+    const message = `the volumes of this shard are empty, and a shard never starts without its data: restore ${claims}, or restore the shard from the archive with "kubectl paxoskv shards restore ${name}"`;
     return { ...failed(message), reason: 'ShardDataLost' };
   }
   const survivor = shards?.all.find((each) => each.shard > 0 && hasData(each));
   if (spec.restores !== true && survivor !== undefined) {
-    const message = `the volumes of shard 0 are empty, but ${survivor.name} still has data: restore ${claims}, or restore a backup into a PaxosCluster with a different name. To start without any data, delete the other shards and their claims`;
+    const message = `the volumes of shard 0 are empty, but ${survivor.name} still has data: restore ${claims}, or restore the shard from the archive with "kubectl paxoskv shards restore ${name} --shard 0". To start without any data, delete the other shards and their claims`;
     return { ...failed(message), reason: 'ShardDataLost' };
   }
   if (spec.restores !== true) return undefined;

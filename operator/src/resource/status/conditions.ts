@@ -87,6 +87,13 @@ export const SHARD_REASONS: Readonly<Partial<Record<ConditionType, string>>> = {
   Progressing: 'ShardProgressing',
 };
 
+/** In the message of such a condition, it separates a problem of shard 0 from those of the other shards. */
+export const OTHER_SHARDS = '. Other shards: ';
+
+export function withoutOtherShards(message: string): string {
+  return message.split(OTHER_SHARDS)[0] ?? '';
+}
+
 export function isShardReason(reason: string | undefined): boolean {
   return Object.values(SHARD_REASONS).some((each) => each === reason);
 }

@@ -61,6 +61,11 @@ export const SHARDS_STATUS = record(
         min: 1,
       }),
     ),
+    lineage: optional(
+      text('The id that all shards share. It stays when one of them is restored or recovered.', {
+        charactersMax: 32,
+      }),
+    ),
     ready: required(integer('The number of ready shards.', COUNT)),
     text: required(
       text(

@@ -17,6 +17,7 @@ import { GATEWAY_STATUS } from './gateway.ts';
 import { POD_FAILURES } from './pod-failures.ts';
 import { REPLACEMENT_STATUS, SPREAD_ATTEMPTS } from './replacement.ts';
 import { SETTINGS_STATUS } from './settings.ts';
+import { SHARD_RESTORE_STATUS } from './shard-restore.ts';
 import { SHARDS_STATUS } from './shards.ts';
 import { STANDBY_STATUS } from './standby.ts';
 import { TLS_STATUS } from './tls.ts';
@@ -149,6 +150,7 @@ export const STATUS = record(
         charactersMax: 1_024,
       }),
     ),
+    shardRestore: optional(SHARD_RESTORE_STATUS),
     binding: optional(
       record('The Secret with everything that a client needs to connect (servicebinding.io).', {
         name: required(text('The name of the Secret.', { charactersMax: 253 })),
