@@ -31,6 +31,9 @@ test('a gateway describes the shards as one server', async (t) => {
   await t.test('each key is counted once at every step of a split', () => countKeys(scene));
   await t.test('memory and counters are the sums over the shards', () => addUp(scene));
   await t.test('PUBSUB finds the subscribers of all shards', () => findSubscribers(t, scene));
+  await t.test('a transaction can ask for many channels, but not for any number of patterns', () =>
+    askOften(scene),
+  );
   await t.test('a shard that hangs or is down has its last known figures', () => loseShard(scene));
 });
 
@@ -54,6 +57,7 @@ async function countKeys({ cluster, port }: Scene): Promise<void> {
   );
   assert.equal(await ask(port, 'DBSIZE'), String(KEYS + 31));
   await assertKeys(port, KEYS + 31);
+  assert.match(await ask(port, 'MULTI|SET foo y|INFO keyspace|EXEC'), new RegExp(`db0:keys=${KEYS + 31},`));
   assert.match(await ask(port, 'SELECT 3|SET a b|INFO keyspace'), /expires=30,avg_ttl=8\d{5}\s+db3:keys=1,/);
 }
 
@@ -95,6 +99,21 @@ async function findSubscribers(t: TestContext, { cluster, port }: Scene): Promis
   ])
     assert.equal(await ask(port, `PUBSUB ${request}`), reply, request);
   assert.equal(await ask(port, 'MULTI|INCR bar|PUBSUB NUMPAT|DEL bar|EXEC'), '1,3,1');
+}
+
+async function askOften({ port }: Scene): Promise<void> {
+  const execute = async (count: number, requestOf: (index: number) => string): Promise<string[]> => {
+    const requests = Array.from({ length: count }, (_, index) => requestOf(index));
+    return (await ask(port, ['MULTI', ...requests, 'EXEC'].join('|'))).split(',');
+  };
+  assert.deepEqual(
+    await execute(3000, (index) => `PUBSUB NUMSUB only:${index}`),
+    Array.from({ length: 3000 }, (_, index) => [`only:${index}`, index < 2 ? '1' : '0']).flat(),
+  );
+  const matches = await execute(1100, (index) => `PUBSUB CHANNELS *:${index}`);
+  assert.deepEqual(matches.slice(0, 3), ['only:0', 'only:1', '']);
+  assert.match(matches.slice(1000).join(), /too many different PUBSUB commands/);
+  assert.equal(await ask(port, 'PUBSUB CHANNELS *:1'), 'only:1');
 }
 
 async function loseShard({ cluster, port }: Scene): Promise<void> {

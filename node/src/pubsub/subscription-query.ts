@@ -14,14 +14,21 @@ export interface CountedSubscriptions {
   count(kind: TopicKind, name: string): number;
 }
 
-/** Returns the number of subscribers for each of the names that the query lists or matches. */
+/**
+ * Returns the number of subscribers for each of the names that the query lists or matches. `elsewhere` is the
+ * answer of the other shards, which is added.
+ */
 export function countSubscribers(
   subscriptions: CountedSubscriptions,
   query: SubscriptionQuery,
+  elsewhere: ReadonlyMap<string, number> = new Map(),
 ): Map<string, number> {
   const { kind } = query;
-  const names = 'names' in query ? query.names : matching(subscriptions.names(kind), query.pattern);
-  return new Map(names.map((name) => [name, subscriptions.count(kind, name)]));
+  const names =
+    'names' in query
+      ? query.names
+      : [...matching(subscriptions.names(kind), query.pattern), ...elsewhere.keys()];
+  return new Map(names.map((name) => [name, subscriptions.count(kind, name) + (elsewhere.get(name) ?? 0)]));
 }
 
 function matching(names: readonly string[], pattern: string): string[] {

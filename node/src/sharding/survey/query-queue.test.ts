@@ -35,3 +35,14 @@ test('nobody waits for a shard while one of its queries is overdue', async (t) =
   await answer(1, 1);
   assert.deepEqual([await late, sent()], [1, ['a', 'd']]);
 });
+
+test('large queries fill the queue until one has begun, but an equal one needs no room', async () => {
+  const { queue, answer } = start();
+  const [first = '', second = '', third = ''] = ['a', 'b', 'c'].map((letter) => letter.repeat(7_000_000));
+  const answers = Promise.all(['running', first, second].map((query) => queue.ask(query)));
+  assert.deepEqual([queue.hasRoomFor(second), queue.hasRoomFor(third)], [true, false]);
+  await answer(0, 0);
+  assert.ok(queue.hasRoomFor(third));
+  for (const index of [1, 2]) await answer(index, index);
+  assert.deepEqual(await answers, [0, 1, 2]);
+});

@@ -8,6 +8,7 @@ import type { SubscriptionQuery } from '../../pubsub/subscription-query.ts';
 import { Failure } from '../../replica/replica-api.ts';
 import type { PollingDirectory } from '../polling-directory.ts';
 import { RefusedByShard } from '../shard-client.ts';
+import { NameBatches } from './name-batches.ts';
 import { QueryQueue } from './query-queue.ts';
 import { addUp, type ClusterFigures, lastKnown, SHARD_FIGURES, type ShardFigures } from './shard-figures.ts';
 
@@ -26,7 +27,9 @@ export interface SurveyedFigures extends ClusterFigures {
   readonly staleShards: readonly number[];
 }
 
-type Subscribers = ReadonlyMap<string, number> | 'tooLarge';
+export type SurveyRefusal = 'tooLarge' | 'busy';
+
+type Subscribers = ReadonlyMap<string, number> | SurveyRefusal;
 
 /** Measures this replica's shard after all writes that have been acknowledged. */
 export type Measure = () => Promise<ShardFigures | Failure>;
@@ -40,6 +43,7 @@ export class ShardSurvey {
   readonly #directory: PollingDirectory;
   readonly #measure: Measure;
   readonly #queues = new Map<number, Queues>();
+  readonly #nameBatches = new NameBatches((query) => this.#askForSubscribers(query));
   readonly #lastFigures = new Map<number, ShardFigures>();
 
   constructor(directory: PollingDirectory, measure: Measure) {
@@ -69,18 +73,22 @@ export class ShardSurvey {
     return { ...addUp(known), staleShards: stale.toSorted((left, right) => left - right) };
   }
 
-  /** Adds the subscribers of the other shards to `own`. A shard that does not answer has none. */
-  async subscribers(query: SubscriptionQuery, own: ReadonlyMap<string, number>): Promise<Subscribers> {
+  /** Counts the subscribers of the other shards, perhaps of more names than the query lists. */
+  subscribers(query: SubscriptionQuery): Promise<Subscribers> {
+    return 'names' in query ? this.#nameBatches.ask(query.kind, query.names) : this.#askForSubscribers(query);
+  }
+
+  /** A shard that does not answer has no subscribers. */
+  async #askForSubscribers(query: SubscriptionQuery): Promise<Subscribers> {
     const text = JSON.stringify(query);
     if (Buffer.byteLength(text) > SUBSCRIBERS_BYTES_MAX) return 'tooLarge';
-    const others = this.#directory.shards.filter(
-      ({ shard, isReachable }) => isReachable && !this.#isOwn(shard),
-    );
-    const total = new Map(own);
-    for (const answer of await Promise.all(
-      others.map(({ shard }) => this.#queuesOf(shard).subscribers.ask(text)),
-    )) {
-      if (answer === 'tooLarge') return answer;
+    const queues = this.#directory.shards
+      .filter(({ shard, isReachable }) => isReachable && !this.#isOwn(shard))
+      .map(({ shard }) => this.#queuesOf(shard).subscribers);
+    if (!queues.every((queue) => queue.hasRoomFor(text))) return 'busy';
+    const total = new Map<string, number>();
+    for (const answer of await Promise.all(queues.map((queue) => queue.ask(text)))) {
+      if (typeof answer === 'string') return answer;
       for (const [name, count] of answer ?? []) total.set(name, (total.get(name) ?? 0) + count);
     }
     return total;

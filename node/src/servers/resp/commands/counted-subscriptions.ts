@@ -6,6 +6,7 @@ import {
   type SubscriptionQuery,
 } from '../../../pubsub/subscription-query.ts';
 import type { Subscriptions } from '../../../pubsub/subscriptions.ts';
+import type { SurveyRefusal } from '../../../sharding/survey/shard-survey.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Caller } from '../client/caller.ts';
@@ -15,9 +16,14 @@ import { servesSlot } from '../cluster/port-shards.ts';
 import type { ServerContext } from '../server-context.ts';
 import { type CommandResult, LaterReply } from '../wire/client-reply.ts';
 
-const TOO_MANY_NAMES = new ErrorReply(
-  'ERR the names exceed the limit of 8 MiB for one shard: ask for fewer channels, or use a narrower pattern',
-);
+const REFUSALS: Readonly<Record<SurveyRefusal, ErrorReply>> = {
+  tooLarge: new ErrorReply(
+    'ERR the names exceed the limit of 8 MiB for one shard: ask for fewer channels, or use a narrower pattern',
+  ),
+  busy: new ErrorReply(
+    'ERR too many different PUBSUB commands are waiting for other shards: send fewer at once, and try again',
+  ),
+};
 
 const NONE: CountedSubscriptions = { names: () => [], nameCount: () => 0, count: () => 0 };
 
@@ -27,14 +33,23 @@ export function replyFromCounts(
   query: SubscriptionQuery,
   reply: (counts: ReadonlyMap<string, number>) => Reply,
 ): CommandResult {
-  const own = countSubscribers(countedSubscriptions(server, client), query);
+  const replyWith = (elsewhere?: ReadonlyMap<string, number>): Reply =>
+    reply(countSubscribers(countedSubscriptions(server, client), query, elsewhere));
   const survey = server.sharding?.surveyFor(client);
-  if (survey === undefined || namesOwnShardChannels(server, query)) return reply(own);
+  if (survey === undefined || namesOwnShardChannels(server, query)) return replyWith();
   return new LaterReply((resolve) => {
     void survey
-      .subscribers(query, own)
-      .then((all) => resolve(all === 'tooLarge' ? TOO_MANY_NAMES : reply(all)));
+      .subscribers(query)
+      .then((others) => resolve(typeof others === 'string' ? REFUSALS[others] : replyWith(others)));
   });
+}
+
+/** The patterns must be listed only if other shards may have the same ones. */
+export function countPatterns(caller: Caller): CommandResult {
+  const { server, client } = caller;
+  if (server.sharding?.surveyFor(client) === undefined)
+    return countedSubscriptions(server, client).nameCount('pattern');
+  return replyFromCounts(caller, { kind: 'pattern', pattern: '*' }, (counts) => counts.size);
 }
 
 function namesOwnShardChannels({ sharding }: ServerContext, query: SubscriptionQuery): boolean {

@@ -21,7 +21,7 @@ import {
   subcommand,
   type Run,
 } from './connection-command.ts';
-import { replyFromCounts } from './counted-subscriptions.ts';
+import { countPatterns, replyFromCounts } from './counted-subscriptions.ts';
 
 const FLAGS = ['pubsub', 'noscript', 'loading', 'stale'] as const;
 
@@ -104,7 +104,7 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
       subcommand({
         syntax: 'NUMPAT',
         summary: 'Return the number of unique patterns that have subscribers in the cluster',
-        run: (caller) => replyFromCounts(caller, { kind: 'pattern', pattern: '*' }, (counts) => counts.size),
+        run: countPatterns,
       }),
       ...channelQueries('SHARD', 'shard', 'shard channels'),
     ],
