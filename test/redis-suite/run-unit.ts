@@ -64,7 +64,7 @@ function withClockTolerance(tests: string): string {
   return tests.replace(/(?<=getex foo pxat .*\n.* )10000$/m, '10100');
 }
 
-/** Redis 7.2, which PaxosKV follows, words ACL denials differently from 7.0. */
+/** PaxosKV words ACL denials as Redis does since 7.2, which differs from 7.0. */
 function withEitherWording(tests: string): string {
   return tests
     .replaceAll(/(NOPERM\*(?:key|channel))s/g, '$1')
