@@ -47,3 +47,7 @@ test('the final audit waits for a replica that has just restarted', () => {
 test('shard channels move while the first command of their connection is visiting the shards', () => {
   assert.doesNotThrow(() => runShardedGatewaysSeed(331));
 });
+
+test('a scan through a gateway waits for a shard that shard 0 has not heard of', () => {
+  assert.doesNotThrow(() => runShardedGatewaysSeed(465));
+});

@@ -281,9 +281,16 @@ export class Router {
     const first = name === 'multi' ? describeRequest(this.#held.second?.words ?? []).key : key;
     if (first !== undefined)
       return upstreams.ownerOf(database === 0 || to === 'channel' ? keySlot(first) : 0);
-    const scanned = name === 'scan' && database === 0 ? shards.needed[shardOfCursor(words[1])] : undefined;
-    if (scanned !== undefined) return scanned.isAvailable ? scanned : undefined;
+    if (name === 'scan' && database === 0) return this.#shardOfScan(words[1]);
     return shards.available(to === 'server' || database !== 0 ? shards.first : upstreams.current);
+  }
+
+  /** A cursor may name a new shard that only the shard which has returned it knows yet. */
+  #shardOfScan(cursor: string | undefined): Shard | undefined {
+    const { shards } = this.#parts;
+    const scanned = shards.all[shardOfCursor(cursor)];
+    if (scanned === undefined) return shards.available(this.upstreams.current);
+    return scanned.isAvailable ? scanned : undefined;
   }
 
   #changeShard(shard: Shard, isFanOut: boolean): boolean {
