@@ -404,7 +404,6 @@ export class Connection implements RoutedConnection, BufferUser {
       localAddress: this.#socket.localAddress,
       state: upstream.state.text,
       ...(link.spreadsChannels && { spreadsChannels: true }),
-      ...(link.spreadsChannels && this.#router?.hasRoutedAll !== true && { isUnrouted: true }),
       ...start,
     });
     return upstream.stream;
@@ -521,8 +520,10 @@ export class Connection implements RoutedConnection, BufferUser {
     const { input } = this.#buffers;
     const fanOut = this.#router?.fanOut;
     if (fanOut !== undefined) stream.visit(fanOut.after);
-    if (this.#router !== undefined && this.upstream.link?.spreadsChannels === true)
-      stream.noteChannelsElsewhere(this.#router.subscriptions.channelsElsewhere);
+    if (input.unsentBytes > 0 && this.upstream.link?.spreadsChannels === true) {
+      stream.noteChannelsElsewhere(this.#router?.subscriptions.channelsElsewhere ?? 0);
+      if (this.#router?.hasRoutedAll !== true) stream.noteUnrouted();
+    }
     // What is never sent can be withdrawn if the client gives up. Stale reads need no quorum.
     const isWithheld =
       input.unsentBytes > 0 && isCutOff(this.upstream) && this.upstream.state.fields.readOnly !== true;

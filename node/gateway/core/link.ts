@@ -51,7 +51,7 @@ export class Link implements ReplicaFrames {
     return (this.#lastStatus?.version ?? 0) >= SINCE.dormantConnections;
   }
 
-  /** Whether the replica understands `channels`, and `spreadsChannels` and `isUnrouted` in an opening. */
+  /** Whether the replica understands `channels` and `unrouted`, and `spreadsChannels` in an opening. */
   get spreadsChannels(): boolean {
     return (this.#lastStatus?.version ?? 0) >= SINCE.spreadChannels;
   }

@@ -34,6 +34,7 @@ export class Stream {
   #visitAfter = -1;
   #listensElsewhere = false;
   #channelsElsewhere = 0;
+  #isUnrouted = false;
 
   /** The stream adds itself to `congested` when it has to wait for the socket. */
   constructor(number: number, owner: StreamOwner, socket: LinkSocket, congested: Set<Stream>) {
@@ -151,6 +152,11 @@ export class Stream {
   noteChannelsElsewhere(count: number): void {
     if (count !== this.#channelsElsewhere) this.#socket.frames.channels(this.number, count);
     this.#channelsElsewhere = count;
+  }
+
+  noteUnrouted(): void {
+    if (!this.#isUnrouted) this.#socket.frames.unrouted(this.number);
+    this.#isUnrouted = true;
   }
 
   /** Returns false if the link has no room for the frame. */

@@ -59,6 +59,7 @@ const FROM_GATEWAY: RecordedFrame[] = [
   ...CREDIT,
   ['locate', { ip: '10.0.0.1', port: 6379 }],
   ['slowed'],
+  ['unrouted', 3],
   ['channels', 3, 1_200],
   ['ping'],
   ['goodbye'],

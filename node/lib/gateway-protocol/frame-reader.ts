@@ -126,6 +126,8 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         return handler.listen(body.last(body.number()));
       case FRAME_TYPE.channels:
         return handler.channels(body.number(), body.last(body.number()));
+      case FRAME_TYPE.unrouted:
+        return handler.unrouted(body.last(body.number()));
       case FRAME_TYPE.renew: {
         const highestConnection = body.number();
         return handler.renew(highestConnection, body.last(readRanges(body, highestConnection)));
@@ -224,7 +226,6 @@ function readOpening(body: FrameBody): Opening {
     ...opening,
     ...((flags & OPENING_FLAG.isSettled) !== 0 && { isSettled: true }),
     ...((flags & OPENING_FLAG.spreadsChannels) !== 0 && { spreadsChannels: true }),
-    ...((flags & OPENING_FLAG.isUnrouted) !== 0 && { isUnrouted: true }),
   };
 }
 

@@ -73,8 +73,7 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
     const texts = text(remoteAddress) + text(localAddress) + text(state);
     const flags =
       (opening.isSettled === true ? OPENING_FLAG.isSettled : 0) |
-      (opening.spreadsChannels === true ? OPENING_FLAG.spreadsChannels : 0) |
-      (opening.isUnrouted === true ? OPENING_FLAG.isUnrouted : 0);
+      (opening.spreadsChannels === true ? OPENING_FLAG.spreadsChannels : 0);
     this.frame(FRAME_TYPE.open, numbers + texts + (flags === 0 ? '' : String.fromCharCode(flags)));
   }
 
@@ -126,6 +125,10 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
 
   channels(stream: number, count: number): void {
     this.frame(FRAME_TYPE.channels, number(stream) + number(count));
+  }
+
+  unrouted(stream: number): void {
+    this.frame(FRAME_TYPE.unrouted, number(stream));
   }
 
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void {

@@ -27,11 +27,6 @@ export interface Opening {
    * Set if the gateway keeps each shard channel at its owner, also after a split. It needs cluster version 6.
    */
   readonly spreadsChannels?: boolean;
-  /**
-   * Set if the gateway may send commands whole that it would divide if it knew of the shards. The replica
-   * then redirects them instead of refusing them. It needs cluster version 6.
-   */
-  readonly isUnrouted?: boolean;
 }
 
 /** Continues a parked stream, after other shards have answered requests. `state` is '' if it is unchanged. */
@@ -156,6 +151,11 @@ export interface GatewayFrames<Bytes = string> extends CommonFrames {
   listen(stream: number): void;
   /** The client has this many shard channels at other shards. It needs cluster version 6. */
   channels(stream: number, count: number): void;
+  /**
+   * The input may have commands that the gateway would divide if it knew of the shards. The replica redirects
+   * them instead of refusing them. It needs cluster version 6.
+   */
+  unrouted(stream: number): void;
   /** Keeps the listed sessions alive and ends the others up to `highestConnection`. The ranges ascend. */
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
   /** Confirms the replies that were delivered on streams which are lost. It needs cluster version 6. */
@@ -227,9 +227,10 @@ export const FRAME_TYPE = {
   answers: 28,
   slowed: 29,
   channels: 30,
+  unrouted: 31,
 } as const;
 
-export const OPENING_FLAG = { isSettled: 1, spreadsChannels: 2, isUnrouted: 4 } as const;
+export const OPENING_FLAG = { isSettled: 1, spreadsChannels: 2 } as const;
 
 export const OUTPUT_FLAG = {
   hasCheckpoint: 1,

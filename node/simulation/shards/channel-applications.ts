@@ -73,7 +73,7 @@ export class ChannelApplications {
   #keepSubscribed(endMs: number, subscriber: ApplicationConnection): void {
     const { time } = this.#world;
     subscriber.onIdle = () => {
-      if (subscriber.isClosed && time.now < endMs)
+      if (subscriber.isClosed && time.now + CHANGE_MEAN_MS < endMs)
         time.schedule(CHANGE_MEAN_MS, () => this.#keepSubscribed(endMs, this.subscribe()));
     };
     if (this.#random.chance(0.6)) this.#repeat(endMs, subscriber, CHANGE_MEAN_MS, () => this.#drawChange());

@@ -51,3 +51,7 @@ test('shard channels move while the first command of their connection is visitin
 test('a scan through a gateway waits for a shard that shard 0 has not heard of', () => {
   assert.doesNotThrow(() => runShardedGatewaysSeed(465));
 });
+
+test('a command for several hash slots is not refused although a lagging replica denies the shards', () => {
+  assert.doesNotThrow(() => runShardedGatewaysSeed(796));
+});

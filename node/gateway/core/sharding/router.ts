@@ -74,8 +74,7 @@ export class Router {
 
   /** Whether every unanswered request has been routed with knowledge of the shards. */
   get hasRoutedAll(): boolean {
-    const { connection, shards } = this.#parts;
-    return shards.count > 0 && connection.checkpoint.answered >= this.#unroutedEnd;
+    return this.#parts.connection.checkpoint.answered >= this.#unroutedEnd;
   }
 
   get holdsRequest(): boolean {
@@ -107,7 +106,7 @@ export class Router {
 
   /** Releases as much input as possible. Call this after every change. */
   advance(): void {
-    const { connection, buffers } = this.#parts;
+    const { connection, buffers, shards } = this.#parts;
     const { input } = buffers;
     this.#isIncomplete = false;
     while (connection.isOpen && (this.lanes === undefined || this.#runLanes(this.lanes))) {
@@ -121,6 +120,7 @@ export class Router {
       else if (this.lanes === undefined) break;
     }
     input.isIncomplete = this.#isIncomplete || this.#held.known === undefined;
+    if (shards.count === 0) this.#unroutedEnd = input.released;
     if (!connection.hasUnanswered) this.#delays = 0;
     if (this.fanOut !== undefined && this.upstreams.current === undefined) this.#continueFanOut(this.fanOut);
   }

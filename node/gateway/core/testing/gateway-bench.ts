@@ -142,6 +142,7 @@ export class PlayedReplica implements LinkSocket {
     answers: (answers) => this.answers.push(answers),
     slowed: () => (this.slowedReports += 1),
     channels: (number, count) => this.stream(number).signals.push(`channels ${count}`),
+    unrouted: () => undefined,
     ping: () => undefined,
     goodbye: () => undefined,
   };

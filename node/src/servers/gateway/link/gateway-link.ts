@@ -272,6 +272,11 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     if (connection !== undefined) connection.client.shardChannelsElsewhere = count;
   }
 
+  unrouted(id: number): void {
+    const stream = this.#streams.get(id);
+    if (stream !== undefined) stream.isUnrouted = true;
+  }
+
   invalidate(id: number, keys: readonly string[] | null): void {
     this.#streams.get(id)?.receiveInvalidation(keys);
   }

@@ -29,6 +29,8 @@ export interface GatewayStream extends ClientTransport {
   readonly confirmed: number;
   /** The position before the last request that the gateway takes to all shards, or −1. */
   readonly visitAfter: number;
+  /** Whether the gateway has sent input without knowing of the shards. */
+  readonly isUnrouted: boolean;
   /** The listener is called when the connection returns from other shards, before its further input. */
   onEntered(listener: (reentry: Reentry) => void): void;
   /** The listener gets the invalidations of other shards, for the client's `REDIRECT` target. */

@@ -48,6 +48,7 @@ export class LinkStream implements GatewayStream {
   /** True if the client subscribes at another shard. */
   listensElsewhere = false;
   visitAfter = -1;
+  isUnrouted = false;
   readonly #link: StreamCarrier;
   readonly #window: InputWindow;
   readonly #output = new StreamOutput();

@@ -98,11 +98,7 @@ export class GatewaySlotCheck implements SlotCheck {
     const { command, database, route, previousPosition } = request;
     if (outcome === SPLIT_PENDING) this.#parts.connection.interrupt(SPLITTING);
     else if (outcome instanceof NotOwned) this.#redirect(previousPosition, outcome.slot);
-    else if (
-      outcome === CROSS_SLOT &&
-      this.#stream.opening.isUnrouted === true &&
-      DIVIDED_COMMANDS.has(command)
-    )
+    else if (outcome === CROSS_SLOT && this.#stream.isUnrouted && DIVIDED_COMMANDS.has(command))
       this.#redirect(previousPosition, 0);
     // A replica that was behind may have dispatched the read before it knew of any shards.
     else if (!isLogged(route) && this.#lacksVisit(command, database, previousPosition))
@@ -214,8 +210,7 @@ export class GatewaySlotCheck implements SlotCheck {
     [slot = 0, ...others]: readonly number[],
     { slots }: Ownership,
   ): ErrorReply | undefined {
-    if (others.some((other) => other !== slot))
-      return this.#stream.opening.isUnrouted === true ? new NotOwned(0) : CROSS_SLOT;
+    if (others.some((other) => other !== slot)) return this.#stream.isUnrouted ? new NotOwned(0) : CROSS_SLOT;
     if (containsSlot(slots, slot)) return undefined;
     const isSubscribed = this.#parts.connection.client.subscriber?.isSubscribed === true;
     return isSubscribed && this.#stream.opening.spreadsChannels !== true
