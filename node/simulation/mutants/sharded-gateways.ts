@@ -25,6 +25,8 @@ const ORDER: readonly Mutant[] = [
     replace: '[...parts, ...this.#queued.takeAll()]',
     by: '[...this.#queued.takeAll(), ...parts]',
     why: 'a request overtakes an earlier one for the same key',
+    // A later part for the hash slot must be queued behind one that has no shard.
+    seenBy: { file: LANE_TESTS, name: 'redirected parts go before those that are waiting for a shard' },
   },
   {
     name: 'lanes end before their replies',

@@ -8,6 +8,7 @@ import { GatewayBench, PlayedReplica } from '../../testing/gateway-bench.ts';
 const SLOT_OF_A = 15_495;
 const SETTINGS = { dividesCommands: true, ordersBySlot: true };
 const LOWER = { shard: { number: 0, slots: { first: 0, last: 8191 }, count: 2 } };
+const WHOLE = { shard: { ...LOWER.shard, slots: { first: 0, last: 16_383 } } };
 const UPPER = {
   id: 1,
   cluster: 'upper',
@@ -47,8 +48,7 @@ test('an invalidation does not overtake a reply that waits for another shard', (
 });
 
 test('a hash slot stays in its lane after a split, and what is redirected keeps its order', () => {
-  const whole = { shard: { ...LOWER.shard, slots: { first: 0, last: 16_383 } } };
-  const { bench, lower, upper } = twoShards(whole, { role: 'standby' });
+  const { bench, lower, upper } = twoShards(WHOLE, { role: 'standby' });
   const application = bench.connect('INCR a\nINCR b\n');
   bench.report(LOWER);
   upper.report({ role: 'primary' });
@@ -159,4 +159,14 @@ test('a divided write succeeds only if all of its parts do', () => {
     answer(upper, `${upperReply}\r\n`);
     assert.equal(/^\S+/.exec(application.output)?.[0], expected, `${command}: ${lowerReply} ${upperReply}`);
   }
+});
+
+test('redirected parts go before those that are waiting for a shard', () => {
+  const { bench, lower, upper } = twoShards(WHOLE, { role: 'standby' });
+  const application = bench.connect('INCR a\nINCR b\n');
+  bench.report(LOWER);
+  application.connection.receive('INCR d\nDECR a\n');
+  lower.link.redirect(lastStream(lower).number, SLOT_OF_A);
+  upper.report({ role: 'primary' });
+  assert.equal(lastStream(upper).input, 'INCR a\nINCR d\nDECR a\n');
 });
