@@ -23,6 +23,7 @@ import { ratiosOf } from './ratios.ts';
 import { describeResults, plain, resultsRecord } from './report.ts';
 import { ShardsBenchmark } from './shards/benchmark.ts';
 import { describeScaling, type ScalingFigures } from './shards/figures.ts';
+import { describePipelines, type PipelineFigures, PipelinesBenchmark } from './shards/pipelines.ts';
 import { StandbyBenchmark } from './standby/benchmark.ts';
 import { describeStandby, type StandbyFigures } from './standby/figures.ts';
 import { describeStarts, measureStarts, type StartCosts } from './start-cost.ts';
@@ -37,6 +38,7 @@ interface Figures {
   startCosts?: StartCosts;
   standby?: StandbyFigures;
   scaling?: readonly ScalingFigures[];
+  pipelines?: readonly PipelineFigures[];
 }
 
 const options = optionsOrExit(() => parseBenchOptions(process.argv.slice(2), process.env));
@@ -46,6 +48,7 @@ const directory = mkdtempSync(path.join(dataFolder, 'bench-'));
 const lineup = new Lineup(options, directory, progress);
 const standbyBenchmark = new StandbyBenchmark(options, directory, progress);
 const shardsBenchmark = new ShardsBenchmark(options, directory, progress);
+const pipelinesBenchmark = new PipelinesBenchmark(options.rounds, directory, progress);
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => void stopAll().finally(() => process.exit(130)));
@@ -105,6 +108,9 @@ async function measureAll(): Promise<Figures> {
     withoutResults('standby')(error);
   }
   await standbyBenchmark.stop();
+  if (options.pipelines)
+    figures.pipelines = await pipelinesBenchmark.measure().catch(withoutResults('pipelines'));
+  await pipelinesBenchmark.stop();
   if (options.shards) figures.scaling = await shardsBenchmark.measure().catch(withoutResults('shards'));
   return figures;
 }
@@ -119,7 +125,7 @@ function withoutResults(name: string): (error: unknown) => never[] {
 }
 
 async function report(figures: Figures): Promise<void> {
-  const { measurements, outageTimes, scenarioFigures, startCosts, standby, scaling } = figures;
+  const { measurements, outageTimes, scenarioFigures, startCosts, standby, scaling, pipelines } = figures;
   const { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds } = options;
   const { settings } = lineup;
   const loads = [...options.loads, ...options.queues.flatMap(queueLoads)];
@@ -133,6 +139,7 @@ async function report(figures: Figures): Promise<void> {
     startCpuMs: startCosts,
     standby,
     scaling,
+    pipelines,
   };
   // The results are saved first, so that no later failure can lose them.
   if (options.record) save(RECORDED_FILE, `${JSON.stringify(record, undefined, 2)}\n`);
@@ -146,6 +153,7 @@ async function report(figures: Figures): Promise<void> {
     describeScenarios(scenarioFigures),
     standby === undefined ? '' : describeStandby(standby),
     describeScaling(scaling ?? []),
+    describePipelines(pipelines ?? []),
   ];
   console.log(`\n${reports.filter((text) => text !== '').join('\n\n')}\n`);
 
@@ -179,6 +187,11 @@ function save(file: string, text: string): void {
 }
 
 async function stopAll(): Promise<void> {
-  await Promise.all([lineup.stop(), standbyBenchmark.stop(), shardsBenchmark.stop()]);
+  await Promise.all([
+    lineup.stop(),
+    standbyBenchmark.stop(),
+    shardsBenchmark.stop(),
+    pipelinesBenchmark.stop(),
+  ]);
   rmSync(directory, { recursive: true, force: true });
 }

@@ -28,6 +28,8 @@ export interface BenchOptions {
   readonly standbySeconds: number;
   /** Measures how the throughput grows with the number of shards. */
   readonly shards: boolean;
+  /** Measures pipelines through a gateway to shards, in both orders. */
+  readonly pipelines: boolean;
   readonly queues: readonly Queue[];
   /** The number of jobs in one run of a queue. */
   readonly jobs: number;
@@ -66,7 +68,15 @@ const ROUNDS_MAX = 100;
 /** The largest key range that redis-benchmark supports. */
 const KEYS_MAX = 1_000_000_000;
 
-type Group = keyof typeof LOAD_GROUPS | Outage | Scenario | Queue | 'start' | 'standby' | 'shards';
+type Group =
+  | keyof typeof LOAD_GROUPS
+  | Outage
+  | Scenario
+  | Queue
+  | 'start'
+  | 'standby'
+  | 'shards'
+  | 'pipelines';
 
 const GROUPS: Readonly<Record<Group, string>> = {
   put: 'writes: 1, 50 and 1,000 clients, and 50 with pipelines of 16',
@@ -85,6 +95,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
   failover: 'the leader is killed: time until a write is acknowledged',
   standby: 'a standby cluster under BullMQ: lag, outages, CPU time of the leader, switchovers (3 minutes)',
   shards: 'two and four shards compared with one, under equal CPU quotas; needs root (15 minutes)',
+  pipelines: 'pipelines through a gateway to shards: unrelated keys compared with a hash tag (2 minutes)',
   overload: 'one, two and ten times the capacity: goodput, errors, elections and memory (5 minutes)',
   fairness: 'the latency of light clients beside pipelines, long scripts and 1 MiB values (4 minutes)',
 };
@@ -185,6 +196,7 @@ export function parseBenchOptions(
     standby: names.includes('standby'),
     standbySeconds: secondsOf(line.text('seconds')),
     shards: names.includes('shards'),
+    pipelines: names.includes('pipelines'),
     curve: names.includes('curve'),
     keys,
     restartKeys: line.has('keys') ? keys : RESTART_KEYS,

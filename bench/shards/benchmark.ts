@@ -4,6 +4,7 @@ import type { BenchOptions } from '../options.ts';
 import { QUEUE_PROGRAMS } from '../queues.ts';
 import { format } from '../report.ts';
 import { inTurn } from '../turns.ts';
+import { CpuQuota } from './cpu-quota.ts';
 import { SCALING_MIN, type ScalingFigures } from './figures.ts';
 import { type Group, Groups } from './groups.ts';
 import { type RunningLoad, SHARD_LOADS, type StartLoad } from './loads.ts';
@@ -26,6 +27,7 @@ export class ShardsBenchmark {
   readonly #progress: (text: string) => void;
   readonly #shards: Groups;
   readonly #independent: Groups;
+  readonly #quotas = new Map<Group, CpuQuota>();
   #load: RunningLoad | undefined;
 
   constructor(options: BenchOptions, directory: string, progress: (text: string) => void) {
@@ -43,6 +45,7 @@ export class ShardsBenchmark {
       for (const groups of [this.#shards, this.#independent]) {
         await this.#runOnly(groups.all);
         await groups.growTo(count);
+        for (const group of groups.all) this.#quotaOf(group);
       }
       for (const [load, start] of Object.entries(SHARD_LOADS)) figures.push(await this.#compare(load, start));
     }
@@ -51,7 +54,20 @@ export class ShardsBenchmark {
 
   async stop(): Promise<void> {
     await this.#load?.stop();
+    for (const quota of this.#quotas.values()) quota.enforce(false);
     await Promise.all([this.#shards.stop(), this.#independent.stop()]);
+    for (const quota of this.#quotas.values()) quota.remove();
+    this.#quotas.clear();
+  }
+
+  /** Creates the quota when it is first needed. */
+  #quotaOf(group: Group): CpuQuota {
+    const known = this.#quotas.get(group);
+    if (known !== undefined) return known;
+    const quota = new CpuQuota(`paxoskv-bench-${process.pid}-${this.#quotas.size}`);
+    this.#quotas.set(group, quota);
+    for (const pid of group.cluster.pids()) quota.add(pid);
+    return quota;
   }
 
   async #compare(load: string, start: StartLoad): Promise<ScalingFigures> {
@@ -104,16 +120,17 @@ export class ShardsBenchmark {
   }
 
   async #run(load: RunningLoad, groups: readonly Group[]): Promise<Run> {
-    for (const { quota } of groups) quota.enforce(true);
+    const quotas = groups.map((group) => this.#quotaOf(group));
+    for (const quota of quotas) quota.enforce(true);
     await pause(SETTLE_MS);
     const before = await load.completed();
     const beganMs = performance.now();
-    const throttled = groups.map(({ quota }) => ({ quota, beforeMs: quota.throttledMs }));
+    const throttled = quotas.map((quota) => ({ quota, beforeMs: quota.throttledMs }));
     await pause(this.#options.scenarioSeconds * 1_000);
     const operations = (await load.completed()) - before;
     const elapsedMs = performance.now() - beganMs;
     const throttledMs = Math.min(...throttled.map(({ quota, beforeMs }) => quota.throttledMs - beforeMs));
-    for (const { quota } of groups) quota.enforce(false);
+    for (const quota of quotas) quota.enforce(false);
     return {
       rate: (1_000 * operations) / elapsedMs,
       throttledShare: throttledMs / elapsedMs,

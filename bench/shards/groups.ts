@@ -1,4 +1,4 @@
-/** Groups of three replicas, each with a CPU quota: the shards of one cluster, or independent clusters. */
+/** Groups of three replicas: the shards of one cluster, or independent clusters. */
 import path from 'node:path';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { adminEndpoints, directoryArguments } from '../../node/local/paxosctl-arguments.ts';
@@ -6,11 +6,9 @@ import { nextSplit, type PlannedSplit } from '../../node/lib/sharding/layout.ts'
 import { addressesOf } from '../../node/local/options.ts';
 import { paxosctl } from '../paxosctl.ts';
 import { Cluster, REPLICAS } from '../systems/paxoskv.ts';
-import { CpuQuota } from './cpu-quota.ts';
 
 export interface Group {
   readonly cluster: Cluster;
-  readonly quota: CpuQuota;
   /** A hash slot that it serves. */
   readonly firstSlot: number;
 }
@@ -34,12 +32,7 @@ export class Groups {
   }
 
   async stop(): Promise<void> {
-    const stopping = this.all.splice(0).map(async ({ cluster, quota }) => {
-      quota.enforce(false);
-      await cluster.stop();
-      quota.remove();
-    });
-    await Promise.all(stopping);
+    await Promise.all(this.all.splice(0).map(({ cluster }) => cluster.stop()));
   }
 
   async #split(directory: string, count: number): Promise<void> {
@@ -62,11 +55,9 @@ export class Groups {
   }
 
   async #start(directory: string, firstSlot: number, portBase?: number): Promise<void> {
-    const quota = new CpuQuota(`paxoskv-bench-${process.pid}-${path.basename(directory)}`);
     const cluster = new Cluster();
-    this.all.push({ cluster, quota, firstSlot });
+    this.all.push({ cluster, firstSlot });
     await cluster.start(directory, portBase);
     await cluster.leader();
-    for (const pid of cluster.pids()) quota.add(pid);
   }
 }

@@ -12,6 +12,17 @@ const PROGRAM = path.join(import.meta.dirname, '../../node/bin/paxoskv-gateway.m
 /** The smallest limit that a gateway accepts. It must suffice for 1,000 connections. */
 const MEMORY_LIMIT = '128MiB';
 
+export async function spawnGateway(port: number, replicaPorts: readonly number[]): Promise<ServerProcess> {
+  const options = {
+    '--endpoints': replicaPorts.map((each) => `127.0.0.1:${each}`).join(','),
+    '--port': port,
+    '--admin-port': await freePort(),
+    '--memory-limit': MEMORY_LIMIT,
+    '--log-level': 'warn',
+  };
+  return new ServerProcess(process.execPath, [PROGRAM, ...Object.entries(options).flat().map(String)]);
+}
+
 export function paxoskvWithGateway(): System {
   // Outages are timed with direct connections, so they would show nothing about the gateway.
   const { restart: _restart, killLeader: _killLeader, ...cluster } = paxoskv();
@@ -26,14 +37,7 @@ export function paxoskvWithGateway(): System {
     async start(directory, keys) {
       await cluster.start(directory, keys);
       port = await freePort();
-      const options = {
-        '--endpoints': (await replicaPorts()).map((each) => `127.0.0.1:${each}`).join(','),
-        '--port': port,
-        '--admin-port': await freePort(),
-        '--memory-limit': MEMORY_LIMIT,
-        '--log-level': 'warn',
-      };
-      gateway = new ServerProcess(process.execPath, [PROGRAM, ...Object.entries(options).flat().map(String)]);
+      gateway = await spawnGateway(port, await replicaPorts());
       await untilWritten(() => fill(port, 1));
     },
     pids: () => [...cluster.pids(), ...(gateway === undefined ? [] : [gateway.pid])],
