@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { eventually } from '../../node/lib/testing/eventually.ts';
+import { RawClient } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { lines } from '../gateway/testing/resumption-scene.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { ask, type Cases, match, runCases } from './testing/gateway-cases.ts';
@@ -45,6 +47,7 @@ const CASES: Cases = {
       'SSUBSCRIBE a,SUBSCRIBE n,UNSUBSCRIBE,PING',
       [joined('a', 1), confirmation('subscribe', 'n', 1), confirmation('unsubscribe', 'n', 0), PONG].join(),
     );
+    await match(client, 'RESET now', /^-ERR wrong number .*\r\n$/);
     await ask(client, 'SSUBSCRIBE b,RESET,GET a,GET b', `${joined('b', 2)},+RESET,$-1,$-1`);
     await match(other, 'SPUBLISH a x,SPUBLISH b x', /^(:\d\r\n){2}$/);
     await ask(client, 'PING', '+PONG');
@@ -112,4 +115,24 @@ test('a subscriber gets each message once and in order, while its channels move 
       Array.from({ length: rounds }, (_, round) => round),
     );
   assert.equal(await subscriber.sunsubscribe('room0'), heard.size - 1);
+});
+
+test('an idle subscriber outlasts a quick split, and others end their channels in the middle of it', async (t) => {
+  const cluster = await ShardedCluster.start(t, { shards: 1 });
+  const { port } = await RealGateway.start(cluster.shard(0).cluster, { t });
+  const open = (): Promise<RawClient> => RawClient.open(port);
+  const [idle, leaving, resetting, publisher] = await Promise.all([open(), open(), open(), open()]);
+  t.after(() => [idle, leaving, resetting, publisher].forEach((client) => client.close()));
+  for (const client of [idle, leaving, resetting])
+    await ask(client, 'SSUBSCRIBE b a', `${joined('b', 1)},${joined('a', 2)}`);
+  const split = await cluster.beginSplit();
+  await split.runThrough('give');
+  leaving.send(lines('SUNSUBSCRIBE'));
+  resetting.send(lines('RESET'));
+  await split.finish();
+  await ask(leaving, '', `${left('b', 1)},${left('a', 0)}`);
+  await ask(resetting, '', '+RESET');
+  await match(publisher, 'SPUBLISH a x', /^:\d\r\n$/);
+  await ask(idle, '', message('a'));
+  for (const client of [leaving, resetting]) await ask(client, 'GET a', '$-1');
 });

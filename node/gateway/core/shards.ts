@@ -78,7 +78,7 @@ export class Shards {
     const link = this.available(this.first)?.replicas.preferred;
     if (link === undefined) return;
     this.dividesCommands = this.count > 0 && link.lastStatus?.dividesCommands === true;
-    this.ordersBySlot = this.count > 1 && link.lastStatus?.ordersBySlot === true;
+    this.ordersBySlot = this.count > 0 && link.lastStatus?.ordersBySlot === true;
     this.spreadsChannels = this.count > 0 && link.spreadsChannels;
   }
 

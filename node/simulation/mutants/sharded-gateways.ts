@@ -83,8 +83,8 @@ const EXACTLY_ONCE: readonly Mutant[] = [
   {
     name: 'values in the order of the parts',
     file: `${LANES}/divided-command.ts`,
-    replace: 'this.#values[index] =',
-    by: 'this.#values[this.#values.indexOf(undefined)] =',
+    replace: 'for (const slot of slots) {',
+    by: 'for (const slot of slots.toSorted()) {',
     why: 'MGET returns the value of another key',
   },
   {

@@ -63,6 +63,7 @@ export class Broker {
       this.#review();
     });
     store.effects.listener = this.#takeEffects;
+    store.state.beforeShardChange = this.#savePositions;
     store.scripts.liveSubscribers = this.subscriptions;
     this.#review();
   }
@@ -71,6 +72,7 @@ export class Broker {
   attach(store: Store): void {
     this.#store = store;
     store.effects.listener = this.#takeEffects;
+    store.state.beforeShardChange = this.#savePositions;
     store.scripts.liveSubscribers = this.subscriptions;
     this.logged.restart(store.state.definitions);
     this.outgoing.restart();
@@ -189,6 +191,11 @@ export class Broker {
     for (const reader of this.logged.readers) reader.missedMessages();
     for (const message of messagesOf(effects, '')) this.logged.record(message);
   }
+
+  /** The new shard of a split may have been seeded after the last position of an idle subscriber. */
+  readonly #savePositions = (): void => {
+    for (const reader of this.logged.readers) reader.advance();
+  };
 
   readonly #takeEffects = (effects: readonly Effect[]): void => {
     this.tracking.takeEffects(effects);

@@ -173,3 +173,13 @@ test('invalidations for a congested link to shard 0 become one invalidation of a
   bench.pass(200);
   assert.deepEqual(lower.stream(1).signals, ['park', 'invalidate a', 'invalidate all']);
 });
+
+test('before cluster version 6, all subscriptions of a connection stay at one shard', () => {
+  const { bench, lower, upper } = twoShards({ ...LOWER, version: 5 }, { version: 5 });
+  const { connection } = bench.connect('SSUBSCRIBE b\n');
+  lower.send(1, 'A', 13, {
+    state: JSON.stringify({ user: 'default', subscriptions: { topics: [['shard', 'b']] } }),
+  });
+  connection.receive('SSUBSCRIBE a\n');
+  assert.deepEqual([lower.stream(1).input, upper.streams.size], ['SSUBSCRIBE b\nSSUBSCRIBE a\n', 0]);
+});

@@ -219,6 +219,7 @@ export class Router {
     }
     const usesChannels = isFree && !request.isWrapped && SHARD_CHANNEL_COMMANDS.has(request.name);
     if (usesChannels && isNext && !this.#moveChannels()) return false;
+    if (request.name === 'reset' && head.wordCount === 1 && isNext && !this.#endChannels()) return false;
     const merge = isFree ? this.#mergeOf(request, head, usesChannels) : undefined;
     const shard = confinement ?? (merge === undefined ? this.#shardOf(request, head) : shards.ownerOf(0));
     if (shard === undefined) return false;
@@ -237,7 +238,8 @@ export class Router {
     const last = this.#lastCommand;
     if (last === 'select' || last === 'reset') return true;
     if (SHARD_CHANNEL_COMMANDS.has(name)) return key === undefined || !SHARD_CHANNEL_COMMANDS.has(last);
-    return (name === 'reset' || SUBSCRIPTION_COMMANDS.has(last)) && this.subscriptions.existElsewhere;
+    if (name === 'reset') return SHARD_CHANNEL_COMMANDS.has(last) || this.subscriptions.haveShardChannels;
+    return SUBSCRIPTION_COMMANDS.has(last) && this.subscriptions.existElsewhere;
   }
 
   /** Returns the shard that the connection cannot leave, for example as a monitor or a RESP2 subscriber. */
@@ -274,7 +276,7 @@ export class Router {
       (this.#transaction === 'keyless' && (isWatching || key === undefined))
     )
       return upstreams.current;
-    const subscribed = SUBSCRIPTION_COMMANDS.has(name) ? this.subscriptions.shardOf(name, key) : undefined;
+    const subscribed = SUBSCRIPTION_COMMANDS.has(name) ? this.subscriptions.shardOf(name) : undefined;
     if (subscribed !== undefined) return subscribed;
     if (isWatching && USES_WATCHES.has(name) && upstreams.watching.isAvailable) return upstreams.watching;
     if (to === 'firstShard') return upstreams.ownerOf(0);
@@ -327,6 +329,17 @@ export class Router {
     return this.#parts.connection.isOpen;
   }
 
+  /** Shard channels end before `RESET` is sent, so that no split can move them out of its reach. */
+  #endChannels(): boolean {
+    if (!this.subscriptions.haveShardChannels || this.#parts.connection.obstacleToMoving() !== undefined)
+      return true;
+    const { current } = this.upstreams;
+    if (!this.#leaveShard(false)) return false;
+    this.subscriptions.endShardChannels();
+    if (current !== undefined) this.upstreams.enter(current);
+    return true;
+  }
+
   #continueFanOut({ nextSlot = 0, merge }: FanOut): void {
     const next = this.#parts.shards.ownerOf(nextSlot);
     if (next?.status?.slots.first !== nextSlot) return;
@@ -372,7 +385,6 @@ export class Router {
     if (shard.number === 0) this.upstreams.hasUsedFirstShard ||= !USES_NO_DATA.test(name);
     if (USES_WATCHES.has(name)) this.upstreams.watching = shard;
     if (SHARD_CHANNEL_COMMANDS.has(name)) this.subscriptions.countChannels();
-    if (name === 'reset') this.subscriptions.endElsewhere();
     if (ENDS_TRANSACTION.has(name)) this.#transaction = 'none';
     else if (this.#transaction === 'none' && name === 'multi') this.#transaction = 'keyless';
     else if (this.#transaction === 'keyless' && key !== undefined) this.#transaction = 'bound';

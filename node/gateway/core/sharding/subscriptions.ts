@@ -43,24 +43,30 @@ export class Subscriptions {
     return this.#upstreams.all.find(({ state }) => state.isSubscribed)?.shard;
   }
 
+  get haveShardChannels(): boolean {
+    return this.#upstreams.all.some(({ state }) => state.shardChannels > 0);
+  }
+
   get haveMovedChannels(): boolean {
     return this.#upstreams.all.some((upstream) => this.#topicsByShard(upstream) !== undefined);
   }
 
-  /** Returns the shard whose subscriptions the command ends, unless that depends on its channel. */
-  shardOf(name: string, channel: string | undefined): Shard | undefined {
-    const { all } = this.#upstreams;
-    if (name === 'sunsubscribe' && channel === undefined)
-      return all.find(({ state }) => state.shardChannels > 0)?.shard;
-    if (name !== 'unsubscribe' && name !== 'punsubscribe') return undefined;
-    return all.find(({ shard, state }) => shard.number === 0 && state.isSubscribed)?.shard;
+  /** Returns the shard that must get the command because of the present subscriptions, if there is one. */
+  shardOf(name: string): Shard | undefined {
+    // Older replicas count only their own subscriptions, so a connection keeps all of them at one shard.
+    const usesOneShard = !this.#parts.shards.spreadsChannels;
+    if (!usesOneShard && name !== 'unsubscribe' && name !== 'punsubscribe' && name !== 'reset')
+      return undefined;
+    return this.#upstreams.all.find(
+      ({ shard, state }) => state.isSubscribed && (usesOneShard || shard.number === 0),
+    )?.shard;
   }
 
-  /** Whether `SSUBSCRIBE` or `SUNSUBSCRIBE` may concern several shards. */
+  /** Whether `SSUBSCRIBE` or `SUNSUBSCRIBE` may concern several shards, at least after a split. */
   needFanOut({ words, wordCount }: RequestHead): boolean {
     if (!this.#parts.shards.spreadsChannels || wordCount === 2) return false;
-    if (wordCount > 2) return wordCount > words.length || hasSeveralSlotsAmong(words.slice(1));
-    return this.#upstreams.all.filter(({ state }) => state.shardChannels > 0).length > 1;
+    if (wordCount === 1) return this.haveShardChannels;
+    return wordCount > words.length || hasSeveralSlotsAmong(words.slice(1));
   }
 
   /** Call this before the current shard gets a command for shard channels. */
@@ -72,11 +78,10 @@ export class Subscriptions {
     );
   }
 
-  /** Call this before the current shard gets `RESET`. */
-  endElsewhere(): void {
-    const { all, current } = this.#upstreams;
-    for (const upstream of all) {
-      if (upstream.shard === current || !upstream.state.isSubscribed) continue;
+  /** Called for `RESET`, which only one shard gets. All upstreams must be parked. */
+  endShardChannels(): void {
+    for (const upstream of this.#upstreams.all) {
+      if (upstream.state.shardChannels === 0) continue;
       upstream.state = upstream.state.with({
         subscriptions: null,
         isAnchored: undefined,

@@ -20,6 +20,8 @@ export abstract class ClusterState {
   growth: GrowthBounds = NO_BOUNDS;
   /** Undefined unless the cluster is sharded. The applier sets it. */
   shard: OwnedSlots | undefined;
+  /** Called directly before a step of the log changes `shard`. It is not part of the state. */
+  beforeShardChange: (() => void) | undefined;
   /** Defined from `kv.evict` to the end of its batch. */
   evictionCandidates: EvictionCandidates | undefined;
   /** Covers everything that has been applied so far. */

@@ -15,6 +15,7 @@ export function ownedSlotsOf({ ownership, handover }: SharedState): OwnedSlots |
 /** Makes the store enforce an ownership, and ends the blocked commands that it would now refuse. */
 export function enforceOwnership({ state, databases, work }: Store, shared: SharedState): void {
   const shard = ownedSlotsOf(shared);
+  state.beforeShardChange?.();
   state.shard = shard;
   if (shard === undefined) return;
   work.charge(state.waits.size);

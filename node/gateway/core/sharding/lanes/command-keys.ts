@@ -1,7 +1,13 @@
-/** Reads the keys of a command that can be divided, such as `MGET`, from the text of a complete request. */
+/**
+ * Reads the keys of a command that can be divided, such as `MGET`, from the text of a complete request. There
+ * may be millions of them, so no key gets an object of its own.
+ */
 import type { Division } from '../../../../lib/gateway-protocol/command-route.ts';
 import { splitInlineCommand } from '../../../../lib/redis/inline-command.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
+
+/** This many keys are joined at a time. */
+const JOINED_KEYS_MAX = 1024;
 
 /** The number of words that belong to each key, including the key. */
 export function wordsPerKey(division: Division): number {
@@ -9,53 +15,77 @@ export function wordsPerKey(division: Division): number {
 }
 
 export class CommandKeys {
-  /** The encoded name of the command. */
-  readonly name: string;
-  /** The hash slot of the key that `next` has read. */
-  slot = 0;
+  /** The hash slot of each key. */
+  readonly slots: Uint16Array;
   readonly #text: string;
   readonly #wordsPerKey: number;
-  #start = 0;
-  #at: number;
-  /** The offset of the contents of the last word. */
-  #contents = 0;
+  /** The offset at which the words of each key begin, followed by the end of the text. */
+  readonly #starts: Uint32Array;
 
-  /** `RequestScanner` must have accepted the text. */
-  constructor(text: string, division: Division) {
-    this.#text = text.startsWith('*') ? text : encodeInline(text);
+  /** `RequestScanner` must have accepted the request, and it must have the right number of words. */
+  constructor(request: string, division: Division) {
+    const text = (this.#text = request.startsWith('*') ? request : encodeInline(request));
     this.#wordsPerKey = wordsPerKey(division);
-    const start = (this.#at = this.#text.indexOf('\r') + 2);
-    this.#skipWord();
-    this.name = this.#text.slice(start, this.#at);
+    const count = (Number(text.slice(1, contentsAt(text, 0) - 2)) - 1) / this.#wordsPerKey;
+    this.slots = new Uint16Array(count);
+    this.#starts = new Uint32Array(count + 1);
+    let at = endOfWord(text, contentsAt(text, 0));
+    for (let key = 0; key < count; key += 1) {
+      this.#starts[key] = at;
+      this.slots[key] = keySlot(text.slice(contentsAt(text, at), (at = endOfWord(text, at)) - 2));
+      if (division === 'pairs') at = endOfWord(text, at);
+    }
+    this.#starts[count] = at;
   }
 
-  /** The encoded words of the key that `next` has read. */
-  get words(): string {
-    return this.#text.slice(this.#start, this.#at);
+  get haveSeveralSlots(): boolean {
+    return this.slots.some((slot) => slot !== this.slots[0]);
   }
 
-  /** Reads the next key. Returns false if there is none. */
-  next(): boolean {
-    if (this.#at >= this.#text.length) return false;
-    this.#start = this.#at;
-    this.#skipWord();
-    this.slot = keySlot(this.#text.slice(this.#contents, this.#at - 2));
-    for (let word = 1; word < this.#wordsPerKey; word += 1) this.#skipWord();
-    return true;
+  /** Yields a command for each hash slot. Its keys keep their order. */
+  *commands(): Generator<{ readonly slot: number; readonly text: string }> {
+    const text = this.#text;
+    const name = text.slice(contentsAt(text, 0), this.#starts[0]);
+    for (const [slot, keys] of this.#keysBySlot()) {
+      const chunks = [`*${1 + keys.length * this.#wordsPerKey}\r\n`, name];
+      for (let first = 0; first < keys.length; first += JOINED_KEYS_MAX) {
+        const joined = keys.subarray(first, first + JOINED_KEYS_MAX);
+        chunks.push(
+          Array.from(joined, (key) => text.slice(this.#starts[key], this.#starts[key + 1])).join(''),
+        );
+      }
+      yield { slot, text: chunks.join('') };
+    }
   }
 
-  #skipWord(): void {
-    this.#contents = this.#text.indexOf('\r', this.#at) + 2;
-    this.#at = this.#contents + Number(this.#text.slice(this.#at + 1, this.#contents - 2)) + 2;
+  /** Sorts the indexes of the keys by counting. */
+  *#keysBySlot(): Generator<[slot: number, keys: Uint32Array]> {
+    const ends = new Map<number, number>();
+    for (const slot of this.slots) ends.set(slot, (ends.get(slot) ?? 0) + 1);
+    let start = 0;
+    for (const [slot, count] of ends) {
+      ends.set(slot, start);
+      start += count;
+    }
+    const sorted = new Uint32Array(this.slots.length);
+    this.slots.forEach((slot, key) => {
+      const at = ends.get(slot) as number;
+      sorted[at] = key;
+      ends.set(slot, at + 1);
+    });
+    start = 0;
+    for (const [slot, end] of ends) yield [slot, sorted.subarray(start, (start = end))];
   }
 }
 
-export function hasSeveralSlots(text: string, division: Division): boolean {
-  const keys = new CommandKeys(text, division);
-  keys.next();
-  const first = keys.slot;
-  while (keys.next()) if (keys.slot !== first) return true;
-  return false;
+/** Returns the offset after the header that begins at `at`. */
+function contentsAt(text: string, at: number): number {
+  return text.indexOf('\r', at) + 2;
+}
+
+function endOfWord(text: string, at: number): number {
+  const contents = contentsAt(text, at);
+  return contents + Number(text.slice(at + 1, contents - 2)) + 2;
 }
 
 function encodeInline(line: string): string {

@@ -5,13 +5,16 @@ import { WHOLE_REQUEST_BYTES_MAX } from '../../limits.ts';
 import { hasSeveralSlotsAmong, type NamedRequest } from '../request-keys.ts';
 import type { RequestHead } from '../request-scanner.ts';
 import type { RoutingParts } from '../routed-connection.ts';
-import { hasSeveralSlots, wordsPerKey } from './command-keys.ts';
+import { CommandKeys, wordsPerKey } from './command-keys.ts';
 
 /** These name a key or a channel, but change the state of their connection. */
 const STATEFUL: ReadonlySet<string> = new Set(['ssubscribe', 'sunsubscribe', 'watch']);
 
 /** A divided command is held twice for a moment, and must fit in the third of the buffers that a turn has. */
 const DIVIDED_SHARE_MAX = 1 / 3;
+
+/** The memory that it takes to sort a key by its hash slot. */
+const WORD_BYTES = 10;
 
 /** An `incomplete` request is judged again when the rest of it has arrived. */
 export type LaneUse = Division | 'whole' | 'incomplete' | undefined;
@@ -32,11 +35,11 @@ export class LaneAdmission {
 
   /** The request must be outside of a transaction, and its connection must be able to change shards. */
   useOf(head: RequestHead, request: NamedRequest): LaneUse {
-    const { connection, shards, budget } = this.#parts;
+    const { connection, buffers, shards, budget } = this.#parts;
     const division = shards.dividesCommands ? DIVIDED_COMMANDS.get(request.name) : undefined;
     if ((division === undefined && !shards.ordersBySlot) || !isConcurrent(request)) return undefined;
     const { database = 0, replyMode = 'on', isCachingException = false } = connection.upstream.state.fields;
-    const bytes = head.end - head.start;
+    const bytes = head.end - head.start + WORD_BYTES * head.wordCount;
     if (database !== 0 || bytes > DIVIDED_SHARE_MAX * budget.limitBytes) return undefined;
     const mayBeDivided = division !== undefined && hasSeveralKeys(head, division);
     const mayBeWhole =
@@ -45,8 +48,11 @@ export class LaneAdmission {
       replyMode === 'on' &&
       !isCachingException &&
       bytes <= WHOLE_REQUEST_BYTES_MAX;
-    if (!head.isComplete)
-      return (mayBeDivided || mayBeWhole) && !connection.hasInputEnded ? 'incomplete' : undefined;
+    if (!head.isComplete) {
+      // Only a request that is being sent can be dropped from memory.
+      const mayWait = !connection.hasInputEnded && budget.mayKeep(buffers.input.end - head.start);
+      return (mayBeDivided || mayBeWhole) && mayWait ? 'incomplete' : undefined;
+    }
     if (mayBeDivided && this.#hasSeveralSlots(head, division)) return division;
     return mayBeWhole ? 'whole' : undefined;
   }
@@ -57,7 +63,7 @@ export class LaneAdmission {
     if (head.words.length === head.wordCount) return false;
     if (this.#examined?.head !== head) {
       const text = this.#parts.buffers.input.between(head.start, head.end);
-      this.#examined = { head, hasSeveralSlots: hasSeveralSlots(text, division) };
+      this.#examined = { head, hasSeveralSlots: new CommandKeys(text, division).haveSeveralSlots };
     }
     return this.#examined.hasSeveralSlots;
   }

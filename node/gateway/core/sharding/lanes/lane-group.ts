@@ -22,6 +22,9 @@ import { Lane, type LaneOwner } from './lane.ts';
 /** The memory of the objects for a request, and of those for a part. */
 const OVERHEAD_BYTES = 128;
 
+/** A message must not wait, because the next one of its channel may come from a new shard. */
+const INVALIDATION = '>2\r\n$10\r\ninvalidate\r\n';
+
 export class LaneGroup implements LaneOwner {
   /** How long the oldest request has been kept waiting by unavailable shards. */
   waitedMs = 0;
@@ -105,7 +108,7 @@ export class LaneGroup implements LaneOwner {
         replyMode: replyMode === 'off' ? 'off' : 'on',
         isCachingException: false,
       });
-    this.#add(request, request.unansweredParts);
+    this.#add(request, request.parts);
     this.#context.observe({ kind: 'divided' });
   }
 
@@ -159,17 +162,19 @@ export class LaneGroup implements LaneOwner {
       output.complete('');
       connection.noteReply();
     }
-    const beginning = request === undefined || request.replyBytes === 0 ? [] : this.#takeReply(request);
-    if (beginning.length > 0) output.passThrough();
-    for (const piece of beginning) output.add(piece);
+    if (!(request instanceof WholeRequest) || request.replyBytes === 0) return;
+    // A lane passes on the beginning of a reply only if all of it would not fit in memory.
+    output.passThrough();
+    for (const piece of this.#takeReply(request)) output.add(piece);
   }
 
   /** Later replies wait in memory for the oldest one, so only that may be of any size. */
   grantCredit(): void {
     const oldest = this.#requests.first;
-    const hasRoom = this.#replyBytes < this.#bytesMax();
+    const roomBytes = this.#bytesMax() - this.#replyBytes;
     for (const lane of this.#lanes.values())
-      if (hasRoom || lane.mayCarry(oldest)) lane.grantCredit(oldest?.replyBytes ?? 0, this.#lanes.size);
+      if (lane.incompleteBytes < roomBytes || lane.mayCarry(oldest))
+        lane.grantCredit(oldest?.replyBytes ?? 0, this.#lanes.size);
   }
 
   tick(elapsedMs: number): void {
@@ -209,12 +214,13 @@ export class LaneGroup implements LaneOwner {
   }
 
   push(text: string, after: LaneRequest | undefined): void {
-    if (after === undefined || after.isDelivered) return this.#context.buffers.output.insert(text);
+    if (after === undefined || after.isDelivered || !text.startsWith(INVALIDATION))
+      return this.#context.buffers.output.insert(text);
     after.pushes += text;
     this.#replyBytes += text.length;
   }
 
-  disowned(parts: readonly Part[], slot: number): void {
+  disowned(parts: readonly Part[]): void {
     const [first] = parts;
     if (first === undefined) return;
     if (first.redirections > 0) this.#delayMs = backoffMs(first.redirections - 1, RESUME_BACKOFF);
@@ -222,7 +228,6 @@ export class LaneGroup implements LaneOwner {
       this.#lastParts.delete(part.slot);
       part.redirections += 1;
     }
-    first.slot = slot;
     for (const part of [...parts, ...this.#queued.takeAll()]) this.#queued.push(part);
   }
 
@@ -239,17 +244,17 @@ export class LaneGroup implements LaneOwner {
   #add(request: LaneRequest, parts: Iterable<Part>): void {
     request.number = this.#lastRequest += 1;
     this.#requests.push(request);
+    this.#replyBytes += request.replyBytes;
     for (const part of parts) {
       this.#queued.push(part);
       this.#partBytes += OVERHEAD_BYTES + part.text.length;
     }
   }
 
-  #takeReply(request: LaneRequest): readonly string[] {
+  #takeReply(request: LaneRequest): Iterable<string> {
     this.#replyBytes -= request.replyBytes;
-    const pieces = request.takeReply();
-    this.#replyBytes += request.replyBytes;
-    return pieces;
+    request.replyBytes = 0;
+    return request.takeReply();
   }
 
   #laneOf(slot: number): Lane | undefined {

@@ -3,7 +3,7 @@
 /** What a lane sends to the shard of one hash slot. */
 export class Part {
   readonly request: LaneRequest;
-  slot: number;
+  readonly slot: number;
   /** It is dropped when the part has been answered. */
   text: string;
   /** The number of commands in `text`. Only the reply to the last one counts. */
@@ -25,7 +25,7 @@ export abstract class LaneRequest {
   /** Increases with each request of a connection. */
   number = 0;
   isDelivered = false;
-  /** The pushes that a shard has sent after its reply to this request, and that must not overtake it. */
+  /** The invalidations that a shard has sent after its reply to this request, and that must not overtake it. */
   pushes = '';
   /** The size of the replies that have been received and not yet taken. */
   replyBytes = 0;
@@ -37,8 +37,8 @@ export abstract class LaneRequest {
    */
   abstract receive(part: Part, piece: string, isLast: boolean, mayKeep: (bytes: number) => boolean): void;
 
-  /** Removes and returns as much of the application's reply as is certain. */
-  abstract takeReply(): readonly string[];
+  /** Returns the application's reply in pieces. The request must be answered. */
+  abstract takeReply(): Iterable<string>;
 }
 
 /** A request for one hash slot. Its reply is passed on unchanged, and need not fit in memory. */
@@ -56,10 +56,10 @@ export class WholeRequest extends LaneRequest {
     this.#isAnswered = isLast;
   }
 
+  /** It also returns the beginning of a reply that is incomplete. */
   takeReply(): readonly string[] {
     const pieces = this.#pieces;
     this.#pieces = [];
-    this.replyBytes = 0;
     return pieces;
   }
 }

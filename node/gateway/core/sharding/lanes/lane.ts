@@ -20,10 +20,10 @@ import type { LaneRequest, Part } from './lane-request.ts';
 export interface LaneOwner {
   /** Takes the next piece of the reply to a part. */
   receive(part: Part, piece: string, isLast: boolean): void;
-  /** Takes a complete push, which must follow the reply to `after`. */
+  /** Takes a complete push, which the shard has sent after its reply to `after`. */
   push(text: string, after: LaneRequest | undefined): void;
-  /** The shard has not run these parts, and never will. The first of them needs `slot`. */
-  disowned(parts: readonly Part[], slot: number): void;
+  /** The shard has not run these parts, and never will. */
+  disowned(parts: readonly Part[]): void;
 }
 
 export interface LaneStart {
@@ -80,6 +80,10 @@ export class Lane implements StreamOwner {
   /** The output after the last checkpoint. In an idle lane, it is the beginning of a push. */
   get incompleteOutput(): string {
     return [...this.#incomplete].join('');
+  }
+
+  get incompleteBytes(): number {
+    return this.#incomplete.memoryBytes;
   }
 
   get heldBytes(): number {
@@ -196,7 +200,7 @@ export class Lane implements StreamOwner {
     this.#input = new KeptInput(this.#answered);
     this.#end = this.#answered;
     this.#skippedReplies = 0;
-    this.#owner.disowned(this.#unanswered.takeAll(), slot);
+    this.#owner.disowned(this.#unanswered.takeAll());
     this.#context.connection.place();
   }
 

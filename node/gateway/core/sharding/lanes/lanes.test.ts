@@ -163,10 +163,38 @@ test('a divided write succeeds only if all of its parts do', () => {
 
 test('redirected parts go before those that are waiting for a shard', () => {
   const { bench, lower, upper } = twoShards(WHOLE, { role: 'standby' });
-  const application = bench.connect('INCR a\nINCR b\n');
+  const application = bench.connect('PING\n');
+  lower.send(1, '+PONG\r\n', 5, { state: JSON.stringify({ user: 'default' }) });
+  application.connection.receive('INCR a\nINCR b\n');
   bench.report(LOWER);
   application.connection.receive('INCR d\nDECR a\n');
   lower.link.redirect(lastStream(lower).number, SLOT_OF_A);
   upper.report({ role: 'primary' });
   assert.equal(lastStream(upper).input, 'INCR a\nINCR d\nDECR a\n');
+});
+
+test('commands that never arrive whole do not take more than the buffers', () => {
+  const { bench, pass } = twoShards();
+  const { budget } = bench.gateway;
+  const applications = Array.from({ length: 20 }, () =>
+    bench.connect('*5\r\n$4\r\nMSET\r\n$1\r\na\r\n$900000\r\n'),
+  );
+  const chunks = new Map(applications.map((application) => [application, 14]));
+  for (let round = 0; round < 150; round += 1) {
+    for (const [application, left] of chunks) {
+      if (application.isPaused || left === 0) continue;
+      application.connection.receive('x'.repeat(60_000));
+      chunks.set(application, left - 1);
+    }
+    pass(50);
+    assert.ok(budget.usedBytes < 1.25 * budget.limitBytes, `${budget.usedBytes} bytes are held`);
+  }
+});
+
+test('a message does not wait for a reply, because the next one may come from another shard', () => {
+  const { bench, upper } = twoShards();
+  const application = bench.connect('MGET a b\n');
+  const message = '>3\r\n$8\r\nsmessage\r\n$1\r\na\r\n$1\r\n1\r\n';
+  answer(upper, `*1\r\n_\r\n${message}`);
+  assert.equal(application.output, message);
 });
