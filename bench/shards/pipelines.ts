@@ -1,8 +1,8 @@
 /** Compares a pipeline over unrelated keys with one that has a hash tag, through a gateway to shards. */
 import path from 'node:path';
-import { Redis } from 'ioredis';
 import { freePort } from '../../node/lib/net/free-port.ts';
 import { PIPELINE_ORDER_SETTING, PIPELINE_ORDERS } from '../../node/lib/sharding/gateway-settings.ts';
+import { RespConnection } from '../../test/testing/resp-connection.ts';
 import { fill } from '../fill.ts';
 import { untilWritten } from '../outage.ts';
 import type { ServerProcess } from '../processes.ts';
@@ -34,7 +34,7 @@ export class PipelinesBenchmark {
   readonly #progress: (text: string) => void;
   readonly #groups: Groups;
   #gateway: ServerProcess | undefined;
-  #client: Redis | undefined;
+  #client: RespConnection | undefined;
 
   constructor(rounds: number, directory: string, progress: (text: string) => void) {
     this.#rounds = rounds;
@@ -49,7 +49,7 @@ export class PipelinesBenchmark {
       await this.#groups.growTo(shards);
       const client = (this.#client ??= await this.#connect());
       for (const order of PIPELINE_ORDERS) {
-        await client.config('SET', PIPELINE_ORDER_SETTING, order);
+        await send(client, [['CONFIG', 'SET', PIPELINE_ORDER_SETTING, order]]);
         for (const length of LENGTHS)
           figures.push({ shards, order, length, ...(await this.#compare(client, length)) });
       }
@@ -58,20 +58,23 @@ export class PipelinesBenchmark {
   }
 
   async stop(): Promise<void> {
-    this.#client?.disconnect();
+    this.#client?.close();
     await this.#gateway?.stop();
     await this.#groups.stop();
   }
 
-  async #connect(): Promise<Redis> {
+  async #connect(): Promise<RespConnection> {
     const port = await freePort();
     const replicaPorts = this.#groups.all[0]?.cluster.addresses.map(({ redisPort }) => redisPort) ?? [];
     this.#gateway = await spawnGateway(port, replicaPorts);
     await untilWritten(() => fill(port, 1));
-    return new Redis({ port, retryStrategy: () => null });
+    return await RespConnection.open(port);
   }
 
-  async #compare(client: Redis, length: number): Promise<Pick<PipelineFigures, 'tagged' | 'spread'>> {
+  async #compare(
+    client: RespConnection,
+    length: number,
+  ): Promise<Pick<PipelineFigures, 'tagged' | 'spread'>> {
     const times = { tagged: [] as number[], spread: [] as number[] };
     for (let round = 1; round <= WARM_UP_ROUNDS + this.#rounds; round += 1) {
       for (const kind of inTurn(['tagged', 'spread'] as const, round)) {
@@ -83,16 +86,21 @@ export class PipelinesBenchmark {
   }
 }
 
-async function meanMs(client: Redis, prefix: string, length: number): Promise<number> {
-  const commands = Array.from({ length }, (_, index) => ['incr', `${prefix}:${index * 7_919}`]);
+async function meanMs(client: RespConnection, prefix: string, length: number): Promise<number> {
+  const commands = Array.from({ length }, (_, index) => ['INCR', `${prefix}:${index * 7_919}`]);
   const beganMs = performance.now();
   let pipelines = 0;
   do {
-    const failure = (await client.pipeline(commands).exec())?.find(([error]) => error !== null)?.[0];
-    if (failure) throw failure;
+    await send(client, commands);
     pipelines += 1;
   } while (performance.now() - beganMs < RUN_MS);
   return (performance.now() - beganMs) / pipelines;
+}
+
+async function send(client: RespConnection, commands: readonly (readonly string[])[]): Promise<void> {
+  for (const reply of await client.pipeline(commands))
+    if (reply?.startsWith('-') !== false)
+      throw new Error(`a request through the gateway failed: ${reply ?? 'the connection closed'}`);
 }
 
 /** Returns an empty string if nothing was measured. */

@@ -25,7 +25,9 @@ export abstract class LaneRequest {
   /** Increases with each request of a connection. */
   number = 0;
   isDelivered = false;
-  /** The invalidations that a shard has sent after its reply to this request, and that must not overtake it. */
+  /**
+   * The invalidations that a shard has sent after its reply to this request, and that must not overtake it.
+   */
   pushes = '';
   /** The size of the replies that have been received and not yet taken. */
   replyBytes = 0;
