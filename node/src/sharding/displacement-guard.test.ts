@@ -26,6 +26,7 @@ const COPY = group('copy', 'copy', {});
 function guarded(own = OWN, asked = FIRST) {
   const seen = { gate: '', steps: [] as string[], notices: [] as string[] };
   const world = { nowMs: 0, isSlow: false, linearizable: undefined as ReplicationStatus | Error | undefined };
+  const slowSurveys: (() => void)[] = [];
   let groups: Readonly<Record<string, ReplicationStatus>> = {};
   const sight = (address: string) => {
     const replication = groups[address];
@@ -33,7 +34,11 @@ function guarded(own = OWN, asked = FIRST) {
   };
   const guard = new DisplacementGuard({
     reader: {
-      survey: (addresses, done) => (world.isSlow ? undefined : done(addresses.flatMap(sight))),
+      survey: (addresses, done) => {
+        const respond = (): void => done(addresses.flatMap(sight));
+        if (world.isSlow) slowSurveys.push(respond);
+        else respond();
+      },
       read: (address, done) => done(world.linearizable ?? groups[address] ?? new Error('down')),
     },
     replication: { submit: (_cluster, { step }) => void seen.steps.push(step) },
@@ -51,7 +56,7 @@ function guarded(own = OWN, asked = FIRST) {
     guard.review(own, lower);
     return [seen.gate, ...seen.steps.splice(0)].join();
   };
-  return { review, world, notices: seen.notices };
+  return { review, world, slowSurveys, notices: seen.notices };
 }
 
 test('clients wait until a lower shard has confirmed this one, or has failed to respond', () => {
@@ -65,6 +70,15 @@ test('clients wait until a lower shard has confirmed this one, or has failed to 
 test('the first check does not wait for a poller whose first address is silent', () => {
   assert.equal(guarded().review({ b: REAL, c: REAL }), 'open');
   assert.equal(guarded().review({ b: COPY, c: COPY }), 'suspended,fenceShard');
+});
+
+test('clients wait for only one slow search if it confirms this shard', () => {
+  const { review, world, slowSurveys } = guarded();
+  world.isSlow = true;
+  review({});
+  assert.equal(review({ a: LEFTOVER }), 'checking');
+  slowSurveys[0]?.();
+  assert.equal(review({ a: LEFTOVER }), 'open');
 });
 
 test('a leftover replica without a quorum does not vouch against a group that has one', () => {

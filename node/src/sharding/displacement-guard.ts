@@ -43,7 +43,7 @@ export interface DisplacementGuardOptions {
 interface Inquiry {
   isRunning: boolean;
   /** What prompted the last search that has ended, and when. */
-  last?: { readonly prompt: string; readonly atMs: number };
+  last?: { readonly prompt: string; readonly atMs: number; readonly isConfirmed: boolean };
   /** It stays until a search confirms this shard. Silence proves nothing. */
   rival?: Rival | undefined;
   hasReportedFailure?: boolean;
@@ -97,7 +97,7 @@ export class DisplacementGuard {
       inquiry.isRunning = true;
       searchOwner(own, addresses, reader, (verdict) => {
         inquiry.isRunning = false;
-        inquiry.last = { prompt, atMs: nowMs() };
+        inquiry.last = { prompt, atMs: nowMs(), isConfirmed: verdict.kind === 'confirmed' };
         if (this.#inquiries.get(shard) !== inquiry) return;
         // The poller reports a shard that does not respond at all.
         if (sighting !== undefined || verdict.kind !== 'unknown')
@@ -105,7 +105,8 @@ export class DisplacementGuard {
         changed();
       });
     }
-    return last?.prompt === prompt;
+    // A search asks all addresses, so the poller's first response adds nothing to a confirmation.
+    return last?.prompt === prompt || last?.isConfirmed === true;
   }
 
   #conclude(own: ServingShard, shard: number, inquiry: Inquiry, verdict: Verdict): void {
