@@ -74,6 +74,16 @@ const cases: [string, Observed, ConditionType, string, RegExp?][] = [
     'Degraded',
     'True VoterMissing',
   ],
+  [
+    'the seed of a recovery answers for the new cluster',
+    {
+      ...answering(silent, { 0: { cluster: OTHER_CLUSTER } }),
+      pods: healthy().pods.slice(0, 1),
+      status: { ...healthy().status, recovery: latchExample() },
+    },
+    'Degraded',
+    'True QuorumLost',
+  ],
   ['a pod runs an unjoined replica', answering(healthy(), { 2: UNJOINED }), 'Degraded', 'True VoterMissing'],
   [
     'one replica has halted',

@@ -23,13 +23,12 @@ export function degradation(
     const message = `the pods and volumes belong to different clusters: ${cluster.clusterIds.join(', ')}. Remove those that do not belong to this PaxosCluster`;
     return { type, status: 'True', reason: 'ClusterIdMismatch', message };
   }
-  const { clusterId } = observed.status;
+  const { clusterId, recovery } = observed.status;
+  // The seed of a recovery runs the new cluster before the status has its id.
+  const expected = [clusterId, recovery?.toCluster, ...retiredClusters(observed)];
   const stray = [...observed.reports].find(
     ([, report]) =>
-      clusterId !== undefined &&
-      report.cluster !== undefined &&
-      report.cluster !== clusterId &&
-      !retiredClusters(observed).includes(report.cluster),
+      clusterId !== undefined && report.cluster !== undefined && !expected.includes(report.cluster),
   );
   if (stray !== undefined) {
     return {

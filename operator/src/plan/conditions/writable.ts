@@ -1,5 +1,5 @@
 import type { RefusalCause } from '../../../../node/lib/admin-api/capacity.ts';
-import { NOT_PRIMARY } from '../../resource/status/conditions.ts';
+import { NOT_PRIMARY, withoutOtherShards } from '../../resource/status/conditions.ts';
 import { steadyMessage } from '../backup-status.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
@@ -50,20 +50,21 @@ export function writable({ observed, view }: ClusterState, available: Condition)
   const before = observed.status.conditions.find(
     (each) => each.type === type && each.observedGeneration === observed.generation,
   );
+  const lastMessage = withoutOtherShards(before?.message ?? '');
   if (
     refused === undefined &&
     before !== undefined &&
     refusesWrites(before) &&
     observed.nowMs - before.sinceMs < REFUSAL_MS_MIN
   )
-    return { type, status: 'False', reason: before.reason, message: before.message };
+    return { type, status: 'False', reason: before.reason, message: lastMessage };
   if (refused !== undefined) {
     const { reason, advice } = REFUSALS[refused.cause];
     return {
       type,
       status: 'False',
       reason,
-      message: steadyMessage(`${refused.message} ${advice}`, before?.message),
+      message: steadyMessage(`${refused.message} ${advice}`, lastMessage),
     };
   }
   return view.leader.report?.usage === undefined

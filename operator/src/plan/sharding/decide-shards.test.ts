@@ -402,6 +402,44 @@ test('the cluster does not repeat good news from a shard whose status is outdate
   assert.match(conditionText(world, 'Progressing'), /^False Paused/);
 });
 
+test('shard 0 names another shard that refuses writes only once, while it reports its own last refusal', () => {
+  const full = answering(healthy(), { 0: { writesRefused: { cause: 'quota', message: 'It is full.' } } });
+  const world = new ShardWorld(2).settle();
+  world.statuses.set(1, statusAfter(full));
+  world.reconcile({ reports: full.reports });
+  const first = conditionText(world, 'Writable');
+  assert.match(first, /^False QuotaReached: .*Other shards: demo-s1: /);
+  world.reconcile();
+  assert.equal(conditionText(world, 'Writable'), first);
+  world.statuses.clear();
+  world.reconcile();
+  assert.doesNotMatch(conditionText(world, 'Writable'), /demo-s1/);
+});
+
+test('the cluster is not degraded while its shards hibernate or wake', () => {
+  const world = new ShardWorld(2).settle();
+  const stopping = statusAfter(healthy(3, { spec: { ...healthy().spec, hibernated: true } }));
+  const waking = statusAfter(healthy(3, { status: stopping, pods: [], reports: new Map() }));
+  world.changes.set(1, { replication: undefined });
+  for (const status of [stopping, waking]) {
+    world.statuses.set(1, status);
+    world.reconcile();
+    assert.match(conditionText(world, 'Degraded'), /^False/);
+  }
+});
+
+test('a restored shard is unavailable until it is seen to have joined', () => {
+  const world = new ShardWorld(2).settle();
+  world.changes.set(1, { replication: undefined });
+  for (const phase of ['Starting', 'Joining'] as const) {
+    const shardRestore = { token: 't', request: { annotation: 's', phase, message: '' } };
+    world.statuses.set(1, { ...statusAfter(healthy()), shardRestore });
+    world.reconcile();
+    assert.match(conditionText(world, 'Available'), /^False ShardUnavailable: demo-s1: it has not joined/);
+    assert.match(conditionText(world, 'Degraded'), /^True ShardDegraded: demo-s1: it has not joined/);
+  }
+});
+
 function archiving(destination: string, backupError: string | null = null): Pick<Observed, 'archiver'> {
   const backup = {
     name: 'b',

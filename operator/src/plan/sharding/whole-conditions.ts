@@ -7,6 +7,7 @@ import {
   OTHER_SHARDS,
   SHARD_REASONS,
 } from '../../resource/status/conditions.ts';
+import { isRestorePhase } from '../../resource/status/shard-restore.ts';
 import type { Condition, Step } from '../decision.ts';
 import { isHibernationReason } from '../hibernation.ts';
 import type { ObservedShard } from '../observed.ts';
@@ -50,7 +51,8 @@ function findingOf(shard: ObservedShard, type: ConditionType, isClusterPaused: b
   const { resource, replication } = shard;
   const status = normalStatus(type) === 'True' ? 'False' : 'True';
   if (resource === undefined) return { status, message: shard.fault ?? NO_RESOURCE };
-  if (type === 'Available' || type === 'Writable' || type === 'Degraded') {
+  const concernsServing = type === 'Available' || type === 'Writable' || type === 'Degraded';
+  if (concernsServing) {
     if (isFenced(replication))
       return { status, message: 'it is fenced, because another group serves its hash slots' };
     if (replication?.ownership?.needsJoin === true) return { status, message: NOT_JOINED };
@@ -63,14 +65,17 @@ function findingOf(shard: ObservedShard, type: ConditionType, isClusterPaused: b
   const found = conditionOf(shard, type);
   if (found === undefined || found.reason === 'NotAskedFor')
     return { status: 'Unknown', message: 'it has not reported this yet' };
-  const doubt = found.status === normalStatus(type) && shard.shard > 0 ? doubtAbout(shard, type) : undefined;
+  if (found.status !== normalStatus(type)) return found;
+  if (concernsServing && replication === undefined && isRestorePhase(resource.status, 'Starting', 'Joining'))
+    return { status, message: NOT_JOINED };
+  const doubt = shard.shard > 0 ? doubtAbout(shard, found) : undefined;
   return doubt === undefined ? found : { status: 'Unknown', message: doubt };
 }
 
 /** Returns why good news in the status of a shard may be outdated. */
-function doubtAbout(shard: ObservedShard, type: ConditionType): string | undefined {
+function doubtAbout(shard: ObservedShard, { type, reason }: Condition): string | undefined {
   if (type !== 'Degraded' && type !== 'BackupsReady') return undefined;
   if (shard.resource?.isCurrent !== true) return NOT_CURRENT;
-  const isSilent = shard.replication === undefined && conditionOf(shard, 'Hibernated')?.status !== 'True';
+  const isSilent = shard.replication === undefined && !isHibernationReason(reason);
   return type === 'Degraded' && isSilent ? 'the leader in its status is not responding' : undefined;
 }
