@@ -212,6 +212,8 @@ test('shards restore requests the restore of one shard with its token, and repor
   assertSays(await kubectl.run('shards restore demo --replace-data'), 2, /--shard/);
   assertSays(await kubectl.run('shards restore demo-s1 --time noon'), 2, /"noon", but must be a date/);
   assertSays(await kubectl.run(`${command} --replace-data`), 4, /has not offered a restore of demo-s1/);
+  describeShards(kubectl, {}, { spec: { shardOf: undefined, shards: 1 } });
+  assertSays(await kubectl.run(`${command} --replace-data`), 4, /demo-s1 is not a shard of demo/);
   showRequest('Restoring');
   assertSays(await kubectl.run(`${command} --no-wait`), 0, /demo-s1 will be restored/);
   showRequest('Failed');

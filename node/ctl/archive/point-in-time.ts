@@ -102,9 +102,10 @@ export async function chooseArchive(
 ): Promise<ChosenArchive> {
   if (!all.some(hasBackup)) {
     const of = target.cluster === undefined ? '' : ` of cluster ${target.cluster}`;
+    const other = target.cluster === undefined ? '' : ', or name a cluster that paxosctl archive list shows';
     throw refused(
       `${destination.url} has no backup${of}`,
-      `set --${option} to the --to value of paxosctl archive`,
+      `set --${option} to the --to value of paxosctl archive${other}`,
     );
   }
   const candidates: ChosenArchive[] = [];

@@ -78,7 +78,12 @@ async function readShard(invocation: Invocation): Promise<PaxosCluster> {
     throw refused(`${name} has no shards`, `kubectl paxoskv restore NEWNAME --from ${name}`);
   const chosen = chosenShard(invocation, named) ?? (named.spec.shardOf && name);
   if (chosen === undefined) throw new InvalidInput('--shard', undefined, 'must name the shard to restore');
-  return chosen === name ? named : await readAwakeCluster(kubectl, chosen);
+  if (chosen === name) return named;
+  const shard = await readAwakeCluster(kubectl, chosen);
+  // An independent cluster with this name would restore its own shard 0.
+  if (shard.spec.shardOf?.name !== name)
+    throw refused(`the PaxosCluster ${chosen} is not a shard of ${name}`, `kubectl paxoskv status ${name}`);
+  return shard;
 }
 
 /** Repeating the command only waits. It must not restart a restore that is half done. */

@@ -38,7 +38,6 @@ import {
 } from '../replica-client/replica-client.ts';
 import { AWAIT_RESTORE_ANNOTATION, REPLACE_MEMBER_ANNOTATION } from '../resource/annotations.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../resource/paxos-cluster.ts';
-import { isRestorePhase } from '../resource/status/shard-restore.ts';
 import {
   type CachedObjects,
   type ClusterObjects,
@@ -54,7 +53,7 @@ import { LiveArchive } from './live-archive.ts';
 import { type GatewaySources, observeGateways } from './live-gateways.ts';
 import { observeStandby, seedingSplit, seedSource } from './live-standby.ts';
 import { applySettings } from './managed-settings.ts';
-import { applyUsers } from './managed-users.ts';
+import { applyUsers, managesUsers } from './managed-users.ts';
 import { readMemorySettings, withTemplateMemory } from './memory-settings.ts';
 import { missingMonitor } from './optional-kinds.ts';
 import type { ObjectWriter } from './object-writer.ts';
@@ -369,10 +368,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const cluster = this.#clusterOf(objects);
     const { users: before = [], ...rest } = status;
     if (isNotPrimary(status) || isSplitTarget(observed.reports)) return rest;
-    // A restored shard may have users that have left the spec since.
-    const isRestored = isRestorePhase(status, 'Starting', 'Joining');
-    const isUnused = cluster.spec.users === undefined && before.length === 0 && !isRestored;
-    if (isUnused || isSuspended(cluster.spec) || observed.deleting) return status;
+    if (!managesUsers(cluster.spec, status) || isSuspended(cluster.spec) || observed.deleting) return status;
     const leader = this.#endpoint(status.leader ?? '', objects, credentials);
     const users = await applyUsers({ ...cluster, ...credentials }, before, async (wanted) => {
       if (leader === undefined) throw new ReplicaFailure('not-leader', 'the cluster has no leader');

@@ -15,7 +15,7 @@ import { SharedSecrets } from './shared-secrets.ts';
 import { surplusUserSecrets } from '../desired/desired-objects.ts';
 import { inputExample } from '../desired/testing/input-example.ts';
 import { ReplicaFailure } from '../replica-client/replica-client.ts';
-import { applyUsers } from './managed-users.ts';
+import { applyUsers, managesUsers } from './managed-users.ts';
 
 const users = [
   { name: 'shop', rules: '+get' },
@@ -52,6 +52,14 @@ test('a user that has left the spec stays in the status until the cluster has de
     [['gone', false]],
   );
   assert.deepEqual(await applyUsers(inputExample({}), failed, () => Promise.resolve(new Map())), []);
+});
+
+test('a restored shard gets the users of the spec even if there are none, also after the restore has ended', () => {
+  const { spec } = inputExample({});
+  const request = { annotation: 'first', phase: 'Completed', message: '' } as const;
+  const result = { toCluster: 'restored', content: '' };
+  assert.equal(managesUsers(spec, { shardRestore: { token: 'first' } }), false);
+  assert.equal(managesUsers(spec, { shardRestore: { token: 'second', request, result } }), true);
 });
 
 test('a generated Secret is surplus once no user needs it and the spec does not name it', () => {

@@ -6,12 +6,24 @@ import { createHash } from 'node:crypto';
 import { secretsIn } from '../desired/cluster-secret.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import { userSecretName } from '../desired/names.ts';
+import type { RecordedStatus } from '../plan/observed.ts';
 import { type ManagedUser, ReplicaFailure } from '../replica-client/replica-client.ts';
 import {
   USER_MESSAGE_CHARACTERS_MAX,
   type UserStatus,
   USERS_IN_STATUS_MAX,
 } from '../resource/status/users.ts';
+
+/**
+ * A restored shard may have users that have left the spec since. No status lists them, or records that their
+ * removal has failed, so the operator keeps sending the spec's users to such a shard.
+ */
+export function managesUsers(
+  spec: Pick<DesiredStateInput['spec'], 'users'>,
+  { users = [], shardRestore }: Pick<RecordedStatus, 'users' | 'shardRestore'>,
+): boolean {
+  return spec.users !== undefined || users.length > 0 || shardRestore?.result !== undefined;
+}
 
 /** Returns the status of each user. `send` returns the reason for each rejected user, keyed by user name. */
 export async function applyUsers(

@@ -84,14 +84,13 @@ function decideForReplicas(observed: Observed): Decision {
  */
 function planOf(state: ClusterState): Plan {
   const { observed, shardRestore } = state;
-  const proposals = [
-    restoreShard(observed, shardRestore),
-    ...(stopsReplicas(observed) ? [] : proposalsOf(state)),
-  ];
-  const steps = proposals.filter((step) => step !== undefined);
-  const isRecovering = observed.status.recovery?.done === false;
+  const restoring = restoreShard(observed, shardRestore);
+  const others = stopsReplicas(observed) ? [] : proposalsOf(state).filter((step) => step !== undefined);
+  const steps = restoring === undefined ? others : [restoring, ...others];
+  // A recovery holds up every step except those of a restore, which may be waiting for it or may end it.
+  const allowed = observed.status.recovery?.done === false ? [others[0], restoring] : steps;
   return {
-    step: isRecovering ? steps[0] : steps.find(({ actions }) => actions.length > 0),
+    step: allowed.find((step) => step !== undefined && step.actions.length > 0),
     waiting: steps.filter(({ actions }) => actions.length === 0),
   };
 }

@@ -18,10 +18,11 @@ import {
   type ShardRestoreRequest,
   type ShardRestoreStatus,
 } from '../../resource/status/shard-restore.ts';
-import { reportsOf } from '../cluster-view.ts';
+import { quorumOf, reportsOf } from '../cluster-view.ts';
 import type { PlannedEvent } from '../decision.ts';
 import type { Observed, ObservedVolume } from '../observed.ts';
 import type { QuorumFinding } from '../quorum.ts';
+import { ORDER_PATIENCE_MS } from './orders.ts';
 
 const TOKEN_DIGITS = 12;
 
@@ -86,13 +87,25 @@ function advance({ annotation, phase }: ShardRestoreRequest, observed: Observed)
   }
   const result = observed.status.shardRestore?.result;
   if (result === undefined) return undefined;
-  const restored = reportsOf(observed, result.toCluster);
-  if (phase === 'Starting' && restored.length > 0 && replacedPods(observed).length === 0)
+  // A forced recovery of the restored cluster changes its id again.
+  const restored = reportsOf(observed, observed.status.clusterId);
+  if (phase === 'Starting' && restored.length > 0 && !mayOldClusterRun(observed))
     return { phase: 'Joining', message: 'waiting until the operator has joined the shard to the others' };
   const hasJoined = restored.some(([, { replication }]) => replication?.ownership?.needsJoin === false);
   return phase === 'Joining' && hasJoined
     ? { phase: 'Completed', message: statusMessage(`the shard serves again, with ${result.content}`) }
     : undefined;
+}
+
+/** A pod that has not reported yet may have got the orders from before the restore. */
+function mayOldClusterRun(observed: Observed): boolean {
+  const { pods, reports, status, nowMs } = observed;
+  const doubtful = pods.filter(({ name, running, createdMs }) => {
+    const report = reports.get(name);
+    if (report === undefined) return running || nowMs - createdMs < ORDER_PATIENCE_MS;
+    return report.cluster !== undefined && report.cluster !== status.clusterId;
+  });
+  return replacedPods(observed).length > 0 || doubtful.length >= quorumOf(pods.length);
 }
 
 function afterPod(phase: 'Verifying' | 'Restoring', observed: Observed): Progress | undefined {

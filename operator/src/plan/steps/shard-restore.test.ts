@@ -13,6 +13,7 @@ import {
   OTHER_CLUSTER,
   UNJOINED,
   volumeExample,
+  withPods,
 } from '../../../testing/observed-example.ts';
 import { statusAfter } from '../../../testing/reconciled-status.ts';
 import { restoreTaskOf } from '../../resource/status/shard-restore.ts';
@@ -33,11 +34,11 @@ function lost(ordinal: number): Partial<ReplicaReport> {
 }
 
 /** The first pod runs the restored cluster, and the others have empty directories. */
-function started(needsJoin: boolean): Partial<Observed> {
+function started(needsJoin: boolean, cluster = RESTORED): Partial<Observed> {
   const id = idOf(7);
   const replication = { role: 'primary', ownership: { needsJoin } } as ReplicationStatus;
   const ballot = `1.${id}`;
-  const first = { id, cluster: RESTORED, leader: id, ballot, promised: ballot, replication };
+  const first = { id, cluster, leader: id, ballot, promised: ballot, replication };
   const members = [memberExample(0, { id })];
   const { pods, reports, statefulSet } = answering(healthy(), {
     0: { ...first, members },
@@ -225,4 +226,35 @@ test('a shard that was created again without its volumes can be restored', () =>
   const shard = new Shard(notBootstrapped());
   assert.match(shard.observed.status.summary?.message ?? '', /kubectl paxoskv shards restore/);
   assert.equal(shard.replaceData().reconcile(started(true)), '3 Joining');
+});
+
+test('the shard does not join while pods that have not reported yet may form a quorum of the old cluster', () => {
+  const shard = new Shard(ALL_LOST).replaceData();
+  const running = { ...healthy(), ...started(true) };
+  const { pods, reports } = answering(running, { 1: undefined, 2: undefined });
+  assert.equal(shard.reconcile({ pods, reports }), '3 Starting');
+  const unknown = answering(running, { 1: { cluster: OTHER_CLUSTER }, 2: undefined });
+  assert.equal(shard.reconcile({ reports: unknown.reports }), '3 Starting');
+  assert.equal(shard.reconcile({ reports: answering(running, { 2: undefined }).reports }), '3 Joining');
+});
+
+test('pods that cannot start do not keep a restored shard from joining', () => {
+  const running = answering({ ...healthy(), ...started(true) }, { 1: undefined, 2: undefined });
+  const { pods, reports } = withPods(running, { 1: { running: false }, 2: { running: false } });
+  assert.equal(new Shard(ALL_LOST).replaceData().reconcile({ pods, reports }), '3 Joining');
+});
+
+test('a restored shard that has not joined yet can be recovered by force, and then completes its restore', () => {
+  const shard = new Shard(ALL_LOST).replaceData();
+  assert.equal(shard.reconcile(started(true)), '3 Joining');
+  const status = { ...shard.observed.status, recovery: latchExample({ fromCluster: RESTORED }) };
+  shard.reconcile({ status, ...started(true, OTHER_CLUSTER) });
+  assert.equal(shard.observed.status.clusterId, OTHER_CLUSTER);
+  assert.equal(shard.reconcile(started(false, OTHER_CLUSTER)), '3 Completed');
+});
+
+test('a shard that has lost its restored data says which archive to request again', () => {
+  const shard = new Shard(ALL_LOST).replaceData();
+  shard.reconcile({ pods: ALL_LOST.pods, reports: ALL_LOST.reports });
+  assert.match(shard.observed.status.summary?.message ?? '', new RegExp(`cluster=${CLUSTER}`));
 });

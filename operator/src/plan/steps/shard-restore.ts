@@ -23,7 +23,8 @@ export function restoreShard(observed: Observed, next: ShardRestoreStatus | unde
 /** The restore needs the first volume, and no replica may start again before the orders name its result. */
 export function stopsReplicas({ status, orders }: Observed): boolean {
   if (isRestorePhase(status, 'Restoring')) return true;
-  return isRestorePhase(status, 'Starting') && orders?.restoredCluster !== status.clusterId;
+  const toCluster = status.shardRestore?.result?.toCluster;
+  return isRestorePhase(status, 'Starting') && orders?.restoredCluster !== toCluster;
 }
 
 /** The pod is the only record of its outcome until the stored status has that. */
@@ -59,8 +60,11 @@ function start(observed: Observed, message: string): Step {
     (pod) => !pod.deleting && (replaced.includes(pod.name) || lacksRestoredData(pod, observed)),
   );
   if (missed.length === 0) return restoring(message);
+  // The restored cluster has no archive yet.
+  const fromCluster = observed.status.shardRestore?.result?.fromCluster;
+  const source = fromCluster === undefined ? '' : `, with a time, a backup or cluster=${fromCluster}`;
   return restoring(
-    `restarting ${missed.map(({ name }) => name).join(', ')}, which did not start as the restore requires. If the first volume was lost, request the restore again`,
+    `restarting ${missed.map(({ name }) => name).join(', ')}, which did not start as the restore requires. If the first volume was lost, request the restore again${source}`,
     missed.map(deletion),
   );
 }
