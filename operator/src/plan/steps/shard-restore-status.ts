@@ -47,7 +47,12 @@ export function shardRestoreOf(observed: Observed, quorum: QuorumFinding): Shard
   const annotation = value?.slice(0, SHARD_RESTORE_CHARACTERS_MAX).toWellFormed();
   if (value !== undefined && annotation !== undefined && tokenOf(value) === status.shardRestore?.token) {
     const request = { annotation, ...begin(value, observed, quorum) };
-    return { token: newToken, request, ...(earlier && { result: earlier }) };
+    // An earlier restore must still keep its shard from joining while the old cluster may run.
+    const next =
+      request.phase === 'Failed' && last?.phase === 'Starting'
+        ? { request: last, ignoredRequest: request.message }
+        : { request };
+    return { token: newToken, ...next, ...(earlier && { result: earlier }) };
   }
   const { result = earlier, ...progress } = (last && advance(last, observed)) ?? {};
   const isIgnored = annotation !== undefined && annotation !== last?.annotation;

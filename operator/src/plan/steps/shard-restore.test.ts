@@ -233,6 +233,7 @@ test('the shard does not join while pods that have not reported yet may form a q
   const running = { ...healthy(), ...started(true) };
   const { pods, reports } = answering(running, { 1: undefined, 2: undefined });
   assert.equal(shard.reconcile({ pods, reports }), '3 Starting');
+  assert.equal(shard.request(' time=never'), '3 Starting');
   const unknown = answering(running, { 1: { cluster: OTHER_CLUSTER }, 2: undefined });
   assert.equal(shard.reconcile({ reports: unknown.reports }), '3 Starting');
   assert.equal(shard.reconcile({ reports: answering(running, { 2: undefined }).reports }), '3 Joining');

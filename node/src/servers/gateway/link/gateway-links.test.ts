@@ -286,3 +286,11 @@ test('a slowed gateway is listed for 15 seconds, unless no client has authentica
   link.frames.slowed();
   assert.deepEqual([namesAfter(14), namesAfter(2)], [['tester'], []]);
 });
+
+test('a shard that another one has replaced does not offer itself to gateways', (t) => {
+  const world = new VirtualPort();
+  const status = world.replica.status();
+  const replication = { ownership: null, target: null, isSuspended: true };
+  t.mock.method(world.replica, 'status', () => ({ ...status, replication }));
+  assert.equal(world.connect().statuses.at(-1)?.isServing, false);
+});

@@ -183,7 +183,8 @@ export class GatewayLinks implements LinkOwner {
       version: this.#routing.clusterVersion,
       leader: status.leader,
       ballot: status.ballot,
-      isServing: this.#isServing(),
+      // A gateway that used a replaced shard would take its successor for a stranger.
+      isServing: this.#isServing() && status.replication?.isSuspended !== true,
       hasQuorum: this.#routing.hasQuorum,
       canLocate: true,
       isNearlyFull: this.host.clients.size >= NEARLY_FULL_SHARE * this.host.clientsMax,
