@@ -36,6 +36,8 @@ export const VALUES: ValueBuilder<Value> = {
 const DISK_FULL = /^-.*disk is full[:;] this request was not executed/;
 /** The reply to a request that the gateway has dropped after the end of the input. */
 const DROPPED = /^-CLUSTERDOWN the client ended its input/;
+/** The same for a divided write, of which other parts have run. */
+const PARTLY_DROPPED = /^-UNKNOWNOUTCOME .*: CLUSTERDOWN the client ended its input/;
 const UNAVAILABLE = /^-(?:TRYAGAIN|TIMEOUT|UNKNOWN|CLUSTERDOWN|LOADING)|was not executed|may or may not/;
 /** Matches the reasons for which a replica closes a subscriber instead of leaving a gap in its messages. */
 const MISSED_MESSAGES = /may have missed messages|cannot provide all messages/;
@@ -61,6 +63,8 @@ export class ApplicationConnection implements TransportListener {
   #answeredAtMs: number;
   #isAborted = false;
   #hasGivenUp = false;
+  /** Set after a write that was partly dropped, when the model no longer knows the values of its keys. */
+  #isModelUncertain = false;
   /** When the oldest unanswered request was sent, or earlier. */
   #sentAtMs = 0;
 
@@ -184,6 +188,8 @@ export class ApplicationConnection implements TransportListener {
     count('reply');
     this.#answeredAtMs = time.now;
     if (this.isLeaving && typeof reply === 'string' && DROPPED.test(reply)) count('request dropped');
+    else if (this.isLeaving && typeof reply === 'string' && PARTLY_DROPPED.test(reply))
+      this.#isModelUncertain = true;
     else if (this.#mustNotRun(request)) throw new Violation(`HeldRequestsNeverRun: ${text}`);
     else if (this.mayFindDiskFull && typeof reply === 'string' && DISK_FULL.test(reply))
       count('write refused');
@@ -191,7 +197,7 @@ export class ApplicationConnection implements TransportListener {
       throw new Violation(`FailuresAreHidden: ${text}`);
     else {
       const expected = request.expect(reply);
-      if (JSON.stringify(reply) !== JSON.stringify(expected))
+      if (JSON.stringify(reply) !== JSON.stringify(expected) && !this.#isModelUncertain)
         throw new Violation(`${request.invariant}: ${text}, instead of ${brief(expected)}`);
     }
     if (this.unanswered.length === 0) this.onIdle();

@@ -55,3 +55,7 @@ test('a scan through a gateway waits for a shard that shard 0 has not heard of',
 test('a command for several hash slots is not refused although a lagging replica denies the shards', () => {
   assert.doesNotThrow(() => runShardedGatewaysSeed(796));
 });
+
+test('a request that was sent before a split also ends the shard channels that have moved', () => {
+  assert.doesNotThrow(() => runShardedGatewaysSeed(2_881));
+});

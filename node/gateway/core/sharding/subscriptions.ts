@@ -89,6 +89,7 @@ export class Subscriptions {
       });
       upstream.stream?.owner.move('detached', 'the client has reset its connection');
     }
+    this.channelsElsewhere = 0;
   }
 
   /** The source of a split ends the streams whose channels it has given away, and refuses to resume them. */

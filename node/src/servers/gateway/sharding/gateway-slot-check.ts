@@ -178,13 +178,9 @@ export class GatewaySlotCheck implements SlotCheck {
         return this.#refuseSubscription([0], ownership);
       case 'ssubscribe':
         return this.#refuseSubscription(args.map(keySlot), ownership);
-      case 'sunsubscribe': {
-        const mayBeElsewhere = this.#stream.opening.spreadsChannels === true && !this.#parts.transaction.open;
-        const slot = keySlot(args[0] ?? '');
-        return mayBeElsewhere && args.length > 0 && !containsSlot(ownership.slots, slot)
-          ? new NotOwned(slot)
-          : undefined;
-      }
+      case 'sunsubscribe':
+      case 'reset':
+        return this.#refuseUnsubscription(args, ownership);
       case 'spublish': {
         const slot = keySlot(args[0] ?? '');
         return containsSlot(ownership.slots, slot) ? undefined : new NotOwned(slot);
@@ -216,6 +212,15 @@ export class GatewaySlotCheck implements SlotCheck {
     return isSubscribed && this.#stream.opening.spreadsChannels !== true
       ? OTHER_SUBSCRIPTIONS
       : new NotOwned(slot);
+  }
+
+  /** The request may have been sent before a split moved some of the channels that it ends. */
+  #refuseUnsubscription(names: readonly string[], { slots }: Ownership): NotOwned | undefined {
+    const { connection, transaction } = this.#parts;
+    if (this.#stream.opening.spreadsChannels !== true || transaction.open) return undefined;
+    if (names.length === 0) return connection.client.shardChannelsElsewhere > 0 ? new NotOwned(0) : undefined;
+    const foreign = names.map(keySlot).find((slot) => !containsSlot(slots, slot));
+    return foreign === undefined ? undefined : new NotOwned(foreign);
   }
 
   /** A redirection would lose the earlier watches, and the client would repeat its transaction forever. */
