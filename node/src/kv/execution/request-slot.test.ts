@@ -193,7 +193,9 @@ test("no request of a gateway's connection overtakes one that must be sent again
   for (const request of ['GET foo', 'LPOP foo', script("redis.call('INCR', 'foo')")])
     assert.deepEqual([send(1, request), send(2, 'INCR bar')], [HIGH_IS_ELSEWHERE, OUT_OF_TURN]);
   assert.deepEqual([send(1, 'FLUSHDB'), send(2, 'INCR bar')], [SPLIT_PENDING, OUT_OF_TURN]);
-  assert.deepEqual([send(1, 'DEL bar foo'), send(2, 'INCR bar')], [CROSS_SLOT, 1]);
+  // A gateway sends DEL again in parts, but cannot divide RENAME.
+  assert.deepEqual([send(1, 'DEL bar foo'), send(2, 'INCR bar')], [CROSS_SLOT, OUT_OF_TURN]);
+  assert.deepEqual([send(1, 'RENAME bar foo'), send(2, 'INCR bar')], [CROSS_SLOT, 1]);
 });
 
 test('an uploaded request is checked when it runs', () => {
