@@ -20,7 +20,10 @@ jobs:
           - e2e
           - soak endurance
           - mutants new-seeds
-          - --without demo --without e2e --without soak --without endurance --without mutants --without new-seeds
+          - spec spec-traces
+          - >-
+            --without demo --without e2e --without soak --without endurance --without mutants --without new-seeds
+            --without spec --without spec-traces
     steps:
       - uses: actions/checkout@v5
         with:

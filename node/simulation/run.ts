@@ -98,10 +98,15 @@ export interface RunResult {
 }
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
-export function runSeed(seed: number, readable?: (line: string) => void): RunResult {
+export function runSeed(
+  seed: number,
+  readable?: (line: string) => void,
+  onStart?: Cluster['onStart'],
+): RunResult {
   const random = new Random(seed);
   const world = drawClusterWorld(random, beginRun(readable));
   const { time, trace, network, cluster, founders } = world;
+  cluster.onStart = onStart;
   const history = new History();
   form(world);
   const startMs = time.now;

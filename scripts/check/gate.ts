@@ -40,6 +40,7 @@ export const GATE: readonly Stage[] = [
       'npm test -- node/simulation/cluster/',
     ],
   },
+  { name: 'spec-traces', commands: ['npm run spec:traces -- --seeds 2'], needs: ['tlc'] },
   {
     name: 'redis',
     commands: [

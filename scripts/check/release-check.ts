@@ -161,6 +161,15 @@ export const RELEASE_CHECK: readonly Stage[] = [
       'npm run simulate -- --sharded-gateways --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 2000',
     ],
   },
+  { name: 'spec', commands: ['npm run spec -- --seed $PAXOSKV_TEST_SEED'], needs: ['tlc'] },
+  {
+    name: 'spec-traces',
+    commands: [
+      'npm run spec:traces -- --first-seed $PAXOSKV_TEST_SEED --seeds 200',
+      'npm run spec:traces -- --mutants',
+    ],
+    needs: ['tlc'],
+  },
   { name: 'mutants', commands: ['npm run mutants'] },
   {
     name: 'new-seeds',

@@ -60,6 +60,10 @@ const REQUIREMENTS = {
   seaweedfs: ['weed version', 'install SeaweedFS'],
   sidekiq: ['sidekiq --version', 'install ruby-sidekiq'],
   tcl: ['command -v tclsh', 'install tcl'],
+  tlc: [
+    'java -version && test -f "$PAXOSKV_TLA_TOOLS"',
+    'install Java, and set PAXOSKV_TLA_TOOLS to the path of tla2tools.jar (see spec/README.md)',
+  ],
   valkey: ['"$PAXOSKV_TEST_VALKEY" --version', 'set PAXOSKV_TEST_VALKEY to the server of Valkey'],
   zsh: ['zsh --version', 'install zsh'],
 } as const satisfies Record<string, readonly [probe: string, remedy: string]>;

@@ -821,6 +821,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'rolldown',
     'node:',
   ],
+  // The checks of the specification validate traces of the simulator, also with its mutants.
+  'scripts/spec': ['node/simulation/spec-trace/', 'node/simulation/mutants/', 'node/lib/', 'node:'],
   // The demo installs PaxosKV with the code of the end-to-end stories.
   'scripts/demo': [
     'scripts/stages/shell.ts',

@@ -71,6 +71,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   snapshotsTaken = 0;
   snapshotsInstalled = 0;
   readonly #appliedBy = new Map<number, Slot>();
+  /** Called when a replica has recovered, before its first step. */
+  onStart: ((machine: Machine, cluster: Cluster) => void) | undefined;
 
   constructor(
     machineCount: number,
@@ -235,6 +237,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   started(machine: Machine): void {
     const { id, replica } = machine;
     assert(id !== undefined && replica !== undefined);
+    this.onStart?.(machine, this);
     const status = replica.clients.status();
     this.#trace.event(`replica ${machine.place} runs, applied ${status.applied}`);
     this.#appliedBy.set(machine.place, status.applied);

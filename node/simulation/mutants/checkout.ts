@@ -31,6 +31,11 @@ export class Checkout {
     return pathToFileURL(path.join(this.folder, 'simulation', 'seed-worker.ts'));
   }
 
+  /** The entry file of the worker threads that record traces with this copy. */
+  get recorder(): URL {
+    return pathToFileURL(path.join(this.folder, 'simulation', 'spec-trace', 'worker.ts'));
+  }
+
   /** Throws unless the mutant's text occurs exactly once in its file. */
   apply(mutant: Mutant): void {
     const file = path.join(this.folder, mutant.file);

@@ -23,10 +23,15 @@ import { UPLOAD_MUTANTS } from './uploads.ts';
 import { VERSION_MUTANTS } from './versions.ts';
 import { WATCH_MUTANTS } from './watch.ts';
 
-export const MUTANTS: readonly Mutant[] = [
+/** These are also tried against the specification: see `spec/README.md`. */
+export const MUTANTS_OF_CONSENSUS: readonly Mutant[] = [
   ...CONSENSUS_MUTANTS,
   ...MEMBERSHIP_MUTANTS,
   ...QUARANTINE_MUTANTS,
+];
+
+export const MUTANTS: readonly Mutant[] = [
+  ...MUTANTS_OF_CONSENSUS,
   ...LIVENESS_MUTANTS,
   ...DISK_MUTANTS,
   ...DRIVER_MUTANTS,

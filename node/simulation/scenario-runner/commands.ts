@@ -25,9 +25,20 @@ import assert from 'node:assert/strict';
 import type { Ballot, ReplicaId } from '../../src/paxos/ballot.ts';
 import type { World } from './world.ts';
 
+/** Runs every block of commands, and returns the file's text with the actual output. */
+export function replay(text: string, world: World): string {
+  const blocks = text.trimEnd().split(/\n\n+/);
+  const told = blocks.map((block) => {
+    const input = block.split('\n----')[0] ?? '';
+    const commands = input.split('\n').filter((line) => !line.startsWith('#'));
+    return commands.length === 0 ? input : `${input}\n----\n${runCommands(world, commands)}`;
+  });
+  return `${told.join('\n\n')}\n`;
+}
+
 /** Runs the lines of one block and returns what happened, as text. */
-export function runCommands(world: World, block: string): string {
-  for (const line of block.split('\n')) {
+function runCommands(world: World, lines: readonly string[]): string {
+  for (const line of lines) {
     const words = line.trim().split(/\s+/);
     const command = COMMANDS[words[0] ?? ''];
     assert(command !== undefined, `unknown command: ${line}`);

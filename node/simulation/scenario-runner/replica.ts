@@ -18,6 +18,14 @@ export interface RecentEvent {
   readonly messages: readonly Envelope[];
 }
 
+/** `whenDurable` is called before each sync, and the function that it returns after the sync. */
+interface SyncObserver {
+  whenDurable(): () => void;
+}
+
+/** Called with each new core, before its first step. */
+export type OnStart = (id: ReplicaId, core: Paxos) => SyncObserver;
+
 export class ScenarioReplica {
   readonly id: ReplicaId;
   disk = new ScenarioDisk();
@@ -29,9 +37,12 @@ export class ScenarioReplica {
   #held: Envelope[] = [];
   #waitingReads: ReadReady[] = [];
   #role = '';
+  readonly #onStart: OnStart | undefined;
+  #observer: SyncObserver | undefined;
 
-  constructor(id: ReplicaId) {
+  constructor(id: ReplicaId, onStart?: OnStart) {
     this.id = id;
+    this.#onStart = onStart;
   }
 
   get name(): string {
@@ -60,6 +71,7 @@ export class ScenarioReplica {
       { self: this.id, timing: TIMING, random: () => patience, lease: false, isCopy: this.disk.isCopy },
       this.disk.restored(),
     );
+    this.#observer = this.#onStart?.(this.id, this.#core);
     this.#role = this.#roleText();
     this.#core.step({ kind: 'tick', nowMs: this.nowMs, clockMs: this.nowMs });
   }
@@ -93,7 +105,9 @@ export class ScenarioReplica {
   /** Makes all pending writes durable. Returns them, and the messages that may now be sent. */
   persist(): { readonly written: readonly string[]; readonly envelopes: readonly Envelope[] } {
     const written = this.#unwritten.filter((write) => write.kind !== 'chosen').map(writeName);
+    const noteSynced = this.#observer?.whenDurable();
     for (const write of this.#unwritten) this.disk.write(write);
+    noteSynced?.();
     if (this.core.quarantine === undefined) this.disk.isCopy = false;
     const envelopes = withoutSuperseded(this.#held);
     this.#unwritten = [];

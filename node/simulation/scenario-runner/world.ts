@@ -8,7 +8,7 @@ import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Value } from '../../src/paxos/entry.ts';
 import type { Envelope, Event, Message } from '../../src/paxos/message.ts';
 import { messageText } from '../../src/replica/peers/message-text.ts';
-import { ScenarioReplica } from './replica.ts';
+import { type OnStart, ScenarioReplica } from './replica.ts';
 import { nameOf } from './transcript.ts';
 
 /** Time passes in steps: a core that is not ticked for 100 ms assumes that its process was paused. */
@@ -35,6 +35,11 @@ export class World {
   #lines: string[] = [];
   #isQuiet = false;
   #reads = 0;
+  readonly #onStart: OnStart | undefined;
+
+  constructor(onStart?: OnStart) {
+    this.#onStart = onStart;
+  }
 
   /** The output since the last call. */
   takeLines(): string[] {
@@ -45,7 +50,7 @@ export class World {
 
   /** Creates replicas that know only their configuration, which is in slot 1. */
   form(replicaCount: number, alpha: number): void {
-    for (let id = 1; id <= replicaCount; id += 1) this.#replicas.push(new ScenarioReplica(id));
+    for (let id = 1; id <= replicaCount; id += 1) this.#replicas.push(new ScenarioReplica(id, this.#onStart));
     const configuration: Configuration = {
       version: 2,
       alpha,
@@ -77,7 +82,7 @@ export class World {
   /** Adds an unjoined replica, which learns of the cluster from any peer that contacts it. */
   addSpare(id: ReplicaId): void {
     assert(this.#replicas.length === id - 1, `${nameOf(id)} is not the next replica`);
-    const spare = new ScenarioReplica(id);
+    const spare = new ScenarioReplica(id, this.#onStart);
     spare.nowMs = this.#replicas[0]?.nowMs ?? 0;
     this.#replicas.push(spare);
     this.restart(spare);
@@ -245,7 +250,8 @@ export class World {
 
   configure(replica: ScenarioReplica, voters: readonly ReplicaId[], learners: readonly ReplicaId[]): void {
     const { latest } = replica.core.configurations;
-    assert(latest !== undefined && replica.core.leadership?.mayConfigure === true, `${replica.name} may not`);
+    if (latest === undefined || replica.core.leadership?.mayConfigure !== true)
+      return this.say(`${replica.name} may not change the members now`);
     const members = [...voters, ...learners].map((id) => ({
       id,
       voter: voters.includes(id),

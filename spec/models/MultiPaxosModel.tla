@@ -1,0 +1,157 @@
+-------------------------- MODULE MultiPaxosModel --------------------------
+(* Bounds for MultiPaxos, and its broken variants. The constants of each    *)
+(* model are in scripts/spec/models/multi-paxos.ts.                         *)
+EXTENDS Invariants
+
+CONSTANTS
+    ModelAlpha,
+    Founders,
+    LaterVoters,        \* The sets of voters that leaders may propose. A voter that leaves is removed.
+    SlotMax,
+    UnsyncedMax,        \* The steps that may wait for the disk of one replica.
+    CrashesMax,         \* Restarts in all, without the starts from a copy.
+    OpeningSteps,       \* The length of a fixed beginning of all behaviours: see Opening.
+    Pace,               \* An election or a start may begin only at every Pace-th step.
+    Copied              \* The replicas that may start from a copy, once each.
+
+VARIABLES opened, crashes, restored, phase
+
+counters == <<opened, crashes, restored>>
+
+WithVoters(voters) ==
+    [kind |-> "configuration", alpha |-> ModelAlpha, voters |-> voters, removed |-> Founders \ voters]
+ModelFounding == WithVoters(Founders)
+ModelChanges == {WithVoters(voters) : voters \in LaterVoters}
+
+\* The state in which replica 1 has won the first election, all replicas know that, and all disks are synced.
+\* Slot 1 stands for all slots up to the barrier.
+Elected ==
+    LET log == <<[ballot |-> BallotNone, value |-> Founding]>>
+        stored == [promised |-> 101, log |-> log, isCopy |-> FALSE] IN
+    /\ acceptor = Everywhere(Restored(101, log, 1))
+    /\ role = [Everywhere(Following) EXCEPT ![1] = [kind |-> "leading", recovered |-> <<>>, barrier |-> 1]]
+    /\ quarantine = Everywhere(Trusted) /\ unsynced = Everywhere(<<>>)
+    /\ disk = Everywhere(stored) /\ copy = Everywhere(stored)
+    /\ prepares = {} /\ promises = {}
+    /\ leaderships = 101 :> [first |-> 2, values |-> <<>>, chosen |-> 1, marks |-> Everywhere(0)]
+    /\ learned = <<{log[1]}>> /\ reads = <<>> /\ answer = [index |-> 0, needed |-> 0]
+
+\* Replaces MayConfigure in the model in which a change may replace all voters.
+AnyChange(r, configuration) == BarrierChosen(r) /\ ~ChangeUnderWay(acceptor[r])
+
+\* Replaces Begin in the models whose writes are on disk at once.
+BeginAndComplete(r, step, all) == UNCHANGED unsynced /\ \E each \in {step} : Complete(r, each, all)
+
+-----------------------------------------------------------------------------
+(* The actions of Next within the bounds. Steps that only repeat a message  *)
+(* are left out, and so are no-ops, for which batches of commands stand in. *)
+
+IsNewPromise(r, ballot) ==
+    LET promise == PromiseOf(r, Promised(acceptor[r], ballot))
+    IN promise \notin promises /\ \A step \in Range(unsynced[r]) : promise \notin step.promises
+
+IsNewMark(r, mark) ==
+    /\ acceptor[r].promised \in DOMAIN leaderships
+    /\ mark > Max({leaderships[acceptor[r].promised].marks[r], leaderships[acceptor[r].promised].first - 1})
+
+\* A random behaviour would otherwise use up all ballots and crashes before anything is chosen.
+DueBallots ==
+    LET round == Max({a.promised : a \in Range(acceptor)}) \div 100
+    IN IF Pace = 1 THEN Ballots ELSE {ballot \in Ballots : phase = 0 /\ ballot \div 100 <= round + 1}
+
+Writes(r) ==
+    LET a == acceptor[r] IN
+    \/ \E ballot \in DueBallots, isUnanimous \in {FALSE, Copied # {}} : Prepare(r, ballot, isUnanimous)
+    \/ \E prepare \in prepares : IsNewPromise(r, prepare.ballot) /\ Promise(r, prepare)
+    \/ \E ballot \in DOMAIN leaderships \cup (IF quarantine[r].isCopy THEN DueBallots ELSE {}) :
+        RaisePromise(r, ballot)
+    \/ /\ a.acceptedThrough < SlotMax
+       /\ \E value \in Proposals(r) : (value = Noop => role[r].recovered # <<>>) /\ Propose(r, value)
+    \/ Accept(r)
+    \/ /\ unsynced[r] # <<>> /\ IsNewMark(r, a.acceptedThrough)
+       /\ \A step \in Range(unsynced[r]) : step.mark < a.acceptedThrough
+       /\ ConfirmDurable(r)
+    \/ a.chosen < Len(learned) /\ \E entry \in learned[a.chosen + 1] : LearnChosenEntries(r, <<entry>>)
+    \/ EndQuarantine(r)
+
+OtherActions(r) ==
+    LET a == acceptor[r] IN
+    \/ Sync(r)
+    \/ /\ role[r].kind = "preparing"
+       /\ \E received \in SUBSET {p \in promises : p.ballot = a.promised} : BecomeLeader(r, received)
+    \/ \E mark \in 1 .. a.acceptedThrough : IsNewMark(r, mark) /\ ReplyToHeartbeat(r, mark)
+    \/ \E slot \in a.chosen + 1 .. Len(a.log) : AdvanceChosen(r, slot) \/ LearnChosenMark(r, slot)
+    \/ r \in Copied \ restored /\ OpeningSteps = 0 /\ TakeCopy(r)
+    \/ reads # <<>> /\ (ConfirmLeader(r) \/ StartReadRound(r))
+    \/ \E id \in DOMAIN reads : \E index \in Range(reads[id].indexes) :
+        \E usesLease \in BOOLEAN : AnswerRead(r, id, index, usesLease)
+
+\* Broken variants replace this with an action that the specification does not have.
+WrongAction(r) == FALSE
+
+FreeStep ==
+    \/ \E id \in ReadIds : ReadArrives(id) /\ UNCHANGED counters
+    \/ \E r \in Replicas :
+        \/ Len(unsynced[r]) < UnsyncedMax /\ Writes(r) /\ UNCHANGED counters
+        \/ (OtherActions(r) \/ WrongAction(r)) /\ UNCHANGED counters
+        \/ /\ phase = 0 /\ crashes < CrashesMax /\ crashes' = crashes + 1 /\ UNCHANGED <<opened, restored>>
+           /\ \E chosen \in 0 .. SlotMax : Restart(r, chosen)
+        \/ /\ phase = 0 /\ r \in Copied \ restored
+           /\ restored' = restored \cup {r} /\ UNCHANGED <<opened, crashes>>
+           /\ StartFromCopy(r, copy[r], ProvenChosen(copy[r].log))
+
+\* Some rules matter only after so many steps that a search cannot begin at the start. Their models replace
+\* Opening with one of the openings below, and explore all continuations.
+Opening(step) == FALSE
+
+ChangeProposed(step) == \E configuration \in Changes : Propose(1, configuration)
+
+\* Replica 4 campaigns and gets the promise of replica 2. The others then complete the removal of replica 4.
+RemovedCandidate(step) ==
+    CASE step = 1 -> Propose(1, WithVoters({1, 2, 3}))
+      [] step = 2 -> Accept(2)
+      [] step = 3 -> Accept(3)
+      [] step = 4 -> Prepare(4, 204, FALSE)
+      [] step = 5 -> \E prepare \in prepares : Promise(2, prepare)
+      [] step = 6 -> AdvanceChosen(1, 2)
+      [] step = 7 -> Propose(1, Commands(101, 3))
+      [] step = 8 -> LearnChosenMark(3, 2)
+      [] step = 9 -> Accept(3)
+      [] step = 10 -> AdvanceChosen(1, 3)
+      [] step = 11 -> LearnChosenEntries(4, Snapshot(1, 3))
+
+\* Replica 4 learns of its promotion, campaigns, and gets the promise of replica 2. Replica 1 goes on leading.
+PromotedCandidate(step) ==
+    CASE step = 1 -> Propose(1, WithVoters({1, 2, 3, 4}))
+      [] step = 2 -> Accept(2)
+      [] step = 3 -> AdvanceChosen(1, 2)
+      [] step = 4 -> LearnChosenEntries(4, Snapshot(1, 2))
+      [] step = 5 -> Prepare(4, 204, FALSE)
+      [] step = 6 -> \E prepare \in prepares : Promise(2, prepare)
+      [] step = 7 -> Accept(3)
+      [] step = 8 -> LearnChosenMark(3, 2)
+      [] step = 9 -> Propose(1, Commands(101, 3))
+
+ModelNext ==
+    /\ phase' = (phase + 1) % Pace
+    /\ IF opened = OpeningSteps THEN FreeStep \/ (phase > 0 /\ UNCHANGED <<vars, counters>>)
+       ELSE Opening(opened + 1) /\ opened' = opened + 1 /\ UNCHANGED <<crashes, restored>>
+
+NothingCounted == opened = 0 /\ crashes = 0 /\ restored = {} /\ phase = 0
+
+FromElected == Elected /\ NothingCounted /\ [][ModelNext]_<<vars, counters, phase>>
+
+\* States that differ only in what no later action can use count as one.
+Essentials ==
+    LET Is(ballot, kind) == acceptor[Owner(ballot)].promised = ballot /\ role[Owner(ballot)].kind = kind
+    IN <<acceptor, role, quarantine, unsynced, disk, prepares, learned, reads, ReadAfterRound, counters,
+         [r \in Copied \ restored |-> copy[r]],
+         {promise \in promises : Copied # restored \/ Is(promise.ballot, "preparing")},
+         [b \in DOMAIN leaderships |->
+             IF Is(b, "leading") THEN leaderships[b] ELSE [leaderships[b] EXCEPT !.marks = <<>>]]>>
+
+\* The bounded actions are those of the specification.
+FollowsNext == [][Next]_vars
+
+ToldIsKept == \A r \in Replicas \ restored : Remembers(r)
+=============================================================================
