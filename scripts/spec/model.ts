@@ -1,4 +1,6 @@
-/** A model is a specification with bounds that make it finite. This file turns one into TLC's configuration. */
+/**
+ * A model is a specification with bounds that make it finite. This file turns one into TLC's configuration.
+ */
 
 /** Constants with their values in TLA+, such as `{ Replicas: '{1, 2, 3}' }`. */
 type Constants = Readonly<Record<string, string>>;
@@ -25,7 +27,9 @@ export interface Model {
   readonly variants?: readonly Variant[];
 }
 
-/** The model with one rule broken. Its counterexample shows that the bounds are large enough for that rule. */
+/**
+ * The model with one rule broken. Its counterexample shows that the bounds are large enough for that rule.
+ */
 export interface Variant {
   readonly name: string;
   readonly replacements: Replacements;

@@ -1,4 +1,6 @@
-/** The mutants of consensus that trace validation does not catch, by reason. `npm run mutants` catches them. */
+/**
+ * The mutants of consensus that trace validation does not catch, by reason. `npm run mutants` catches them.
+ */
 export const UNSEEN_MUTANTS: Readonly<Record<string, readonly string[]>> = {
   'Traces have no clocks. The module Lease has a broken variant for this rule': [
     'lease without a margin',

@@ -34,9 +34,21 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'heartbeat reply tells an unsynced mark',
     file: PAXOS,
-    replace: 'mark: this.#acceptor.votedThrough,',
+    replace: 'mark: this.#acceptor.votedThrough(message.chosen),',
     by: 'mark: this.#acceptor.acceptedThrough,',
     why: 'the mark in a heartbeat response is a vote, so it must be durable first',
+  },
+  {
+    // A value is lost only with seven voters, and after a series of elections and crashes.
+    name: 'heartbeat reply votes for a fetched slot in memory',
+    file: ACCEPTOR,
+    replace: 'Math.min(this.#chosen, leaderChosen)',
+    by: 'this.#chosen',
+    why: 'a replaced leader learns a slot in a ballot that no quorum remembers, and serves it with that ballot',
+    seenBy: {
+      file: 'simulation/scenario.test.ts',
+      name: 'the scenario vote for a fetched slot has its recorded outcome',
+    },
   },
   {
     name: 'heartbeat answered before the promise is durable',

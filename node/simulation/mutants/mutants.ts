@@ -1,4 +1,5 @@
 /** All known-bad changes. A bug that the simulator missed is added here before it is fixed. */
+import { ANNOUNCED_VOTE_MUTANTS } from './announced-votes.ts';
 import { CLOCK_MUTANTS } from './clocks.ts';
 import { CONSENSUS_MUTANTS } from './consensus.ts';
 import { DATABASE_MUTANTS } from './databases.ts';
@@ -26,6 +27,7 @@ import { WATCH_MUTANTS } from './watch.ts';
 /** These are also tried against the specification: see `spec/README.md`. */
 export const MUTANTS_OF_CONSENSUS: readonly Mutant[] = [
   ...CONSENSUS_MUTANTS,
+  ...ANNOUNCED_VOTE_MUTANTS,
   ...MEMBERSHIP_MUTANTS,
   ...QUARANTINE_MUTANTS,
 ];

@@ -31,7 +31,9 @@ export interface SpecTrace {
 /** The specification packs a round and an id into one number. */
 const IDS_PER_ROUND = 100;
 
-/** Names values as the specification does: a batch of commands by the ballot and slot where it first appeared. */
+/**
+ * Names values as the specification does: a batch of commands by the ballot and slot where it first appeared.
+ */
 export class ValueNames {
   readonly #batches = new Map<string, Term>();
 
