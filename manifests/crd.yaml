@@ -1344,6 +1344,12 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 65535
+                    trafficDistribution:
+                      description: Set it to lead new connections to a replica in the zone of the client, if one is ready. Both values mean the same, and work on every supported version of Kubernetes.
+                      type: string
+                      enum:
+                        - PreferSameZone
+                        - PreferClose
                     externalTrafficPolicy:
                       description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
@@ -1475,6 +1481,12 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 65535
+                    trafficDistribution:
+                      description: Set it to lead new connections to a replica in the zone of the client, if one is ready. Both values mean the same, and work on every supported version of Kubernetes.
+                      type: string
+                      enum:
+                        - PreferSameZone
+                        - PreferClose
                     externalTrafficPolicy:
                       description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
@@ -1604,6 +1616,12 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 65535
+                    trafficDistribution:
+                      description: Set it to lead new connections to a replica in the zone of the client, if one is ready. Both values mean the same, and work on every supported version of Kubernetes.
+                      type: string
+                      enum:
+                        - PreferSameZone
+                        - PreferClose
                     externalTrafficPolicy:
                       description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
@@ -1843,6 +1861,12 @@ spec:
                           memory: 128Mi
                         limits:
                           memory: 256Mi
+                    prefer:
+                      description: Which replica a gateway uses. With Nearest, the default, it uses a replica in its own zone if that is faster than the leader.
+                      type: string
+                      enum:
+                        - Nearest
+                        - Leader
                     quorumTimeoutSeconds:
                       description: How long requests wait for a quorum before the gateway closes their connection.
                       type: integer

@@ -72,6 +72,8 @@ service:
   annotations: null
   # -- The node ports. By default, Kubernetes assigns them. Fields: redis, http, cluster.
   nodePorts: null
+  # -- Set it to lead new connections to a replica in the zone of the client, if one is ready. Both values mean the same, and work on every supported version of Kubernetes.
+  trafficDistribution: null
   # -- How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
   externalTrafficPolicy: null
   # -- Which controller provides the load balancer.
@@ -80,13 +82,13 @@ service:
   loadBalancerSourceRanges: null
   # -- The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart. Fields: host, redisPort, clusterPort.
   external: null
-# -- Settings of the Service <name>-leader, which always exists. It routes to the leader, where writes are fastest. Fields: type, labels, annotations, nodePorts, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
+# -- Settings of the Service <name>-leader, which always exists. It routes to the leader, where writes are fastest. Fields: type, labels, annotations, nodePorts, trafficDistribution, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
 writeService: null
-# -- Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable. Fields: type, labels, annotations, nodePorts, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
+# -- Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable. Fields: type, labels, annotations, nodePorts, trafficDistribution, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
 readService: null
 # -- Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Fields: masterName, secretName.
 sentinel: null
-# -- Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Fields: nodeSelector, tolerations, priorityClassName, resources, quorumTimeoutSeconds, lingerSeconds, pod, externalService, tlsSecretName, clientCertificateSecretName.
+# -- Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Fields: nodeSelector, tolerations, priorityClassName, resources, prefer, quorumTimeoutSeconds, lingerSeconds, pod, externalService, tlsSecretName, clientCertificateSecretName.
 gateway: null
 # How the Prometheus operator finds the replicas' metrics.
 monitoring:

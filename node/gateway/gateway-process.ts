@@ -65,6 +65,8 @@ export class GatewayProcess implements AdminPages {
       quorumTimeoutMs: options.quorumTimeoutMs,
       clusterId: options.clusterId,
       bufferBytes: plan.bufferBytes,
+      preference: options.preference,
+      stopwatch: { nowMs: () => performance.now(), idleMs: () => performance.nodeTiming.idleTime },
       awaitsEndpoints: () => this.#clusters.some(({ dialer }) => dialer.awaitsEndpoints),
       observe: (event) => {
         this.#counters.observe(event);
@@ -107,8 +109,9 @@ export class GatewayProcess implements AdminPages {
     if (admin !== undefined) await this.#listen(createAdminServer(this), '--admin-port', admin);
     this.#ticker = setInterval(() => {
       const nowMs = performance.now();
-      this.#gateway.tick(nowMs);
       for (const { dialer } of this.#clusters) dialer.tick(nowMs);
+      // The core comes last, because its probes leave only when this callback has returned.
+      this.#gateway.tick(nowMs);
     }, TICK_MS);
     const message = `the gateway of PaxosKV ${PAXOSKV_VERSION} listens on ${hostAndPort(listen.host, listen.port)}`;
     this.#logger.log('info', 'started', message, { release: PAXOSKV_VERSION });

@@ -31,6 +31,9 @@ export function logEvent(logger: Logger, event: GatewayEvent): void {
         );
       return logger.log('info', 'replica-preferred', `using the replica at ${address}${scope}`, { address });
     }
+    case 'nearest':
+    case 'left':
+      return logChoice(logger, event);
     case 'primary': {
       const { cluster } = event;
       return logger.log('info', 'primary-changed', `the cluster ${cluster} is now the primary`, { cluster });
@@ -62,4 +65,18 @@ export function logEvent(logger: Logger, event: GatewayEvent): void {
       return logger.log('warn', 'cluster-replaced', message, { cluster });
     }
   }
+}
+
+function logChoice(logger: Logger, event: Extract<GatewayEvent, { kind: 'nearest' | 'left' }>): void {
+  const { address } = event;
+  if (event.kind === 'left') {
+    const message = `leaving the nearest replica at ${address}, because ${event.detail}`;
+    return logger.log('info', 'replica-left', message, { address });
+  }
+  const roundTripMs = Number(event.roundTripMs.toFixed(2));
+  const leaderRoundTripMs = Number(event.leaderRoundTripMs.toFixed(2));
+  const message =
+    `${event.hasLed ? 'staying with' : 'moving to'} the replica at ${address}, which is nearer than the ` +
+    `leader: a round trip takes ${roundTripMs} ms instead of ${leaderRoundTripMs} ms`;
+  logger.log('info', 'replica-nearest', message, { address, roundTripMs, leaderRoundTripMs });
 }

@@ -79,6 +79,28 @@ export const GATEWAY_METRICS: readonly GatewayMetric[] = [
     },
     'state',
   ),
+  metric(
+    'preferred_replica',
+    'Always 1. The label is the replica that new connections use. Each available shard has one.',
+    ({ gateway: { shards } }) =>
+      Object.fromEntries(
+        shards.all.flatMap(({ replicas: { preferred } }) =>
+          preferred ? [[preferred.socket.address, 1]] : [],
+        ),
+      ),
+    'address',
+  ),
+  metric(
+    'round_trip_seconds',
+    'The shortest recent round-trip time to a replica. Absent until it is known, and below cluster version 6.',
+    ({ gateway }) =>
+      Object.fromEntries(
+        [...gateway.links.keys()].flatMap(({ socket, distance: { roundTripMs } }) =>
+          roundTripMs === undefined ? [] : [[socket.address, roundTripMs / 1_000]],
+        ),
+      ),
+    'address',
+  ),
   metric('connections', 'Open connections of applications.', ({ gateway }) => gateway.connections.size),
   metric(
     'waiting_connections',
@@ -97,7 +119,7 @@ export const GATEWAY_METRICS: readonly GatewayMetric[] = [
   ),
   metric(
     'moves_total',
-    'Moves of connections, by reason: failure (of the replica), detached (at its request), leader or redirected (to another shard).',
+    'Moves of connections, by reason: failure (of the replica), detached (at its request), leader, nearest (to a follower that is nearer) or redirected (to another shard).',
     ({ counters }) => counters.moved,
     'reason',
   ),

@@ -18,6 +18,7 @@ test('by default, a gateway listens on the loopback address and waits 30 s for a
     ],
     listen: { host: '127.0.0.1', port: 6379 },
     admin: { host: '127.0.0.1', port: 9379 },
+    preference: 'nearest',
     quorumTimeoutMs: 30_000,
   });
 });
@@ -34,6 +35,7 @@ test('an invalid option is refused with its name and the rule', () => {
     'kv --port 9379': /--admin-port must differ from --port/,
     'kv --name é': /--name must be 1 to 255 printable/,
     'kv --cluster-id 12': /--cluster-id must be 32 .*: it is "12"/,
+    'kv --prefer follower': /--prefer must be nearest or leader/,
     'kv --quorum-timeout 0s': /--quorum-timeout must be at least 1s/,
     'kv --quorum-timeout 61m': /--quorum-timeout .* at most 60m/,
     'kv --linger-time 2h': /--linger-time .* at most 60m/,

@@ -14,6 +14,7 @@ import { endpointOf, requireHost } from '../src/process/options/address-options.
 import type { Endpoint } from '../src/servers/sentinel/named-master.ts';
 import type { ListenerTlsSettings } from '../lib/tls/tls.ts';
 import type { ClusterTlsSettings } from './cluster-tls.ts';
+import { type Preference, PREFERENCES } from './core/gateway-io.ts';
 import { parseEndpoints, REDIS_PORT } from './endpoints.ts';
 import type { LingerSettings } from './linger.ts';
 import { MEMORY_LIMIT_BYTES_MIN } from './memory-plan.ts';
@@ -33,6 +34,7 @@ export interface Options {
   readonly admin: Endpoint | undefined;
   readonly name: string;
   readonly clusterId: string | undefined;
+  readonly preference: Preference;
   readonly quorumTimeoutMs: number;
   readonly linger: LingerSettings;
   readonly drainMs: number;
@@ -50,7 +52,11 @@ const DRAIN_MS_MAX = 600_000;
 /** This is longer than any machine takes to shut down. */
 const LINGER_MS_MAX = 3_600_000;
 const ADMIN_PORT = 9379;
-const OPTION_VARIABLES = { '--linger-time': 'PAXOSKV_LINGER_TIME', '--successor': 'PAXOSKV_SUCCESSOR' };
+const OPTION_VARIABLES = {
+  '--prefer': 'PAXOSKV_PREFER',
+  '--linger-time': 'PAXOSKV_LINGER_TIME',
+  '--successor': 'PAXOSKV_SUCCESSOR',
+};
 
 export const GATEWAY_SPECS: readonly OptionSpec[] = [
   {
@@ -86,6 +92,12 @@ export const GATEWAY_SPECS: readonly OptionSpec[] = [
     name: 'cluster-id',
     value: 'ID',
     help: 'use only this cluster and its lineage (default: the only one at the endpoints)',
+  },
+  {
+    name: 'prefer',
+    value: 'REPLICA',
+    help: 'nearest: use a nearer replica if that is faster; leader: always use the leader; or $PAXOSKV_PREFER',
+    fallback: 'nearest',
   },
   {
     name: 'quorum-timeout',
@@ -194,6 +206,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
       ) ??
       (hostname().replaceAll(/[^!-~]/g, '-') || 'gateway'),
     clusterId: matching(line, 'cluster-id', /^[\da-f]{32}$/, 'must be 32 lower-case hexadecimal digits'),
+    preference: parsePreference(line),
     quorumTimeoutMs: parseQuorumTimeout(line),
     linger: parseLinger(line),
     drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
@@ -225,6 +238,14 @@ function matching(line: CommandLine, name: string, pattern: RegExp, rule: string
   const text = line.text(name);
   if (text !== undefined && !pattern.test(text)) throw new InvalidInput(`--${name}`, text, rule);
   return text;
+}
+
+function parsePreference(line: CommandLine): Preference {
+  const text = line.text('prefer');
+  const preference = PREFERENCES.find((each) => each === text);
+  if (preference === undefined)
+    throw new InvalidInput('--prefer', text, `must be ${PREFERENCES.join(' or ')}`);
+  return preference;
 }
 
 function parseQuorumTimeout(line: CommandLine): number {

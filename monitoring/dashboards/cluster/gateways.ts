@@ -42,7 +42,7 @@ export const gateways: PanelRow = {
     graph({
       title: 'Moved connections',
       shows: 'Connections that moved to another replica, by reason per interval.',
-      normal: 'None, except when a replica stops or the leader changes.',
+      normal: 'None, except when a gateway starts, a replica stops or lags, or the leader changes.',
       ifNot: 'Repeated failures without a restart indicate an overloaded node or packet loss.',
       queries: [byReason(ofGateways('moves_total'))],
       unit: units.count,

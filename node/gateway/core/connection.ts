@@ -294,7 +294,7 @@ export class Connection implements RoutedConnection, BufferUser {
   /** Makes a move that no request waits for, if one is due. Returns whether it has. */
   relocate(): boolean {
     if (!this.isOpen || !this.#pace.isSettled) return false;
-    return this.upstream.stream === undefined ? this.#resumeInBackground() : this.#followLeader();
+    return this.upstream.stream === undefined ? this.#resumeInBackground() : this.#followPreferred();
   }
 
   #resumeInBackground(): boolean {
@@ -309,18 +309,18 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   /** Moves a connection that is in use to a better replica, if the application cannot notice it. */
-  #followLeader(): boolean {
+  #followPreferred(): boolean {
     if (this.hasInputEnded || (!this.hasUnanswered && this.#waits.quietMs >= SETTLE_MS)) return false;
     if (!this.upstream.shard.replicas.hasBetterThan(this.upstream.link as Link)) {
-      this.#pace.leaderReached();
+      this.#pace.preferredReached();
       return false;
     }
-    if (!this.#pace.mayFollowLeader || this.obstacleToMoving() !== undefined) return false;
+    if (!this.#pace.mayFollowPreferred || this.obstacleToMoving() !== undefined) return false;
     if (this.upstream.stream?.isAttached === true && (this.#checkpoint.isPinned || this.#isDraining()))
       return false;
-    this.#pace.leaderFollowed();
+    this.#pace.preferredFollowed();
     this.#wantsStream = true;
-    this.move('leader', 'another replica is preferred');
+    this.move(this.upstream.shard.replicas.attraction, 'another replica is preferred');
     return true;
   }
 

@@ -3,6 +3,7 @@
  * character per byte. No method may call back into the core before it returns.
  */
 import type { GatewayFrames } from '../../lib/gateway-protocol/frames.ts';
+import type { ChoicePace } from './choice/limits.ts';
 
 /** The socket of an application. It is being read when the core accepts it. */
 export interface ApplicationSocket {
@@ -29,7 +30,18 @@ export interface LinkSocket {
   close(reason: string): void;
 }
 
-export const MOVE_REASONS = ['failure', 'detached', 'leader', 'redirected'] as const;
+/** Times the probes, for which the ticks are too coarse. */
+export interface Stopwatch {
+  /** A monotonic time. */
+  nowMs(): number;
+  /** The total time for which the process has waited for events. */
+  idleMs(): number;
+}
+
+export const PREFERENCES = ['nearest', 'leader'] as const;
+export type Preference = (typeof PREFERENCES)[number];
+
+export const MOVE_REASONS = ['failure', 'detached', 'leader', 'nearest', 'redirected'] as const;
 export type MoveReason = (typeof MOVE_REASONS)[number];
 
 export const CLOSE_REASONS = [
@@ -52,6 +64,17 @@ export type GatewayEvent =
     }
   /** The address is undefined if no replica with a quorum can be reached, and the shard if there are none. */
   | { readonly kind: 'preferred'; readonly address: string | undefined; readonly shard: number | undefined }
+  /** The gateway uses this replica instead of the leader. If it `hasLed` until now, no connection moves. */
+  | {
+      readonly kind: 'nearest';
+      readonly address: string;
+      readonly shard: number;
+      readonly roundTripMs: number;
+      readonly leaderRoundTripMs: number;
+      readonly hasLed: boolean;
+    }
+  /** The gateway gives up that replica, and follows the leader again. */
+  | { readonly kind: 'left'; readonly address: string; readonly shard: number; readonly detail: string }
   | { readonly kind: 'primary'; readonly cluster: string }
   | { readonly kind: 'promotion' }
   | { readonly kind: 'divided' }
@@ -70,5 +93,11 @@ export interface GatewayOptions {
   readonly clusterId?: string | undefined;
   /** Whether some endpoints have yet to answer. By default, none is awaited. */
   readonly awaitsEndpoints?: () => boolean;
+  /** The default is `nearest`. */
+  readonly preference?: Preference;
+  /** Without it, the gateway measures nothing, and so follows the leader. */
+  readonly stopwatch?: Stopwatch;
+  /** The default is `CHOICE_PACE`. The simulator shortens it to match its short runs. */
+  readonly choicePace?: ChoicePace;
   readonly observe: (event: GatewayEvent) => void;
 }

@@ -6,11 +6,13 @@ import assert from 'node:assert/strict';
 import type { Answer, ConnectionRange, LinkStatus } from '../../lib/gateway-protocol/frames.ts';
 import { PING_INTERVAL_MS, RENEW_INTERVAL_MS } from '../../lib/gateway-protocol/limits.ts';
 import { BufferBudget, largestOf } from './buffer-budget.ts';
+import { CHOICE_PACE } from './choice/limits.ts';
 import { describeRivals } from './cluster-identity.ts';
 import { Connection, type ConnectionContext } from './connection.ts';
 import type { ApplicationSocket, GatewayOptions, LinkSocket } from './gateway-io.ts';
 import { EXHAUSTED_MS_MAX, MOVES_PER_TICK_MAX, TICK_GAP_MS_MAX } from './limits.ts';
 import { Link, type LinkListener } from './link.ts';
+import { Prober } from './prober.ts';
 import { SlowPipelines } from './sharding/slow-pipelines.ts';
 import { type Shard, Shards } from './shards.ts';
 import { StartupWait } from './startup-wait.ts';
@@ -23,6 +25,7 @@ export class Gateway implements LinkListener {
   readonly budget: BufferBudget;
   readonly #context: ConnectionContext;
   readonly #startup: StartupWait;
+  readonly #prober: Prober | undefined;
   #lastConnection = 0;
   #nowMs: number | undefined;
   #pingAtMs = 0;
@@ -33,6 +36,7 @@ export class Gateway implements LinkListener {
     this.shards = new Shards(options);
     this.budget = new BufferBudget(options.bufferBytes);
     this.#startup = new StartupWait(options.awaitsEndpoints);
+    this.#prober = options.stopwatch && new Prober(options.stopwatch, options.choicePace ?? CHOICE_PACE);
     const { shards, connections, budget } = this;
     const slowPipelines = new SlowPipelines(options.observe);
     this.#context = { options, shards, connections, orphans: new Set(), budget, slowPipelines, stuckMs: 0 };
@@ -103,6 +107,8 @@ export class Gateway implements LinkListener {
       this.#pingAtMs = nowMs + PING_INTERVAL_MS;
       for (const link of this.links.keys()) link.socket.frames.ping();
     }
+    // The probes come last, so that the work of the tick does not count as distance.
+    this.#prober?.tick(elapsedMs, this.shards.all);
   }
 
   /** Closes each connection between two requests. The drain is over when `connections` is empty. */
@@ -130,6 +136,10 @@ export class Gateway implements LinkListener {
       else this.#meetShard(shard, link, status);
     }
     this.#reviewReplicas(shard);
+  }
+
+  echoReceived(link: Link, busyPercent: number): void {
+    this.#prober?.echoed(link, busyPercent);
   }
 
   linkClosed(link: Link): void {

@@ -32,7 +32,7 @@ export const SETTLE_MS = 1_000;
 /** A request that this many replicas in a row have worked on and given up would fail everywhere. */
 export const FAILED_ATTEMPTS_MAX = 10;
 
-/** A connection that the leader keeps refusing, for example at its limit of clients, stays ever longer. */
+/** A connection that the preferred replica keeps refusing, as at its limit of clients, stays ever longer. */
 export const STAY_BACKOFF: BackoffPolicy = { initialMs: SETTLE_MS, maxMs: 300_000, jitter: 'none' };
 
 /**

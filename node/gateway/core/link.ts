@@ -5,19 +5,27 @@ import type {
   MemberAddress,
   MemberLocation,
   Opening,
+  ReplicaCondition,
   ReplicaFrames,
 } from '../../lib/gateway-protocol/frames.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
+import { Distance } from './choice/distance.ts';
+import { Lag } from './choice/lag.ts';
+import type { MeasuredLink } from './choice/measured-link.ts';
 import type { LinkSocket } from './gateway-io.ts';
 import { Stream, type StreamOwner } from './stream.ts';
 
 export interface LinkListener {
   statusReceived(link: Link, status: LinkStatus): void;
+  echoReceived(link: Link, busyPercent: number): void;
   linkClosed(link: Link): void;
 }
 
-export class Link implements ReplicaFrames {
+export class Link implements ReplicaFrames, MeasuredLink {
   readonly socket: LinkSocket;
+  readonly distance = new Distance();
+  readonly lag = new Lag();
+  lastCondition: ReplicaCondition | undefined;
   /** The time since the last frame. */
   silentMs = 0;
   /** The time since the last frame, or since another member last reported this one as busy. */
@@ -151,6 +159,14 @@ export class Link implements ReplicaFrames {
 
   locations(locations: readonly MemberLocation[]): void {
     this.memberLocations = locations;
+  }
+
+  echo(busyPercent: number): void {
+    this.#listener.echoReceived(this, busyPercent);
+  }
+
+  condition(condition: ReplicaCondition): void {
+    this.lastCondition = condition;
   }
 
   #take(number: number): StreamOwner | undefined {

@@ -9,7 +9,7 @@ export class MovePace {
   #shortStreams = 0;
   /** The longer streams that replicas have detached since the last reply, for example for lack of memory. */
   #failedAttempts = 0;
-  /** The attempts in a row to follow the leader, which may be refusing connections. */
+  /** The attempts in a row to move to the preferred replica, which may be refusing connections. */
   #pursuits = 0;
   /** How long the replica has been unusable while another was usable. */
   #strandedMs = 0;
@@ -22,7 +22,7 @@ export class MovePace {
     return this.#shortStreams < 2 || this.#sinceChangeMs >= backoffMs(this.#shortStreams - 2, RESUME_BACKOFF);
   }
 
-  get mayFollowLeader(): boolean {
+  get mayFollowPreferred(): boolean {
     return this.#sinceChangeMs >= backoffMs(this.#pursuits, STAY_BACKOFF);
   }
 
@@ -59,11 +59,11 @@ export class MovePace {
     this.#failedAttempts = 0;
   }
 
-  leaderFollowed(): void {
+  preferredFollowed(): void {
     this.#pursuits += 1;
   }
 
-  leaderReached(): void {
+  preferredReached(): void {
     this.#pursuits = 0;
   }
 }

@@ -1,19 +1,25 @@
 /** Judges the replicas by what their links report: which of them are dead, and which one to use. */
 import type { LinkStatus } from '../../lib/gateway-protocol/frames.ts';
 import { BALLOT_NONE, compareBallots } from '../../src/paxos/ballot.ts';
+import { isSameReplica, isTalking } from './choice/measured-link.ts';
+import type { NearestReplica, Survey } from './choice/nearest-replica.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
-import { SILENCE_MS_MAX, SUSPICION_MS_MAX, WITNESS_SILENCE_MS_MAX } from './limits.ts';
+import { SILENCE_MS_MAX, SUSPICION_MS_MAX } from './limits.ts';
 import type { Link } from './link.ts';
 
 export class Replicas {
   readonly links = new Set<Link>();
   readonly #identity: Pick<ClusterIdentity, 'isPrimary'>;
+  readonly #nearest: NearestReplica<Link> | undefined;
+  #serving: readonly Link[] = [];
   #usable: readonly Link[] = [];
   #leader: Link | undefined;
   #preferred: Link | undefined;
 
-  constructor(identity: Pick<ClusterIdentity, 'isPrimary'>) {
+  /** Without `nearest`, the leader is always preferred. */
+  constructor(identity: Pick<ClusterIdentity, 'isPrimary'>, nearest: NearestReplica<Link> | undefined) {
     this.#identity = identity;
+    this.#nearest = nearest;
   }
 
   /** The links to serving replicas of a standby that have a quorum. */
@@ -28,9 +34,19 @@ export class Replicas {
     return this.#usable;
   }
 
-  /** The leader if it is usable, and otherwise any usable replica. */
+  /** The first of these that is usable: the nearest replica, the leader, and any other. */
   get preferred(): Link | undefined {
     return this.#preferred;
+  }
+
+  /** Why connections move to the preferred replica. */
+  get attraction(): 'leader' | 'nearest' {
+    return this.#preferred === this.#leader ? 'leader' : 'nearest';
+  }
+
+  /** See `NearestReplica`. */
+  get isDeciding(): boolean {
+    return this.#nearest?.isDeciding === true;
   }
 
   /**
@@ -41,6 +57,8 @@ export class Replicas {
     const preferred = this.#preferred;
     const isOther = (link: Link): boolean => avoided === undefined || !isSameReplica(link, avoided);
     if (preferred === undefined || (hasRoom(preferred) && isOther(preferred))) return preferred;
+    const leader = this.#leader;
+    if (leader !== undefined && hasRoom(leader) && isOther(leader)) return leader;
     const usable = this.#usable;
     const next = usable.indexOf(avoided as Link) + 1;
     const others = [...usable.slice(next), ...usable.slice(0, next)].filter(isOther);
@@ -55,12 +73,20 @@ export class Replicas {
   }
 
   hasBetterThan(link: Link): boolean {
-    return this.#leader !== undefined && hasRoom(this.#leader) && !isSameReplica(link, this.#leader);
+    const best = this.#nearest?.link ?? this.#leader;
+    return best !== undefined && best === this.#preferred && hasRoom(best) && !isSameReplica(link, best);
+  }
+
+  /** Whether the streams of this link should go elsewhere, because only other replicas are usable. */
+  strands(link: Link): boolean {
+    if (this.#usable.length === 0 || this.#usable.includes(link)) return false;
+    return this.#nearest?.holds(link, this.#leader) !== true;
   }
 
   /** Call this after a link or its status has changed. */
   review(): void {
-    this.#usable = [...this.links].filter((link) => this.#isUsable(link));
+    this.#serving = [...this.links].filter((link) => this.#isServing(link));
+    this.#usable = this.#serving.filter((link) => this.#isUsable(link));
     this.#leader = undefined;
     let highest = BALLOT_NONE;
     for (const link of this.#usable) {
@@ -72,7 +98,9 @@ export class Replicas {
       }
       if (order >= 0 && id === leader) this.#leader ??= link;
     }
-    this.#preferred = this.#leader ?? this.#usable.find(isTalking) ?? this.#usable[0];
+    this.#nearest?.review(this.#survey());
+    const nearest = this.#usable.find((link) => link === this.#nearest?.link);
+    this.#preferred = nearest ?? this.#leader ?? this.#usable.find(isTalking) ?? this.#usable[0];
   }
 
   tick(elapsedMs: number): void {
@@ -87,11 +115,19 @@ export class Replicas {
           `it has been silent for ${Math.round(link.silentMs)} ms, and no member reports it as busy`,
         );
     }
+    this.#nearest?.tick(elapsedMs, this.#survey());
+  }
+
+  #survey(): Survey<Link> {
+    return { serving: this.#serving, usable: this.#usable, leader: this.#leader };
+  }
+
+  #isServing({ lastStatus }: Link): boolean {
+    return lastStatus?.isServing === true && this.#identity.isPrimary(lastStatus);
   }
 
   #isUsable(link: Link): boolean {
-    const status = link.lastStatus;
-    if (status === undefined || !isHealthy(status) || !this.#identity.isPrimary(status)) return false;
+    if (!isHealthy(link.lastStatus)) return false;
     return link.unexplainedMs < SUSPICION_MS_MAX || this.#verdictOn(link) !== 'unknown';
   }
 
@@ -116,15 +152,4 @@ export function isHealthy(status: LinkStatus | undefined): boolean {
 
 function hasRoom({ lastStatus }: Link): boolean {
   return lastStatus?.isNearlyFull !== true;
-}
-
-function isTalking(link: Link): boolean {
-  return link.silentMs <= WITNESS_SILENCE_MS_MAX;
-}
-
-/** A replica can have several addresses, and so several links. Its id is unique only in its cluster. */
-function isSameReplica(one: Link, other: Link | undefined): boolean {
-  return (
-    one.lastStatus?.id === other?.lastStatus?.id && one.lastStatus?.cluster === other?.lastStatus?.cluster
-  );
 }

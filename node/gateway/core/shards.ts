@@ -1,8 +1,11 @@
 /** The groups of replicas that a gateway uses. A cluster that is not sharded counts as shard 0. */
 import { containsSlot } from '../../lib/sharding/ownership.ts';
 import type { LinkStatus } from '../../lib/gateway-protocol/frames.ts';
+import { CHOICE_PACE } from './choice/limits.ts';
+import { NearestReplica } from './choice/nearest-replica.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import type { GatewayOptions } from './gateway-io.ts';
+import type { Link } from './link.ts';
 import { Replicas } from './replicas.ts';
 
 export class Shard {
@@ -15,10 +18,10 @@ export class Shard {
   /** Whether the shard may have sessions of this gateway. */
   hasSessions = false;
 
-  constructor(number: number, identity: ClusterIdentity) {
+  constructor(number: number, identity: ClusterIdentity, options: GatewayOptions) {
     this.number = number;
     this.identity = identity;
-    this.replicas = new Replicas(identity);
+    this.replicas = new Replicas(identity, nearestReplicaOf(number, options));
   }
 
   get isAvailable(): boolean {
@@ -29,6 +32,23 @@ export class Shard {
   get status(): LinkStatus['shard'] {
     return this.replicas.preferred?.lastStatus?.shard;
   }
+}
+
+function nearestReplicaOf(shard: number, options: GatewayOptions): NearestReplica<Link> | undefined {
+  const { preference, choicePace = CHOICE_PACE, observe } = options;
+  if (preference === 'leader') return undefined;
+  return new NearestReplica<Link>(choicePace, {
+    chosen: ({ socket, distance }, leader, hasLed) =>
+      observe({
+        kind: 'nearest',
+        address: socket.address,
+        shard,
+        roundTripMs: distance.roundTripMs ?? 0,
+        leaderRoundTripMs: leader.distance.roundTripMs ?? 0,
+        hasLed,
+      }),
+    left: ({ socket }, detail) => observe({ kind: 'left', address: socket.address, shard, detail }),
+  });
 }
 
 export class Shards {
@@ -42,12 +62,12 @@ export class Shards {
   ordersBySlot = false;
   /** Whether the replicas let a connection subscribe to the shard channels of several shards. */
   spreadsChannels = false;
-  readonly #timeoutMs: number;
+  readonly #options: GatewayOptions;
   #draws = 0;
 
-  constructor({ clusterId, quorumTimeoutMs }: GatewayOptions) {
-    this.#timeoutMs = quorumTimeoutMs;
-    this.first = new Shard(0, new ClusterIdentity(clusterId, quorumTimeoutMs));
+  constructor(options: GatewayOptions) {
+    this.#options = options;
+    this.first = new Shard(0, new ClusterIdentity(options.clusterId, options.quorumTimeoutMs), options);
     this.all = [this.first];
   }
 
@@ -65,8 +85,11 @@ export class Shards {
   }
 
   get(number: number): Shard {
+    const options = this.#options;
     while (this.all.length <= number)
-      this.all.push(new Shard(this.all.length, new ClusterIdentity(undefined, this.#timeoutMs)));
+      this.all.push(
+        new Shard(this.all.length, new ClusterIdentity(undefined, options.quorumTimeoutMs), options),
+      );
     return this.all[number] as Shard;
   }
 

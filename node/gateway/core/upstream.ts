@@ -10,12 +10,12 @@ export interface Upstream {
   stream: Stream | undefined;
   /** The link of the stream, or of the last one. */
   link: Link | undefined;
-  /** The last leader to which a lane has moved the upstream. */
-  triedLeader: Link | undefined;
+  /** The preferred replica to which a lane has moved the upstream, until that has accepted it. */
+  triedLink: Link | undefined;
 }
 
 export function newUpstream(shard: Shard): Upstream {
-  return { shard, state: CarriedState.NONE, stream: undefined, link: undefined, triedLeader: undefined };
+  return { shard, state: CarriedState.NONE, stream: undefined, link: undefined, triedLink: undefined };
 }
 
 export function leaveStream(upstream: Upstream, frame: 'abandon' | 'close'): void {
@@ -29,8 +29,7 @@ export function isServed({ shard, stream, link }: Upstream): boolean {
 
 /** Whether the stream is at an unusable replica, although another one is usable. */
 export function isStranded({ shard, stream, link }: Upstream): boolean {
-  const { usable } = shard.replicas;
-  return stream !== undefined && usable.length > 0 && !usable.includes(link as Link);
+  return stream !== undefined && shard.replicas.strands(link as Link);
 }
 
 /** Whether no usable replica can take input, either on the upstream's stream or on a new one. */

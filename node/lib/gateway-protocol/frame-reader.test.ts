@@ -61,6 +61,7 @@ const FROM_GATEWAY: RecordedFrame[] = [
   ['slowed'],
   ['unrouted', 3],
   ['channels', 3, 1_200],
+  ['probe'],
   ['ping'],
   ['goodbye'],
 ];
@@ -79,6 +80,18 @@ const FROM_REPLICA: RecordedFrame[] = [
       isBlocked: false,
       isPinned: true,
       isResumable: false,
+    },
+  ],
+  ['echo', 100],
+  ['condition', { isFit: true, isQuorumWithLeader: false, usesLease: true, applied: LARGEST, voters: [] }],
+  [
+    'condition',
+    {
+      isFit: false,
+      isQuorumWithLeader: true,
+      usesLease: false,
+      applied: 0,
+      voters: [{ id: 7, roundTripMicroseconds: 2_000 }],
     },
   ],
   ['attached', 2],

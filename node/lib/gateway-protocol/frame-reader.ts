@@ -6,6 +6,7 @@ import { FrameBody, MalformedFrame, NO_BYTES } from './frame-body.ts';
 import {
   type Answer,
   type Checkpoint,
+  CONDITION_FLAG,
   type ConnectionRange,
   type CommonFrames,
   DIVISION_FLAG_VERSION,
@@ -19,6 +20,7 @@ import {
   OPENING_FLAG,
   OUTPUT_FLAG,
   type Reentry,
+  type ReplicaCondition,
   type ReplicaFrames,
   type ShardStatus,
   STATUS_FLAG,
@@ -139,6 +141,9 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
       case FRAME_TYPE.slowed:
         body.expectEnd();
         return handler.slowed();
+      case FRAME_TYPE.probe:
+        body.expectEnd();
+        return handler.probe();
       case FRAME_TYPE.ping:
         body.expectEnd();
         return handler.ping();
@@ -173,6 +178,10 @@ export class ReplicaFrameReader extends FrameReader<ReplicaFrames> {
         return handler.covered(body.number(), body.last(readSlot(body)));
       case FRAME_TYPE.locations:
         return handler.locations(body.last(body.list(() => readLocation(body))));
+      case FRAME_TYPE.echo:
+        return handler.echo(body.last(readAtMost(body, 'busy percentage', 100)));
+      case FRAME_TYPE.condition:
+        return handler.condition(body.last(readCondition(body)));
       case FRAME_TYPE.status:
         return handler.status(body.last(readStatus(body)));
       default:
@@ -303,6 +312,17 @@ function readStatus(body: FrameBody): LinkStatus {
     busyPeers: body.list(() => body.number()),
     ...((flags & STATUS_FLAG.hasShard) !== 0 && { shard: readShard(body) }),
     members: (flags & STATUS_FLAG.hasMembers) === 0 ? undefined : body.list(() => readMember(body)),
+  };
+}
+
+function readCondition(body: FrameBody): ReplicaCondition {
+  const flags = body.byte();
+  return {
+    isFit: (flags & CONDITION_FLAG.isFit) !== 0,
+    isQuorumWithLeader: (flags & CONDITION_FLAG.isQuorumWithLeader) !== 0,
+    usesLease: (flags & CONDITION_FLAG.usesLease) !== 0,
+    applied: body.number(),
+    voters: body.list(() => ({ id: body.number(), roundTripMicroseconds: body.number() })),
   };
 }
 

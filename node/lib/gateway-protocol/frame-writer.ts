@@ -2,6 +2,7 @@
 import {
   type Answer,
   type Checkpoint,
+  CONDITION_FLAG,
   type ConnectionRange,
   DIVISION_FLAG_VERSION,
   FRAME_TYPE,
@@ -13,6 +14,7 @@ import {
   OPENING_FLAG,
   OUTPUT_FLAG,
   type Reentry,
+  type ReplicaCondition,
   type ReplicaFrames,
   STATUS_FLAG,
 } from './frames.ts';
@@ -151,6 +153,10 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
     this.frame(FRAME_TYPE.slowed, '');
   }
 
+  probe(): void {
+    this.frame(FRAME_TYPE.probe, '');
+  }
+
   ping(): void {
     this.frame(FRAME_TYPE.ping, '');
   }
@@ -192,6 +198,22 @@ export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
 
   locations(locations: readonly MemberLocation[]): void {
     this.frame(FRAME_TYPE.locations, list(locations, location));
+  }
+
+  echo(busyPercent: number): void {
+    this.frame(FRAME_TYPE.echo, number(busyPercent));
+  }
+
+  condition({ isFit, isQuorumWithLeader, usesLease, applied, voters }: ReplicaCondition): void {
+    const flags =
+      (isFit ? CONDITION_FLAG.isFit : 0) |
+      (isQuorumWithLeader ? CONDITION_FLAG.isQuorumWithLeader : 0) |
+      (usesLease ? CONDITION_FLAG.usesLease : 0);
+    const distances = list(
+      voters,
+      ({ id, roundTripMicroseconds }) => number(id) + number(roundTripMicroseconds),
+    );
+    this.frame(FRAME_TYPE.condition, String.fromCharCode(flags) + number(applied) + distances);
   }
 
   status(status: LinkStatus): void {

@@ -113,6 +113,25 @@ export interface LinkStatus {
   readonly members: readonly MemberAddress[] | undefined;
 }
 
+/** The shortest round-trip time from a replica to another voter since they were last linked. */
+export interface VoterDistance {
+  readonly id: number;
+  readonly roundTripMicroseconds: number;
+}
+
+/** What a gateway needs to know in order to prefer a follower to the leader. */
+export interface ReplicaCondition {
+  /** The replica is ready, hears the leader or a quorum, and has a sound disk and free memory. */
+  readonly isFit: boolean;
+  /** Its vote and the leader's are a quorum, so a request needs only one round trip to the leader. */
+  readonly isQuorumWithLeader: boolean;
+  /** As the leader, it serves reads under a lease. */
+  readonly usesLease: boolean;
+  /** The last slot that it has applied. */
+  readonly applied: number;
+  readonly voters: readonly VoterDistance[];
+}
+
 /** The frames that both sides send. Credit is the payload that a side may still send on a stream. */
 export interface CommonFrames {
   /** Adds to the credit of the other side. */
@@ -164,6 +183,8 @@ export interface GatewayFrames<Bytes = string> extends CommonFrames {
   locate(dialed: MemberLocation): void;
   /** The order `connection` has recently slowed pipelines down. It needs cluster version 6. */
   slowed(): void;
+  /** Asks for an `echo`, and for `condition` from now on. It needs `PROBE_VERSION`. */
+  probe(): void;
   ping(): void;
   /** The gateway stops, and all its sessions end. */
   goodbye(): void;
@@ -188,6 +209,10 @@ export interface ReplicaFrames extends CommonFrames {
   status(status: LinkStatus): void;
   /** The replica and its linked peers. It is sent after `locate`, and whenever they change. */
   locations(locations: readonly MemberLocation[]): void;
+  /** Answers a `probe`. The replica has worked for `busyPercent` of the last status interval. */
+  echo(busyPercent: number): void;
+  /** Follows a status if the condition has changed, once the gateway has sent a `probe`. */
+  condition(condition: ReplicaCondition): void;
 }
 
 /** A frame begins with its type in one byte and the length of its body in three. */
@@ -228,6 +253,9 @@ export const FRAME_TYPE = {
   slowed: 29,
   channels: 30,
   unrouted: 31,
+  probe: 32,
+  echo: 33,
+  condition: 34,
 } as const;
 
 export const OPENING_FLAG = { isSettled: 1, spreadsChannels: 2 } as const;
@@ -240,6 +268,8 @@ export const OUTPUT_FLAG = {
   isPinned: 16,
   isResumable: 32,
 } as const;
+
+export const CONDITION_FLAG = { isFit: 1, isQuorumWithLeader: 2, usesLease: 4 } as const;
 
 export const STATUS_FLAG = {
   isServing: 1,
@@ -260,3 +290,6 @@ export const STATUS_FLAG = {
  * this cluster version understands `locate`, which frees that bit.
  */
 export const DIVISION_FLAG_VERSION = 6;
+
+/** From this cluster version on, replicas understand `probe`, and a follower can be as fast as the leader. */
+export const PROBE_VERSION = 6;

@@ -11,6 +11,7 @@ import { SimulatedLinkSocket } from './link-socket.ts';
 import type { RedisPorts } from './redis-ports.ts';
 import { WireEnd } from './wire.ts';
 import type { GatewayWorld } from './world.ts';
+import { drawZone, FlapChecker, paceOf, zoneOf } from './zones.ts';
 
 /** One end learns of a broken connection at once, or only after the other end has given up on it. */
 export const NOTICE_DELAYS_MS = [0, 0, 300, 8_000];
@@ -33,14 +34,19 @@ export class SimulatedGateway {
   readonly process: Process;
   readonly core: Gateway;
   readonly links = new Map<Machine, SimulatedLinkSocket>();
+  readonly zone: number;
   isDraining = false;
   readonly #world: GatewayWorld;
   readonly #random: Random;
   readonly #records = new Map<string, ConnectionRecord>();
+  readonly #flapChecker: FlapChecker;
   #outageSinceMs: number | undefined;
 
   constructor(name: string, random: Random, world: GatewayWorld, start: GatewayStart = {}) {
-    const { quorumTimeoutMs, bufferBytes } = world.options;
+    const { quorumTimeoutMs, bufferBytes, zones } = world.options;
+    const nowMs = (): number => world.time.now;
+    this.zone = drawZone(random.fork('zone'));
+    this.#flapChecker = new FlapChecker(name, paceOf(zones));
     this.#world = world;
     this.#random = random;
     this.request = { key: hash('md5', name), name, timeoutMs: quorumTimeoutMs };
@@ -49,6 +55,8 @@ export class SimulatedGateway {
       ...start,
       quorumTimeoutMs,
       bufferBytes,
+      stopwatch: { nowMs, idleMs: nowMs },
+      choicePace: paceOf(zones),
       observe: (event) => this.#observe(event),
     });
     this.#tick();
@@ -143,6 +151,7 @@ export class SimulatedGateway {
       time,
       random: this.#random,
       delayMeanMs: options.linkDelayMeanMs,
+      distanceMs: zoneOf(machine) === this.zone ? 0 : (options.zones?.distanceMs ?? 0),
     });
     process.run(() => port.accept(wire.peer, this.request.name, addresses.host));
     this.links.set(machine, new SimulatedLinkSocket(wire, addresses.host, this.core, this.request, trace));
@@ -152,6 +161,9 @@ export class SimulatedGateway {
     this.#world.trace.event(`${this.request.name}: ${Object.values(event).join(', ')}`);
     if (event.kind === 'preferred')
       this.#outageSinceMs = (event.address ?? event.shard) === undefined ? this.#world.time.now : undefined;
+    this.#flapChecker.observe(event, this.#world.time.now);
+    if (event.kind === 'nearest') this.#world.count(event.hasLed ? 'former leader kept' : 'follower chosen');
+    if (event.kind === 'left') this.#world.count('nearest replica left');
     if (event.kind === 'divided') this.#world.count('command divided');
     if (event.kind !== 'moved' && event.kind !== 'closed') return;
     this.#world.count(`connection ${event.kind} (${event.reason})`);

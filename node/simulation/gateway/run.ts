@@ -14,12 +14,18 @@ import { Random } from '../random.ts';
 import { beginRun, type CountedResult, within } from '../run-context.ts';
 import type { ApplicationConnection } from './application-connection.ts';
 import { Applications } from './applications.ts';
-import { checkCrowd, checkUndecidedGateway, CROWDED_CLIENTS_MAX } from './calm-checks.ts';
+import {
+  checkCrowd,
+  checkNearestReplica,
+  checkUndecidedGateway,
+  CROWDED_CLIENTS_MAX,
+} from './calm-checks.ts';
 import { GatewayFleet } from './gateway-fleet.ts';
 import { leakAfterStop, leakOfRunning } from './leak-checker.ts';
 import { RedisPorts } from './redis-ports.ts';
 import { Stranger } from './stranger.ts';
 import { drawGatewayRunOptions, type GatewayWorld } from './world.ts';
+import { drawZones } from './zones.ts';
 
 /** The faults end well within the default quorum timeout. */
 const FAULTS_MS = 18_000;
@@ -38,7 +44,8 @@ const MEETING_MS = 3_000;
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runGatewaySeed(seed: number, readable?: (line: string) => void): CountedResult {
   const random = new Random(seed).fork('gateways');
-  const options = drawGatewayRunOptions(random.fork('options'));
+  const zones = drawZones(random.fork('zones'));
+  const options = { ...drawGatewayRunOptions(random.fork('options')), zones };
   const context = beginRun(readable);
   const clusterWorld = drawClusterWorld(random, context, {
     version: VERSION,
@@ -47,6 +54,7 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   });
   const { time, trace, cluster } = clusterWorld;
   trace.event(JSON.stringify(options));
+  if (zones !== undefined) clusterWorld.network.separate(zones.distanceMs);
   form(clusterWorld);
 
   const mistakes = random.fork('mistakes');
@@ -77,6 +85,7 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   world.network.withoutLoss(() => {
     if (hasStranger) checkUndecidedGateway(mistakes.fork('gateway'), world);
     world.stranger?.stop();
+    checkNearestReplica(random.fork('newcomer'), world);
     if (hasCrowd) checkCrowd(world, applications);
   });
   checkOutcome(world, fleet, applications);

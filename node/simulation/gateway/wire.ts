@@ -12,6 +12,8 @@ export interface WireOptions {
   readonly time: Time;
   readonly random: Random;
   readonly delayMeanMs: number;
+  /** Each byte travels this long before the random delay begins. */
+  readonly distanceMs?: number;
 }
 
 export class WireEnd implements ClientTransport {
@@ -25,6 +27,8 @@ export class WireEnd implements ClientTransport {
   readonly #options: WireOptions;
   #listener: TransportListener | undefined;
   #inFlight = '';
+  /** The last bytes in flight, which have not covered the distance yet. */
+  #distantBytes = 0;
   #isSending = false;
   #isEndDelivered = false;
   #isPaused = false;
@@ -63,7 +67,14 @@ export class WireEnd implements ClientTransport {
     this.writtenBytes += data.length;
     this.#inFlight += typeof data === 'string' ? data : data.latin1Slice();
     this.needsDrain ||= this.unsentBytes >= UNSENT_BYTES_MIN;
-    this.#sendLater();
+    const { time, distanceMs = 0 } = this.#options;
+    if (distanceMs === 0) return this.#sendLater();
+    const bytes = data.length;
+    this.#distantBytes += bytes;
+    time.schedule(distanceMs, () => {
+      this.#distantBytes -= bytes;
+      this.#sendLater();
+    });
   }
 
   pauseInput(): void {
@@ -121,7 +132,8 @@ export class WireEnd implements ClientTransport {
     if (this.#isCut || peer.isClosed || peer.#isPaused) return;
     if (time.now < this.#stalledUntilMs) return this.#sendLater();
     if (this.#inFlight === '') return this.#deliverEnd();
-    const most = Math.min(this.#inFlight.length, READ_BYTES_MAX);
+    const most = Math.min(this.#inFlight.length - this.#distantBytes, READ_BYTES_MAX);
+    if (most === 0) return;
     const chunk = Buffer.from(
       this.#inFlight.slice(0, random.chance(SPLIT_SHARE) ? random.integer(1, most) : most),
       'latin1',

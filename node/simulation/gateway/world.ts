@@ -4,6 +4,7 @@ import type { Random } from '../random.ts';
 import type { RunContext } from '../run-context.ts';
 import type { RedisPorts } from './redis-ports.ts';
 import type { Stranger } from './stranger.ts';
+import type { Zones } from './zones.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -29,6 +30,8 @@ export interface GatewayRunOptions {
   /** Each connection has a set of keys for each of these prefixes. */
   readonly keyPrefixes: readonly string[];
   readonly popTimeoutsSeconds: readonly number[];
+  /** By default, all replicas are equally near. */
+  readonly zones?: Zones | undefined;
 }
 
 export function drawGatewayRunOptions(random: Random): GatewayRunOptions {

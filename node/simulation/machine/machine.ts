@@ -268,6 +268,7 @@ export class Machine {
       sendBulk: (peer, frame, sent) => send(frame, () => links.sendBulk(peer, frame, sent)),
       flush: () => links.flush(),
       roundTripMs: () => undefined,
+      shortestRoundTripMs: (peer) => links.shortestRoundTripMs?.(peer),
     };
   }
 

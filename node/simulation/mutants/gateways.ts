@@ -80,6 +80,55 @@ const IDLE_CONNECTIONS: readonly Mutant[] = [
   },
 ];
 
+const CHOICE_TESTS = 'gateway/core/nearest-replica.test.ts';
+
+const NEAREST_REPLICA: readonly Mutant[] = [
+  {
+    name: 'nearest replica never preferred',
+    file: 'gateway/core/replicas.ts',
+    replace: 'nearest ?? this.#leader ??',
+    by: 'this.#leader ?? nearest ??',
+    why: 'each request crosses between zones twice',
+  },
+  {
+    name: 'return to a follower without a wait',
+    file: 'gateway/core/choice/nearest-replica.ts',
+    replace: 'this.#departures += 1;',
+    by: '',
+    why: 'connections move back and forth while a follower keeps failing',
+  },
+  {
+    name: 'busy leader taken for a distant one',
+    file: 'gateway/core/choice/distance.ts',
+    replace: 'this.#idleProbes += idleChance;',
+    by: 'this.#idleProbes += 1;',
+    why: 'load drives gateways to followers, where each request costs more CPU time',
+    // Simulated work takes no time, so no process is ever busy.
+    seenBy: { file: CHOICE_TESTS, name: 'waiting at a busy replica is not taken for distance' },
+  },
+  {
+    name: 'lagging follower kept',
+    file: 'gateway/core/choice/nearest-replica.ts',
+    replace: 'lag.lagMs > LAG_MS_MAX',
+    by: 'lag.lagMs < 0',
+    why: 'every request waits for a replica that is behind',
+    // The simulations do not check the time of a request.
+    seenBy: {
+      file: CHOICE_TESTS,
+      name: 'a follower that lags is left, and the wait for it doubles each time',
+    },
+  },
+  {
+    name: 'follower left during an election',
+    file: 'gateway/core/choice/nearest-replica.ts',
+    replace: 'return link === this.#link && !isSound(leader);',
+    by: 'return false;',
+    why: 'connections move although their replica has not failed',
+    // A simulated election may take any time, so a move during one is no violation.
+    seenBy: { file: CHOICE_TESTS, name: 'connections stay at a follower while the leader is replaced' },
+  },
+];
+
 const LINEAGES: readonly Mutant[] = [
   {
     name: 'first answer decides the lineage',
@@ -203,6 +252,7 @@ export const GATEWAY_MUTANTS: readonly Mutant[] = [
   ...CORE,
   ...GIVING_UP,
   ...IDLE_CONNECTIONS,
+  ...NEAREST_REPLICA,
   ...LINEAGES,
   ...SERVER,
   ...SESSIONS,

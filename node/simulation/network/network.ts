@@ -101,6 +101,7 @@ export class Network {
       // Nothing is queued here.
       flush: () => undefined,
       roundTripMs: () => undefined,
+      shortestRoundTripMs: () => 2 * this.#options.delayMinMs,
     };
   }
 
@@ -149,6 +150,11 @@ export class Network {
   /** Breaks the link between two places. Frames in flight are lost, and each side is notified separately. */
   reset(a: number, b: number, notice: Notice): void {
     this.#break(a, b, notice);
+  }
+
+  /** From now on, every frame takes at least this long. */
+  separate(delayMinMs: number): void {
+    this.#options = { ...this.#options, delayMinMs };
   }
 
   /** Suspends the random loss of frames while `work` runs. */

@@ -13,6 +13,7 @@ import {
   type GatewayRunOptions,
   type ServingMachines,
 } from '../gateway/world.ts';
+import type { Zones } from '../gateway/zones.ts';
 import { eventually } from '../groups/world.ts';
 import type { Random } from '../random.ts';
 import { ChannelApplications } from './channel-applications.ts';
@@ -22,6 +23,9 @@ import { SpanningApplications } from './spanning-applications.ts';
 import type { ShardWorld } from './world.ts';
 
 const LOAD_MS = 600;
+const ZONES: Zones = { distanceMs: 2, isHasty: true };
+/** A hasty gateway finds the replica in its zone within this time. */
+const CHOICE_MS = 500;
 const SMALL_BUFFERS_SHARE = 0.1;
 /** Long replies then wait for their turn, but those of a divided command still fit. */
 const SMALL_BUFFER_BYTES = 192 * 1024;
@@ -46,11 +50,15 @@ export class GatewayClients implements ServingMachines, PortOwner {
 
   constructor(random: Random, world: ShardWorld, shards: Shards) {
     const { time, trace, count } = world;
-    const options = drawOptions(random.fork('options'));
+    const zones = world.options.hasZones === true ? ZONES : undefined;
+    const options = { ...drawOptions(random.fork('options')), ...(zones && { zones, linkDelayMeanMs: 0.2 }) };
     const ports = new RedisPorts(this, options.clientsBytes);
     const gatewayWorld = { time, trace, count, options, ports, cluster: this };
     trace.event(JSON.stringify(options));
-    shards.onAdded = (group) => (group.hostPrefix = group.name);
+    shards.onAdded = (group) => {
+      group.hostPrefix = group.name;
+      if (zones !== undefined) group.network.separate(zones.distanceMs);
+    };
     this.#random = random;
     this.#world = world;
     this.#shards = shards;
@@ -86,6 +94,7 @@ export class GatewayClients implements ServingMachines, PortOwner {
     const applications = this.#applications;
     const spanning = new SpanningApplications(this.#random.fork('spanning'), world, applications);
     eventually(world, () => this.#fleet.fault);
+    if (world.options.hasZones === true) world.time.runUntil(world.time.now + CHOICE_MS);
     this.#complete(applications.createUsers());
     this.#complete(spanning.prepare());
     const subscriber = this.#channels.subscribe();

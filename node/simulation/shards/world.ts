@@ -10,6 +10,8 @@ import type { Random } from '../random.ts';
 const THEMES = ['splits', 'splits', 'rehearsal', 'flushes', 'recovery', 'recovery', 'restore'] as const;
 /** In this fraction of the runs, the clients are applications behind gateways. Those runs take longer. */
 const GATEWAYS_SHARE = 0.08;
+/** In this fraction of those runs, each shard has a replica in each of three zones. */
+const ZONES_SHARE = 0.15;
 
 export interface ShardRunOptions extends RunOptions {
   readonly theme: (typeof THEMES)[number] | 'gateways' | 'clusterPort';
@@ -19,6 +21,7 @@ export interface ShardRunOptions extends RunOptions {
   readonly duplicateShare: number;
   /** The probability that a person cancels a split after one of its steps. */
   readonly cancelShare: number;
+  readonly hasZones?: boolean;
 }
 
 export type ShardWorld = World<ShardRunOptions>;
@@ -27,7 +30,7 @@ export function drawShardRunOptions(random: Random, gatewaysShare = GATEWAYS_SHA
   const theme = random.chance(gatewaysShare) ? 'gateways' : random.pick(THEMES);
   // Applications check that their waits do not end early.
   const hasExactClocks = theme === 'gateways';
-  return {
+  const options: ShardRunOptions = {
     theme,
     shards: random.pick([2, 2, 2, 2, 2, 3, 3, 4]),
     duplicateShare: random.pick([0, 0, 0.6]),
@@ -42,6 +45,8 @@ export function drawShardRunOptions(random: Random, gatewaysShare = GATEWAYS_SHA
     strayStepShare: random.pick([0, 0.3, 0.7]),
     expireKeysMax: random.pick([1, 2_500]),
   };
+  const hasZones = theme === 'gateways' && random.chance(ZONES_SHARE);
+  return hasZones ? { ...options, hasZones, largeGroupShare: 1 } : options;
 }
 
 /**

@@ -5,6 +5,8 @@ import { sliceEndMs } from './time-slice.ts';
 export interface EventLoop {
   /** Monotonic time. */
   nowMs(): number;
+  /** The total time for which the loop has waited for events. Absent if work takes no time. */
+  idleMs?(): number;
   /**
    * Runs `callback` after a delay, unless the returned function is called first. It keeps no process alive.
    */
@@ -17,6 +19,7 @@ export interface EventLoop {
 
 export const REAL_LOOP: EventLoop = {
   nowMs: () => performance.now(),
+  idleMs: () => performance.nodeTiming.idleTime,
   after(delayMs, callback) {
     const timer = setTimeout(callback, delayMs).unref();
     return () => clearTimeout(timer);

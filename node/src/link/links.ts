@@ -24,6 +24,8 @@ export interface Links {
   flush(): void;
   /** Returns the last measured round-trip time in milliseconds, or undefined if there is none yet. */
   roundTripMs(peer: ReplicaId): number | undefined;
+  /** Returns the shortest round-trip time of the present link, which shows the distance to the peer. */
+  shortestRoundTripMs?(peer: ReplicaId): number | undefined;
   /** Returns the IP address behind the host name of this replica or of a linked peer, if it is known. */
   ipOf?(replica: ReplicaId): string | undefined;
   /** The bytes that wait in this process to be sent to peers. Absent if frames are never queued. */

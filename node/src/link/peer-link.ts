@@ -105,6 +105,7 @@ export class PeerLink implements ConnectionOwner {
   #bulk: Connection | undefined;
   #pulses: PulseLink | undefined;
   #roundTripMs: number | undefined;
+  #shortestRoundTripMs: number | undefined;
   #linked: LinkedProcess | undefined;
 
   constructor(id: ReplicaId, self: ReplicaId, owner: PeerLinkOwner) {
@@ -138,6 +139,11 @@ export class PeerLink implements ConnectionOwner {
   /** The last measured round-trip time. Undefined while there is no link. */
   get roundTripMs(): number | undefined {
     return this.#roundTripMs;
+  }
+
+  /** Undefined while there is no link. */
+  get shortestRoundTripMs(): number | undefined {
+    return this.#shortestRoundTripMs;
   }
 
   /** Undefined while there is no link. */
@@ -237,6 +243,7 @@ export class PeerLink implements ConnectionOwner {
   roundTrip(connection: Connection, durationMs: number, sentAtMs: number): void {
     if (connection !== this.#consensus) return;
     this.#roundTripMs = durationMs;
+    this.#shortestRoundTripMs = Math.min(durationMs, this.#shortestRoundTripMs ?? durationMs);
     if (this.#linked !== undefined) this.#linked.aliveAtMs = sentAtMs;
     this.#owner.observer({ kind: 'peerRoundTrip', peer: this.id, durationMs });
   }
@@ -269,7 +276,7 @@ export class PeerLink implements ConnectionOwner {
     if (connection !== this.#consensus) return;
     this.#consensus = undefined;
     this.#linked = undefined;
-    this.#roundTripMs = undefined;
+    this.#roundTripMs = this.#shortestRoundTripMs = undefined;
     this.#pulses?.close();
     this.#pulses = undefined;
     this.#bulkRedial.stop();

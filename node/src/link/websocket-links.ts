@@ -212,6 +212,10 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     return this.#links.get(peer)?.roundTripMs;
   }
 
+  shortestRoundTripMs(peer: ReplicaId): number | undefined {
+    return this.#links.get(peer)?.shortestRoundTripMs;
+  }
+
   ipOf(replica: ReplicaId): string | undefined {
     return replica === this.#location?.replica ? this.#location.ip : this.#links.get(replica)?.ip;
   }

@@ -276,12 +276,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
   const flow = buildFlowControl(options, pendingReads, relay, () => admission.heldWrites.cost);
   const restartGuard = new RestartGuard({ ...options, core, peerQueries: parts.peerQueries });
   const servingGate = new ServingGate(wake);
-  const availability = new Availability({
-    ...parts,
-    stalls: flow.stalls,
-    pendingWrites,
-    quorumLossTimeoutMs: options.quorumLossTimeoutMs,
-  });
+  const availability = buildAvailability(options, parts, flow);
   const waitingReads = new WaitingReads({
     store: () => applier.store,
     nowMs: () => clock.nowMs(),
@@ -326,6 +321,14 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     relay,
     flow,
   };
+}
+
+function buildAvailability(
+  { pendingWrites, links, lease, quorumLossTimeoutMs }: ReplicaOptions,
+  parts: Base & Membership,
+  { stalls }: FlowControl,
+): Availability {
+  return new Availability({ ...parts, stalls, pendingWrites, links, lease, quorumLossTimeoutMs });
 }
 
 function buildFlowControl(

@@ -3,9 +3,12 @@
  * its start, and they are disconnected when it has had no quorum for too long.
  */
 import type { StallDetector } from '../flow/stall-detector.ts';
+import type { Links } from '../link/links.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { SINCE } from '../paxos/cluster-version.ts';
 import type { Paxos } from '../paxos/paxos.ts';
+import type { DiskMonitor } from './health/disk-monitor.ts';
+import type { DiskWatchdog } from './health/disk-watchdog.ts';
 import type { Drain } from './health/drain.ts';
 import type { ReadonlyLifecycle } from './health/lifecycle.ts';
 import type { Readiness } from './health/readiness.ts';
@@ -20,7 +23,11 @@ export interface AvailabilityOptions {
   readonly readiness: Pick<Readiness, 'wasCaughtUp'>;
   readonly stalls: Pick<StallDetector, 'lateBeforeMs'>;
   readonly pendingWrites: Pick<PendingWrites, 'hasExpired'>;
-  /** See `ReplicaOptions`. */
+  readonly disk: Pick<DiskMonitor, 'full'>;
+  readonly watchdog: Pick<DiskWatchdog, 'isSlow'>;
+  readonly links: Pick<Links, 'shortestRoundTripMs'>;
+  /** See `ReplicaOptions` for these two. */
+  readonly lease: boolean;
   readonly quorumLossTimeoutMs: number | undefined;
 }
 
@@ -60,6 +67,18 @@ export class Availability implements AvailabilityApi, RoutingApi {
 
   get busyPeers(): readonly ReplicaId[] {
     return this.#options.core.busyPeers;
+  }
+
+  get hasSickDisk(): boolean {
+    return this.#options.watchdog.isSlow || this.#options.disk.full;
+  }
+
+  get usesLease(): boolean {
+    return this.#options.lease;
+  }
+
+  shortestRoundTripMs(peer: ReplicaId): number | undefined {
+    return this.#options.links.shortestRoundTripMs?.(peer);
   }
 
   onChange(listener: () => void): void {

@@ -200,6 +200,12 @@ export interface RoutingApi {
   readonly hasQuorum: boolean;
   /** The peers that currently report being busy. */
   readonly busyPeers: readonly ReplicaId[];
+  /** True while the disk is slow, hung or full. */
+  readonly hasSickDisk: boolean;
+  /** Whether this replica serves reads under a lease when it leads. */
+  readonly usesLease: boolean;
+  /** See `Links`. */
+  shortestRoundTripMs(peer: ReplicaId): number | undefined;
   /** Calls `listener` within a tick after the leader, the cluster's role or `servesGateways` has changed. */
   onChange(listener: () => void): void;
 }

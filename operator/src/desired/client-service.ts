@@ -7,6 +7,9 @@ import { CLIENT_PORTS, type ServicePort, servicePorts } from './ports.ts';
 import { secondSentinelPorts, sentinelPorts } from './sentinel.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
+/** Kubernetes rejects the newer name `PreferSameZone` before 1.34, but accepts this one in every version. */
+const SAME_ZONE = 'PreferClose';
+
 interface ServiceTarget {
   readonly name: string;
   /** The value of the label `paxoskv.dev/service`. */
@@ -29,7 +32,14 @@ export function serviceFor(
   { name, purpose, role, ports = servicePorts(CLIENT_PORTS) }: ServiceTarget,
   settings: ServiceSettings,
 ): Owned<V1Service> {
-  const { labels, annotations, nodePorts = {}, external: _, ...asInKubernetes } = settings;
+  const {
+    labels,
+    annotations,
+    nodePorts = {},
+    external: _,
+    trafficDistribution,
+    ...asInKubernetes
+  } = settings;
   const fixed: Partial<Record<string, number>> = nodePorts;
   return {
     apiVersion: 'v1',
@@ -40,6 +50,7 @@ export function serviceFor(
     }),
     spec: {
       ...asInKubernetes,
+      ...(trafficDistribution !== undefined && { trafficDistribution: SAME_ZONE }),
       selector: {
         ...podSelector(input.metadata.name),
         ...(input.servingLabel.inSelectors ? SERVING : {}),

@@ -33,6 +33,15 @@ test('clientService() has the client ports, and the type and annotations in the 
   );
 });
 
+test("a Service prefers the client's zone only on request, under the name that every API server accepts", () => {
+  assert.ok(!('trafficDistribution' in specOf(clientService(inputExample()))));
+  for (const trafficDistribution of ['PreferSameZone', 'PreferClose']) {
+    const input = inputExample({ service: { trafficDistribution } });
+    assert.equal(specOf(clientService(input)).trafficDistribution, 'PreferClose');
+    assert.ok(!('trafficDistribution' in specOf(leaderService(input))));
+  }
+});
+
 test('leaderService() selects the leader, or all pods while no leader is known', () => {
   const [known, unknown] = [true, false].map((leaderKnown) =>
     specOf(leaderService(inputExample({}, { leaderKnown }))),

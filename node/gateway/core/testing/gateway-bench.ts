@@ -93,6 +93,7 @@ export class PlayedReplica implements LinkSocket {
   readonly renewals: [number, readonly ConnectionRange[]][] = [];
   readonly answers: (readonly Answer[])[] = [];
   slowedReports = 0;
+  probes = 0;
   isCongested = false;
   isSilent = false;
   closeReason: string | undefined;
@@ -143,6 +144,7 @@ export class PlayedReplica implements LinkSocket {
     slowed: () => (this.slowedReports += 1),
     channels: (number, count) => this.stream(number).signals.push(`channels ${count}`),
     unrouted: () => undefined,
+    probe: () => (this.probes += 1),
     ping: () => undefined,
     goodbye: () => undefined,
   };

@@ -1,5 +1,5 @@
 /** The DaemonSet of the gateways. */
-import type { V1Container, V1DaemonSet, V1PodTemplateSpec } from '@kubernetes/client-node';
+import type { V1Container, V1DaemonSet, V1EnvVar, V1PodTemplateSpec } from '@kubernetes/client-node';
 import type { GatewaySpec } from '../../resource/spec/gateway.ts';
 import { givenOptions } from '../archive/location.ts';
 import type { DesiredStateInput, GatewayRollout } from '../desired-state-input.ts';
@@ -85,6 +85,13 @@ function template(
   };
 }
 
+/** It is a variable, because the gateway of release 0.4.0 would reject the option. */
+function preference({ prefer, pod }: GatewaySpec): Manifest<V1EnvVar>[] {
+  const name = 'PAXOSKV_PREFER';
+  const isOverridden = pod?.env?.some((given) => given.name === name) === true;
+  return prefer === undefined || isOverridden ? [] : [{ name, value: prefer.toLowerCase() }];
+}
+
 function container(input: DesiredStateInput, gateway: GatewaySpec, clusterId: string): Manifest<V1Container> {
   const { metadata, spec, network } = input;
   const mounts = gatewayTlsMounts(input);
@@ -111,7 +118,7 @@ function container(input: DesiredStateInput, gateway: GatewaySpec, clusterId: st
       ...gatewayTlsOptions(input),
       ...mounts.flatMap(({ options }) => options),
     ],
-    env: [...lastToLeave(input, gateway).env, ...(gateway.pod?.env ?? [])],
+    env: [...lastToLeave(input, gateway).env, ...preference(gateway), ...(gateway.pod?.env ?? [])],
     ports: GATEWAY_PORTS.map((name) => ({ name, containerPort: PORTS[name], protocol: 'TCP' })),
     resources: gateway.resources,
     ...probes('HTTP'),

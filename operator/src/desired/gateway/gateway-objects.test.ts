@@ -39,6 +39,16 @@ test('the gateways stop with the replicas, unless only shard 0 is being restored
   }
 });
 
+function preferences(gateway: object): unknown[] {
+  const [{ env }] = specOf(find('DaemonSet', 'demo-gateway', inputExample({ gateway }))).template.spec
+    .containers;
+  return (env as readonly Labels[]).flatMap(({ name, value }) => (name === 'PAXOSKV_PREFER' ? [value] : []));
+}
+
+test('gateways get a preference only if the spec has one, and as a variable that older releases ignore', () => {
+  assert.deepEqual([preferences({}), preferences({ prefer: 'Leader' })], [[], ['leader']]);
+});
+
 test('no selector confuses gateways and replicas', () => {
   const labels = specOf(find('DaemonSet')).template.metadata.labels as Labels;
   const own = ['NetworkPolicy', 'Service', 'DaemonSet', 'ServiceMonitor'].map(

@@ -1,5 +1,13 @@
 /** The gateways, which run on the nodes of applications. */
-import { defaulted, integer, optional, record, type Rule, type ValueOf } from '../schema/description.ts';
+import {
+  choice,
+  defaulted,
+  integer,
+  optional,
+  record,
+  type Rule,
+  type ValueOf,
+} from '../schema/description.ts';
 import { objectName, selectorLabels } from '../schema/names.ts';
 import { POD } from './pod.ts';
 import { RESOURCES } from './resources.ts';
@@ -43,6 +51,12 @@ export const GATEWAY = record(
     resources: defaulted(
       { ...RESOURCES, meaning: 'Resource requests and limits of each gateway.' },
       { requests: { cpu: '50m', memory: '128Mi' }, limits: { memory: '256Mi' } },
+    ),
+    prefer: optional(
+      choice(
+        'Which replica a gateway uses. With Nearest, the default, it uses a replica in its own zone if that is faster than the leader.',
+        ['Nearest', 'Leader'],
+      ),
     ),
     quorumTimeoutSeconds: defaulted(
       integer('How long requests wait for a quorum before the gateway closes their connection.', {

@@ -108,6 +108,12 @@ export const SERVICE = record(
         cluster: optional(integer('The node port for Redis Cluster clients.', PORT)),
       }),
     ),
+    trafficDistribution: optional(
+      choice(
+        'Set it to lead new connections to a replica in the zone of the client, if one is ready. Both values mean the same, and work on every supported version of Kubernetes.',
+        ['PreferSameZone', 'PreferClose'],
+      ),
+    ),
     ...EXPOSURE_FIELDS,
     external: optional(EXTERNAL),
   },

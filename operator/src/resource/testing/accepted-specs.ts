@@ -80,6 +80,7 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
       tls: { secretName: 'replicas', clientAuthoritySecretName: 'clients' },
       gateway: {
         nodeSelector: { pool: 'workers' },
+        prefer: 'Leader',
         tolerations: [{ operator: 'Exists' }],
         pod: { labels: { team: 'orders' } },
         externalService: { type: 'LoadBalancer', host: 'kv.example.com' },
@@ -171,6 +172,10 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
     },
   },
   { what: 'no spread at all', spec: { scheduling: { topologySpreadConstraints: [] } } },
+  {
+    what: 'a Service that prefers the zone of the client',
+    spec: { service: { trafficDistribution: 'PreferSameZone' } },
+  },
   {
     what: 'a load balancer',
     spec: { service: { type: 'LoadBalancer', annotations: { 'example.com/internal': 'true' } } },

@@ -70,7 +70,7 @@ export class Lane implements StreamOwner {
     this.#answered = this.#end = position;
     const reentry = { replayFrom: position, answered: position, blockedMs: 0, keepsWatches };
     this.#incomplete.push(parked.enter(this, state, reentry));
-    this.#followLeader();
+    this.#followPreferred();
   }
 
   get answered(): number {
@@ -149,7 +149,7 @@ export class Lane implements StreamOwner {
     // The client is busy, even if it needs only other shards.
     upstream.stream?.listen();
     if (this.#pace.mustLeave) this.#abandonStream('failure', 'it has no quorum or is not serving');
-    else this.#followLeader();
+    else this.#followPreferred();
   }
 
   /** Removes and returns the parts that no replica has received whole. */
@@ -305,15 +305,16 @@ export class Lane implements StreamOwner {
     return true;
   }
 
-  /** An upstream tries each leader only once, and only if the application cannot notice the move. */
-  #followLeader(): void {
+  /** An upstream tries a preferred replica only once, and only if the application cannot notice the move. */
+  #followPreferred(): void {
     const { upstream } = this;
     const { shard, stream, link, state } = upstream;
     const { preferred } = shard.replicas;
-    if (stream === undefined || link === undefined || preferred === upstream.triedLeader) return;
+    if (link === upstream.triedLink && stream?.isAttached === true) upstream.triedLink = undefined;
+    if (stream === undefined || link === undefined || preferred === upstream.triedLink) return;
     if (!shard.replicas.hasBetterThan(link) || this.#isAheadOfCheckpoint) return;
     if (state.expectsPushes || state.fields.isWatching === true) return;
-    upstream.triedLeader = preferred;
-    this.#abandonStream('leader', 'another replica is preferred');
+    upstream.triedLink = preferred;
+    this.#abandonStream(shard.replicas.attraction, 'another replica is preferred');
   }
 }

@@ -13,6 +13,7 @@ import type {
   MemberLocation,
   Opening,
   Reentry,
+  ReplicaCondition,
 } from '../../../../lib/gateway-protocol/frames.ts';
 import type { LinkRequest } from '../../../../lib/gateway-protocol/handshake.ts';
 import { GATEWAY_SILENCE_MS_MAX, STATUS_INTERVAL_MS } from '../../../../lib/gateway-protocol/limits.ts';
@@ -40,6 +41,8 @@ export interface LinkOwner {
   readonly sessions: SessionsApi;
   readonly slowedGateways: SlowedGateways;
   readonly acceptsStreams: boolean;
+  /** See `ReplicaFrames.echo`. */
+  readonly busyPercent: number;
   /** The number of members of this replica's group. */
   readonly memberCount: number;
   /** Called when the links buffer too much. */
@@ -50,6 +53,8 @@ export interface LinkOwner {
 export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   /** This link's part of `LinkMemory.bufferedBytes`. */
   bufferedBytes = 0;
+  /** Gateways of release 0.4.0 send no `probe`, and would reject a `condition`. */
+  wantsCondition = false;
   readonly remoteHost: string;
   readonly #transport: ClientTransport;
   readonly #owner: LinkOwner;
@@ -66,6 +71,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   #wasAuthenticated = false;
   #isClosed = false;
   #sentMembers: LinkStatus['members'];
+  #sentCondition: ReplicaCondition | undefined;
   #dialed: MemberLocation | undefined;
   #sentLocations: readonly MemberLocation[] | undefined;
   /** A renewal is written to the log, so only the last one of each tick counts. */
@@ -116,6 +122,12 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     this.#sentLocations = locations;
     if (locations.some(({ ip, port }) => ip === dialed.ip && port === dialed.port))
       this.#output.frames.locations(locations);
+  }
+
+  /** `condition` must be the same object for as long as it does not change. */
+  sendCondition(condition: ReplicaCondition): void {
+    if (condition !== this.#sentCondition) this.#output.frames.condition(condition);
+    this.#sentCondition = condition;
   }
 
   /** Called every `STATUS_INTERVAL_MS`. */
@@ -296,6 +308,11 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   slowed(): void {
     const { host, slowedGateways } = this.#owner;
     if (this.isAuthenticated || !host.needsPassword) slowedGateways.note(this.#name);
+  }
+
+  probe(): void {
+    this.wantsCondition = true;
+    this.#output.frames.echo(this.#owner.busyPercent);
   }
 
   ping(): void {

@@ -31,6 +31,20 @@ test('a gateway is told from a client even if its first request arrives byte by 
   assert.deepEqual(link.statuses[0]?.busyPeers, [7]);
 });
 
+test('only a gateway that probes learns the condition of the replica, and again when that changes', () => {
+  const world = new VirtualPort();
+  const [probing, older] = [world.connect(), world.connect()];
+  world.loop.advance(100);
+  probing.frames.probe();
+  probing.send();
+  assert.deepEqual(probing.fieldsOf('echo'), [[0]]);
+  idle(world, probing, 1);
+  world.routing.hasSickDisk = true;
+  idle(world, probing, 1);
+  assert.partialDeepStrictEqual(probing.fieldsOf('condition').flat(), [{ isFit: true }, { isFit: false }]);
+  assert.deepEqual([probing.fieldsOf('condition').length, older.fieldsOf('condition').length], [2, 0]);
+});
+
 test('an invalid PXKV.LINK gets an error that names the rule', () => {
   const key = 'a'.repeat(32);
   for (const [args, error] of [

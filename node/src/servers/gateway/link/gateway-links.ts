@@ -1,22 +1,25 @@
 /** The links of all gateways to one port. It sends them the replica's status, and enforces their limits. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ReplicationStatus } from '../../../../lib/admin-api/replication.ts';
+import { BusyMeter } from '../../../../lib/gateway-protocol/busy-meter.ts';
 import type {
   LinkStatus,
   MemberAddress,
   MemberLocation,
+  ReplicaCondition,
   ShardStatus,
 } from '../../../../lib/gateway-protocol/frames.ts';
 import { LINK_ACCEPTED, type LinkRequest } from '../../../../lib/gateway-protocol/handshake.ts';
 import { STATUS_INTERVAL_MS } from '../../../../lib/gateway-protocol/limits.ts';
 import { agreedRules } from '../../../kv/rules/selection.ts';
 import { dividesCommands, ordersBySlot } from '../../../kv/state/settings.ts';
-import type { RoutingApi } from '../../../replica/replica-api.ts';
+import type { ReplicaStatus, RoutingApi } from '../../../replica/replica-api.ts';
 import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
 import { GatewayLink, type LinkOwner } from './gateway-link.ts';
 import { NEARLY_FULL_SHARE } from './limits.ts';
 import type { LinkHost } from './link-host.ts';
 import { LinkMemory } from './link-memory.ts';
+import { conditionOf } from './replica-condition.ts';
 import { SlowedGateways } from './slowed-gateways.ts';
 
 const STOPPING = 'this replica is shutting down';
@@ -32,6 +35,8 @@ export class GatewayLinks implements LinkOwner {
   readonly #routing: RoutingApi;
   /** The oldest link comes first. */
   readonly #links = new Set<GatewayLink>();
+  readonly #busy = new BusyMeter();
+  #condition: ReplicaCondition | undefined;
   #members: readonly MemberAddress[] = [];
   #locations: readonly MemberLocation[] = [];
   /** The term in which the streams were accepted. Undefined while the cluster is not the primary. */
@@ -58,6 +63,10 @@ export class GatewayLinks implements LinkOwner {
 
   get acceptsStreams(): boolean {
     return this.#isServing() && this.#servedTerm !== undefined;
+  }
+
+  get busyPercent(): number {
+    return Math.round(100 * this.#busy.share);
   }
 
   get memberCount(): number {
@@ -126,7 +135,10 @@ export class GatewayLinks implements LinkOwner {
   #tickLater(): void {
     this.#isTicking = this.#links.size > 0;
     if (!this.#isTicking) return;
-    this.host.loop.after(STATUS_INTERVAL_MS, () => {
+    const { loop } = this.host;
+    const nowMs = loop.nowMs();
+    this.#busy.read(nowMs, loop.idleMs?.() ?? nowMs);
+    loop.after(STATUS_INTERVAL_MS, () => {
       for (const link of this.#links) link.tick();
       this.#sendStatus(this.#links);
       this.#tickLater();
@@ -135,17 +147,27 @@ export class GatewayLinks implements LinkOwner {
 
   #sendStatus(links: ReadonlySet<GatewayLink>): void {
     if (links.size === 0) return;
-    const status = this.#status();
+    const replicaStatus = this.host.replica.status();
+    const status = this.#status(replicaStatus);
+    const condition = this.#reviewCondition(replicaStatus);
     // A replica that is not serving may not know the users yet.
     const areMembersPublic = status.isServing && !this.host.needsPassword;
     for (const link of links) {
       link.sendStatus(status, areMembersPublic);
       link.sendLocations(this.#locations);
+      if (link.wantsCondition) link.sendCondition(condition);
     }
     const term = status.role === 'primary' ? status.term : undefined;
     if (isDeepStrictEqual(term, this.#servedTerm)) return;
     this.#servedTerm = term;
     for (const link of this.#links) link.detachStreams(ROLE_CHANGED);
+  }
+
+  #reviewCondition(status: ReplicaStatus): ReplicaCondition {
+    const condition = conditionOf(status, this.host.replica.staleness.ageMs, this.#routing);
+    if (this.#condition === undefined || !isDeepStrictEqual(condition, this.#condition))
+      this.#condition = condition;
+    return this.#condition;
   }
 
   #settings(): SettingFlags {
@@ -156,9 +178,8 @@ export class GatewayLinks implements LinkOwner {
     };
   }
 
-  #status(): LinkStatus {
+  #status(status: ReplicaStatus): LinkStatus {
     this.#sentSettings = this.#settings();
-    const status = this.host.replica.status();
     const members = status.members.map(({ id, addresses }) => ({
       id,
       host: addresses.host,

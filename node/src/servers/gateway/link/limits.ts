@@ -23,6 +23,9 @@ export const LINK_REQUEST_BYTES_MAX = 512;
  */
 export const NEARLY_FULL_SHARE = 0.95;
 
+/** A replica that has not been up to date for this long has missed several heartbeats, or lags. */
+export const FIT_AGE_MS_MAX = 500;
+
 /** A slowed gateway reports every 5 s. It stays in the status for this long, which covers a lost report. */
 export const SLOWED_REPORT_MS = 15_000;
 

@@ -27,6 +27,9 @@ export class VirtualPort {
     servesGateways: true,
     hasQuorum: true,
     busyPeers: [7],
+    hasSickDisk: false,
+    usesLease: false,
+    shortestRoundTripMs: (): number => 2,
     onChange: (): void => undefined,
   };
   readonly notices: string[] = [];
