@@ -10,7 +10,7 @@ const ZONES_SHARE = 0.4;
 /** It exceeds the least delay of any simulated network. */
 const DISTANCE_MS = 5;
 /** The faults of a run leave too little calm for the real pace to choose a follower more than once. */
-const HASTY_PACE: ChoicePace = { idleProbes: 1, confirmMs: 50, dwellMs: 200 };
+const HASTY_PACE: ChoicePace = { idleProbes: 1, confirmMs: 50, dwellMs: 400 };
 
 export interface Zones {
   /** The one-way delay between two zones. */
