@@ -8,6 +8,13 @@ ChosenHistory == WithValues({}, 0, ChosenValues)
 \* A slot has the same value for all replicas and across restarts.
 Agreement == \A slot \in DOMAIN learned : \A entry \in learned[slot] : entry.value = ChosenValues[slot]
 
+\* Catch-up may store a learned entry over any other, so no proposal from that entry's ballot on may differ.
+ChosenIsFinal ==
+    \A slot \in DOMAIN learned : \A entry \in learned[slot] : \A ballot \in DOMAIN leaderships :
+        LET leadership == leaderships[ballot]
+        IN ballot >= entry.ballot /\ slot \in leadership.first .. LastProposed(leadership) =>
+            leadership.values[slot - leadership.first + 1] = entry.value
+
 \* A read waits for every slot that any replica had learned when the read arrived.
 ReadAfterRound == answer.index >= answer.needed
 

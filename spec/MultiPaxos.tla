@@ -19,7 +19,7 @@ VARIABLES
     role,               \* following, preparing or leading
     quarantine,         \* Trusted, or what was true when a copy started.
     unsynced,           \* The steps whose writes are not on disk yet, with their `messagesAfterSync`.
-    disk,               \* [promised, log, isCopy]
+    disk,               \* [promised, log, snapshot, isCopy]
     copy,               \* An earlier state of the disk, from which an operator may start the replica.
     \* The network.
     prepares,           \* The `prepare` messages: [ballot, isUnanimous]
@@ -41,7 +41,7 @@ Commands(ballot, slot) == [kind |-> "commands", ballot |-> ballot, slot |-> slot
 
 Following == [kind |-> "following"]
 Trusted == [isCopy |-> FALSE]
-EmptyDisk == [promised |-> BallotNone, log |-> <<>>, isCopy |-> FALSE]
+EmptyDisk == [promised |-> BallotNone, log |-> <<>>, snapshot |-> 0, isCopy |-> FALSE]
 Everywhere(state) == [r \in Replicas |-> state]
 Range(f) == {f[x] : x \in DOMAIN f}
 
@@ -76,8 +76,8 @@ Begin(r, step, all) ==
     /\ UNCHANGED <<disk, prepares, promises>>
 
 Complete(r, step, all) ==
-    /\ disk' = [disk EXCEPT ![r] = [promised |-> step.promised, isCopy |-> step.isCopy,
-                                    log |-> Overwrite(@.log, step.from, step.entries)]]
+    /\ disk' = [disk EXCEPT ![r] = [@ EXCEPT !.promised = step.promised, !.isCopy = step.isCopy,
+                                             !.log = Overwrite(@, step.from, step.entries)]]
     /\ prepares' = prepares \cup step.prepares
     /\ promises' = promises \cup step.promises
     /\ leaderships' = WithMark(all, r, step.promised, step.mark)
@@ -122,10 +122,13 @@ HasCaughtUp(r) ==
 
 MayAnswerLeader(r) ==
     /\ IsJoined(acceptor[r])
-    /\ acceptor[r].promised \in DOMAIN leaderships
+    /\ acceptor[r].promised \in DOMAIN leaderships /\ Owner(acceptor[r].promised) # r
     /\ quarantine[r].isCopy => KnowsPromises(r) /\ HasCaughtUp(r)
 
 MayElect(r, prepare) == quarantine[r].isCopy => KnowsPromises(r) /\ prepare.isUnanimous
+
+\* A copy may have led before, and its peers then report that ballot.
+HasUnusedBallot(r) == quarantine[r].isCopy => acceptor[r].promised \notin Reports(r)
 
 \* The replica has applied a slot that was proposed after its start.
 HasNewSlot(r) ==
@@ -187,19 +190,19 @@ HasFetched(a, received) == \A promise \in received : promise.chosen <= a.chosen
 ExtendedToRecovered(a, recovered) == WithValues(a.configurations, a.chosen, recovered)
 
 \* A leadership holds the values that its leader has sent in `accept` messages, from the slot `first` on, the
-\* chosen mark that the leader has announced, and the mark that each replica has sent back.
+\* chosen mark and the durable mark that the leader has announced, and the mark of each replica's votes.
 BecomeLeader(r, received) ==
     LET a == acceptor[r]
         complete == {promise.from : promise \in received}
         recovered == RecoveredValues(received, a.chosen)
         ahead == ExtendedToRecovered(a, recovered)
-        leadership == [first |-> a.chosen + 1, values |-> <<>>, chosen |-> a.chosen,
+        leadership == [first |-> a.chosen + 1, values |-> <<>>, chosen |-> a.chosen, durable |-> 0,
                        marks |-> Everywhere(0)] IN
     /\ role[r].kind = "preparing" /\ r \in complete /\ \A promise \in received : promise.ballot = a.promised
     /\ HasFetched(a, received)
     /\ IsQuorumFrom(ahead, a.chosen + 1, complete)
     /\ role[r].isUnanimous => VotersFrom(ahead, a.chosen + 1) \subseteq complete
-    /\ MayElect(r, role[r]) /\ (quarantine[r].isCopy => a.promised \notin Reports(r))
+    /\ MayElect(r, role[r]) /\ HasUnusedBallot(r)
     /\ Become(r, a, [kind |-> "leading", recovered |-> recovered, barrier |-> a.chosen + Len(recovered) + 1])
     /\ leaderships' = (a.promised :> leadership) @@ leaderships
     /\ UNCHANGED <<quarantine, unsynced, disk, copy, prepares, promises, learned, clients>>
@@ -236,7 +239,7 @@ Propose(r, value) ==
 \* the acceptor stays within the window too.
 Accept(r) ==
     LET a == acceptor[r]  leadership == leaderships[a.promised]  slot == a.acceptedThrough + 1 IN
-    /\ Owner(a.promised) # r /\ MayAnswerLeader(r)
+    /\ MayAnswerLeader(r)
     /\ slot \in leadership.first .. LastProposed(leadership) /\ RoomInWindow(a)
     /\ Become(r, Accepted(a, leadership.values[slot - leadership.first + 1]), Following)
     /\ UNCHANGED <<quarantine, copy, learned, clients>>
@@ -248,11 +251,18 @@ ConfirmDurable(r) ==
     /\ UNCHANGED <<acceptor, role, quarantine, copy, learned, clients>>
     /\ Begin(r, [NewStep(r) EXCEPT !.mark = acceptor[r].acceptedThrough], leaderships)
 
-\* A heartbeat reply does not wait for a sync. It votes for slots that are on disk or known to be chosen.
+IsOnDisk(r, slot) ==
+    \/ slot <= disk[r].snapshot
+    \/ /\ slot <= Len(disk[r].log)
+       /\ disk[r].log[slot] = acceptor[r].log[slot] \/ disk[r].log[slot].ballot = acceptor[r].promised
+
+\* The slots that the leader has announced as chosen need no further vote.
+NeedsNoVote(a) == Min({a.chosen, leaderships[a.promised].chosen})
+
+\* A heartbeat reply does not wait for a sync, so it votes only for what is on disk already.
 VotedThrough(r, mark) ==
     /\ disk[r].promised = acceptor[r].promised /\ mark <= acceptor[r].acceptedThrough
-    /\ \A slot \in acceptor[r].chosen + 1 .. mark :
-        slot <= Len(disk[r].log) /\ disk[r].log[slot] = acceptor[r].log[slot]
+    /\ {slot \in NeedsNoVote(acceptor[r]) + 1 .. mark : ~IsOnDisk(r, slot)} = {}
 
 ReplyToHeartbeat(r, mark) ==
     /\ MayAnswerLeader(r) /\ VotedThrough(r, mark)
@@ -260,7 +270,7 @@ ReplyToHeartbeat(r, mark) ==
     /\ UNCHANGED <<replicaVariables, prepares, promises, learned, clients>>
 
 -----------------------------------------------------------------------------
-(* Learning: `#advanceChosen` in leader.ts, acceptor.ts and catch-up.ts     *)
+(* Learning: votes.ts, acceptor.ts and catch-up.ts                          *)
 
 HasQuorum(a, slot) ==
     IsQuorum(At(a.configurations, slot), {r \in Replicas : leaderships[a.promised].marks[r] >= slot})
@@ -272,6 +282,32 @@ AdvanceChosen(r, through) ==
     /\ Become(r, AdvancedChosen(a, through), role[r]) /\ NoteLearned(a.log, a.chosen + 1, through)
     /\ leaderships' = [leaderships EXCEPT ![a.promised].chosen = through]
     /\ UNCHANGED <<quarantine, unsynced, disk, copy, prepares, promises, clients>>
+
+\* The leader sends its own vote to followers.
+AnnounceDurable(r, mark) ==
+    LET ballot == acceptor[r].promised IN
+    /\ Leads(r) /\ mark \in leaderships[ballot].durable + 1 .. leaderships[ballot].marks[r]
+    /\ leaderships' = [leaderships EXCEPT ![ballot].durable = mark]
+    /\ UNCHANGED <<replicaVariables, prepares, promises, learned, clients>>
+
+AnnouncedMark(ballot) == leaderships[ballot].durable
+
+\* A follower counts the vote that the leader has announced, and its own once that is on disk.
+KnownVotes(r, slot) ==
+    LET ballot == acceptor[r].promised
+    IN (IF AnnouncedMark(ballot) >= slot THEN {Owner(ballot)} ELSE {})
+           \cup (IF VotedThrough(r, slot) THEN {r} ELSE {})
+
+KnowsQuorum(r, slot) ==
+    LET votes == KnownVotes(r, slot)
+    IN Owner(acceptor[r].promised) \in votes /\ IsQuorum(At(acceptor[r].configurations, slot), votes)
+
+LearnByVotes(r, through) ==
+    LET a == acceptor[r] IN
+    /\ through \in a.chosen + 1 .. a.acceptedThrough /\ MayAnswerLeader(r)
+    /\ {slot \in a.chosen + 1 .. through : ~KnowsQuorum(r, slot)} = {}
+    /\ Become(r, AdvancedChosen(a, through), Following) /\ NoteLearned(a.log, a.chosen + 1, through)
+    /\ UNCHANGED <<quarantine, unsynced, disk, copy, network, clients>>
 
 \* ChosenWithinMark: above its own mark, the log of a follower may hold values of other ballots.
 TrustedThrough(a) == Min({leaderships[a.promised].chosen, a.acceptedThrough})
@@ -294,18 +330,24 @@ LearnChosenEntries(r, entries) ==
     /\ UNCHANGED <<quarantine, copy, learned, clients>>
     /\ Begin(r, Writing(r, a.chosen + 1, a.chosen + Len(entries)), leaderships)
 
+\* A replica stores its own snapshot, or that of a peer before it installs it with LearnChosenEntries.
+SaveSnapshot(r, slot) ==
+    /\ slot \in disk[r].snapshot + 1 .. Len(learned)
+    /\ disk' = [disk EXCEPT ![r].snapshot = slot]
+    /\ UNCHANGED <<acceptor, role, quarantine, unsynced, copy, network, learned, clients>>
+
 \* A snapshot stands for chosen entries whose ballots no longer matter.
 Snapshot(after, through) == [i \in 1 .. through - after |-> CHOOSE entry \in learned[after + i] : TRUE]
 
 -----------------------------------------------------------------------------
 (* Crashes and copies: replica/start.ts                                     *)
 
-\* The chosen mark forces no write, and a snapshot may be ahead of the log. A replica may therefore start with
-\* any true chosen mark that is at least the one that its log proves.
+\* The chosen mark forces no write, so a replica may start with any true chosen mark from the one that its log
+\* and its snapshot prove. The storage layer is trusted to have the chosen values up to that mark.
 Start(r, stored, chosen, others) ==
     LET proven == ProvenChosen(stored.log)
         log == Overwrite(stored.log, proven + 1, Snapshot(proven, chosen)) IN
-    /\ chosen \in proven .. Max({proven, Len(learned)})
+    /\ chosen \in Max({proven, stored.snapshot}) .. Max({proven, Len(learned)})
     /\ Become(r, Restored(stored.promised, log, chosen), Following) /\ NoteLearned(stored.log, 1, proven)
     /\ disk' = [disk EXCEPT ![r] = [stored EXCEPT !.log = acceptor'[r].log]]
     /\ quarantine' = [others EXCEPT ![r] = IF stored.isCopy THEN NewQuarantine ELSE Trusted]
@@ -341,12 +383,13 @@ ReadArrives(id) ==
 \* A heartbeat reply confirms the promised ballot for all reads that have arrived. So does the request of a
 \* follower for a read index.
 ConfirmLeader(r) ==
-    /\ MayAnswerLeader(r) /\ Owner(acceptor[r].promised) # r
+    /\ IsJoined(acceptor[r]) /\ (quarantine[r].isCopy => MayAnswerLeader(r))
     /\ reads' = [id \in DOMAIN reads |->
                     [reads[id] EXCEPT !.confirmed = @ \cup {<<r, acceptor[r].promised>>}]]
     /\ UNCHANGED <<replicaVariables, network, learned, answer>>
 
-ReadIndex(r) == acceptor[r].chosen
+\* A follower may have learned and acknowledged any slot up to the announced mark.
+ReadIndex(r) == Max({acceptor[r].chosen, AnnouncedMark(acceptor[r].promised)})
 
 \* The leader notes the slot for which the reads that have arrived must wait.
 StartReadRound(r) ==
@@ -387,6 +430,7 @@ Proposals(r) ==
 Learn(r) ==
     \E slot \in Slots :
         \/ AdvanceChosen(r, slot) \/ LearnChosenMark(r, slot)
+        \/ AnnounceDurable(r, slot) \/ LearnByVotes(r, slot) \/ SaveSnapshot(r, slot)
         \/ /\ slot = acceptor[r].chosen + 1 /\ slot <= Len(learned)
            /\ \E entry \in learned[slot] : LearnChosenEntries(r, <<entry>>)
 

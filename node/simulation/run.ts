@@ -14,6 +14,7 @@ import { Listeners } from './clients/listeners.ts';
 import { LivenessChecker } from './checkers/liveness-checker.ts';
 import type { NetworkCounts } from './network/network-options.ts';
 import type { OperatorCounts } from './faults/membership-changer.ts';
+import type { ClusterOptions } from './machine/cluster-options.ts';
 import { Random } from './random.ts';
 import { checkOnce } from './checkers/once-checker.ts';
 import { ReplyChecker } from './checkers/reply-checker.ts';
@@ -23,7 +24,7 @@ import { beginRun, within } from './run-context.ts';
 import { WatchChecker } from './checkers/watch-checker.ts';
 import { Watchers, type WatchCounts } from './clients/watchers.ts';
 import { isRolledBack } from './checkers/whole-or-nothing.ts';
-import { Client, drawWorkloadOptions, readingOnly } from './clients/workload.ts';
+import { Client, drawWorkloadOptions, readingOnly, type WorkloadOptions } from './clients/workload.ts';
 import { Violation } from './violation.ts';
 
 /**
@@ -97,16 +98,23 @@ export interface RunResult {
   readonly virtualMs: number;
 }
 
+/** What the recording of a trace changes in a run. */
+export interface Variation {
+  readonly onStart?: Cluster['onStart'];
+  readonly cluster?: Partial<ClusterOptions>;
+  readonly workload?: Partial<WorkloadOptions>;
+}
+
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runSeed(
   seed: number,
   readable?: (line: string) => void,
-  onStart?: Cluster['onStart'],
+  variation: Variation = {},
 ): RunResult {
   const random = new Random(seed);
-  const world = drawClusterWorld(random, beginRun(readable));
+  const world = drawClusterWorld(random, beginRun(readable), variation.cluster);
   const { time, trace, network, cluster, founders } = world;
-  cluster.onStart = onStart;
+  cluster.onStart = variation.onStart;
   const history = new History();
   form(world);
   const startMs = time.now;
@@ -114,7 +122,7 @@ export function runSeed(
   const operator = startOperator(random, world, startMs + LOAD_END_MS);
   const requestCounts = new Map<number, number>();
   cluster.copies.begin({ random: random.fork('copies'), untilMs: startMs + CALM_MS, history, requestCounts });
-  startClients(random, cluster, time, history, requestCounts, startMs + LOAD_END_MS);
+  startClients(random, world, history, requestCounts, startMs + LOAD_END_MS, variation);
   const watchers = new Watchers(random.fork('watchers'), () => cluster.servers, time, history, trace);
   watchers.start();
   const listeners = new Listeners(random.fork('listeners'), () => cluster.servers, time);
@@ -202,17 +210,17 @@ function runLoad(time: Time, history: History, endMs: number): void {
 
 function startClients(
   random: Random,
-  cluster: Cluster,
-  time: Time,
+  { cluster, time }: { readonly cluster: Cluster; readonly time: Time },
   history: History,
   requestCounts: Map<number, number>,
   endMs: number,
+  { workload }: Variation,
 ): void {
   const options = drawWorkloadOptions(random.fork('workload'), endMs, ANSWERS_MIN);
   const readers = cluster.options.lease ? LEASE_READERS : 0;
   for (let number = 1; number <= options.clients + readers; number += 1) {
     const own = random.fork(`client ${number}`);
-    const load = number <= options.clients ? options : readingOnly(options);
+    const load = { ...(number <= options.clients ? options : readingOnly(options)), ...workload };
     new Client(number, own, load, time, () => cluster.servers, history, requestCounts).start();
   }
 }

@@ -54,11 +54,11 @@ replayLog(setup, { copyCheck, trail, halting, makeLinks: binding.makeLinks }, (s
   const shards = followShards(setup, started.replica);
   const servers = openServers(setup, started, { served, shards, binding });
   endStartupGuard();
-  const ticks = startTicks(started.replica, memory.guard);
+  const stopTicks = startTicks(setup, started.replica);
 
   // 6. Contact the peers.
   const peers = contactPeers(setup, started, binding, copyCheck);
 
   // 7. Serve until a signal arrives, or the replica halts or retires.
-  prepareToStop(setup, started, { shards, servers, ticks, peers, copyCheck, halting });
+  prepareToStop(setup, started, { shards, servers, stopTicks, peers, copyCheck, halting });
 });

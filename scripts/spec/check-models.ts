@@ -1,6 +1,6 @@
 /** Checks models with TLC: each must hold, and each of its broken variants must have a counterexample. */
 import { brokenModel, configurationOf, type Model, optionsOf, type Variant } from './model.ts';
-import { LIVENESS, runTlc, type Verdict } from './tlc.ts';
+import { runTlc, type Verdict } from './tlc.ts';
 
 export interface ModelOptions {
   readonly jar: string;
@@ -52,7 +52,7 @@ async function holds(model: Model, options: ModelOptions): Promise<boolean> {
 async function isRefuted(model: Model, variant: Variant, options: ModelOptions): Promise<boolean> {
   const { verdict, figures } = await check(brokenModel(model, variant), options);
   const { name, violates } = variant;
-  if (verdict.violated === violates || verdict.violated === LIVENESS) {
+  if (verdict.violated === violates) {
     console.log(`  broken "${name}" violates ${violates} in ${verdict.depth - 1} steps (${figures})`);
     if (options.showsCounterexamples) console.log(verdict.output);
     return true;

@@ -16,7 +16,7 @@ export interface TraceOptions {
 /** A larger batch spreads the start of TLC over more seeds, but TLC parses it as a whole. */
 const BATCH_SEEDS_MAX = 10;
 /** Nearly every seed shows a mutant that changes ordinary steps. */
-const MUTANT_FIRST_SEEDS = 2;
+export const MUTANT_FIRST_SEEDS = 2;
 
 /** The actions that are counted in the summary, to show what the runs have covered. */
 const COUNTED = {
@@ -57,8 +57,8 @@ async function problemOf(jar: string, runs: readonly RecordedRun[]): Promise<str
   const rejection = await firstRejection(jar, tracesOf(runs));
   if (rejection !== undefined)
     return `FAILED: the specification does not allow the last line of ${rejection.name}:\n${rejection.excerpt}`;
-  const failed = runs.find(({ failure }) => failure !== undefined);
-  return failed && `FAILED: ${failed.name} has ended early: ${failed.failure}`;
+  const failed = runs.find(({ trace, failure }) => trace === undefined || failure !== undefined);
+  return failed && `FAILED: ${failed.name} is incomplete: ${failed.failure ?? 'nothing was recorded'}`;
 }
 
 /** Returns true if TLC rejects a trace of each mutant. A failed check of the simulator does not count. */

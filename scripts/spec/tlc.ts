@@ -23,7 +23,7 @@ export interface TlcRun {
 }
 
 export interface Verdict {
-  /** The invariant or property that is violated. TLC does not name a violated liveness property. */
+  /** The invariant or property that is violated. */
   readonly violated: string | undefined;
   /** True if TLC has neither found a violation nor failed. */
   readonly holds: boolean;
@@ -33,8 +33,6 @@ export interface Verdict {
   readonly depth: number;
   readonly output: string;
 }
-
-export const LIVENESS = 'a liveness property';
 
 /** Returns the path of `tla2tools.jar`. Throws `InvalidInput`. */
 export function findJar(environment: NodeJS.ProcessEnv): string {
@@ -74,9 +72,7 @@ async function outputOf(args: readonly string[], cwd: string): Promise<string> {
 }
 
 export function parseVerdict(output: string): Verdict {
-  const violated =
-    /^Error: (?:Invariant|Action property) (\S+) is violated/m.exec(output)?.[1] ??
-    (output.includes('Error: Temporal properties were violated') ? LIVENESS : undefined);
+  const violated = /^Error: (?:Invariant|Action property) (\S+) is violated/m.exec(output)?.[1];
   const last = (pattern: RegExp): number | undefined => {
     const digits = [...output.matchAll(pattern)].at(-1)?.[1];
     return digits === undefined ? undefined : Number(digits.replaceAll(',', ''));

@@ -8,7 +8,7 @@ import {
 import { refuseOptionsOfNpm } from '../../node/lib/cli/npm-options.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
 import { MUTANTS_OF_CONSENSUS } from '../../node/simulation/mutants/mutants.ts';
-import { catchMutants, type TraceOptions, validateRuns } from './check-traces.ts';
+import { catchMutants, MUTANT_FIRST_SEEDS, type TraceOptions, validateRuns } from './check-traces.ts';
 import { findJar } from './tlc.ts';
 import { UNSEEN_MUTANTS } from './unseen-mutants.ts';
 
@@ -51,8 +51,8 @@ function parse(argv: readonly string[]): Options | string {
 }
 
 async function checkMutants(only: string, options: TraceOptions): Promise<boolean> {
-  // The unchanged code must pass the scenarios, or else every mutant would be caught by an unrelated fault.
-  if (!(await validateRuns({ ...options, seeds: 0 }))) return false;
+  // The unchanged code must pass, or else every mutant would be caught by an unrelated fault.
+  if (!(await validateRuns({ ...options, seeds: MUTANT_FIRST_SEEDS }))) return false;
   const unseen = new Set(Object.values(UNSEEN_MUTANTS).flat());
   const mutants = MUTANTS_OF_CONSENSUS.filter(({ name }) => name.includes(only) && !unseen.has(name));
   const areCaught = await catchMutants(mutants, options);

@@ -29,6 +29,10 @@ LowerPromise(r) ==
 HasHalf(a, slot) ==
     IsHalf(At(a.configurations, slot), {r \in Replicas : leaderships[a.promised].marks[r] >= slot})
 
+LeaderHasVoted(r, slot) == Owner(acceptor[r].promised) \in KnownVotes(r, slot)
+BothHaveVoted(r, slot) == KnownVotes(r, slot) = {r, Owner(acceptor[r].promised)}
+ProposedMark(ballot) == LastProposed(leaderships[ballot])
+
 PromisedKeepingMark(a, ballot) == [a EXCEPT !.promised = ballot]
 
 TrustedBeyondMark(a) == Min({leaderships[a.promised].chosen, Len(a.log)})
@@ -81,6 +85,10 @@ RestoredWithOldMark(promised, log, chosen) ==
 RestoredIgnoringEntries(promised, log, chosen) ==
     [AdvancedChosen([Unjoined EXCEPT !.log = log], chosen) EXCEPT !.promised = promised]
 
+OwnChosenMark(a) == a.chosen
+
+LoseDisk(r) == Start(r, EmptyDisk, 0, quarantine)
+
 ProvenTooFar(log) == IF log = <<>> THEN 0 ELSE Max({1, Len(log) - log[1].value.alpha + 1})
 
 \* Membership
@@ -104,6 +112,11 @@ ElectsWithAnyQuorum(r, prepare) == KnowsPromises(r)
 PromisesToRemoved(a, candidate) == IsJoined(a)
 
 \* Reads
+
+IsConfirmedByFounders(r, read) ==
+    IsQuorum(Founding, {r} \cup {peer \in Replicas : <<peer, acceptor[r].promised>> \in read.confirmed})
+
+ChosenMark(r) == acceptor[r].chosen
 
 ConfirmedBeforeArrival(r) ==
     \E id \in ReadIds \ DOMAIN reads :

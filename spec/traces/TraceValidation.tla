@@ -31,27 +31,31 @@ Received(r, senders) ==
     {p \in promises : p.ballot = acceptor[r].promised /\ <<p.from, p.chosen>> \in senders}
 
 OldDisk(promised, chosen, pairs) ==
-    [promised |-> promised, log |-> Snapshot(0, chosen) \o EntriesOf(pairs), isCopy |-> TRUE]
+    [promised |-> promised, log |-> Snapshot(0, chosen) \o EntriesOf(pairs), snapshot |-> 0, isCopy |-> TRUE]
 
 Perform(action, r, after, x, y, z) ==
     CASE action = "Sync" -> Sync(r)
       [] action = "Accept" -> Accept(r) /\ HasAccepted(r, x, y)
       [] action = "LearnChosenMark" -> LearnChosenMark(r, x)
-      [] action = "ReplyToHeartbeat" -> ReplyToHeartbeat(r, x)
+      [] action = "ReplyToHeartbeat" -> y = acceptor[r].promised /\ ReplyToHeartbeat(r, x)
       [] action = "Propose" -> Propose(r, ValueOf(y[2])) /\ HasAccepted(r, x, y)
       [] action = "AdvanceChosen" -> AdvanceChosen(r, x)
+      [] action = "AnnounceDurable" -> y = acceptor[r].promised /\ AnnounceDurable(r, x)
+      [] action = "LearnByVotes" -> LearnByVotes(r, x)
       [] action = "LearnChosenEntry" -> x = acceptor[r].chosen + 1 /\ LearnChosenEntries(r, <<EntryOf(y)>>)
       [] action = "ReadArrives" -> ReadArrives(x)
       [] action = "ConfirmLeader" -> ConfirmLeader(r)
       [] action = "StartReadRound" -> StartReadRound(r)
       [] action = "AnswerRead" -> \E usesLease \in {FALSE, z} : AnswerRead(r, x, y, usesLease)
-      [] action = "ConfirmDurable" -> x <= acceptor[r].acceptedThrough /\ ConfirmDurable(r)
+      [] action = "ConfirmDurable" ->
+            x <= acceptor[r].acceptedThrough /\ y = acceptor[r].promised /\ ConfirmDurable(r)
       [] action = "RaisePromise" -> RaisePromise(r, x)
       [] action = "Prepare" -> Prepare(r, x, y)
       [] action = "Promise" ->
             /\ Reported(acceptor[r], x, y, z)
             /\ \E prepare \in prepares : prepare.ballot = acceptor[r].promised /\ Promise(r, prepare)
       [] action = "BecomeLeader" -> BecomeLeader(r, Received(r, x))
+      [] action = "SaveSnapshot" -> SaveSnapshot(r, x)
       [] action = "InstallSnapshot" ->
             x <= Len(learned) /\ LearnChosenEntries(r, Snapshot(acceptor[r].chosen, x))
       [] action = "EndQuarantine" -> EndQuarantine(r)
@@ -79,7 +83,7 @@ TraceNext == position <= Len(Lines) /\ NextLine /\ UNCHANGED run
 
 TraceSpec == TraceInit /\ [][TraceNext]_<<vars, run, position>>
 
-\* The state is determined by the position, so TLC need not compare the logs.
+\* One state for each position is enough, so TLC need not compare the logs.
 Progress == <<run, position, [r \in Replicas |-> Len(unsynced[r])]>>
 
 \* Reports how far each run gets without violating an invariant. `learned` only grows, so Agreement is checked

@@ -18,7 +18,6 @@ import {
 import type { Addresses } from '../../src/paxos/configuration.ts';
 import { SINCE, VERSION } from '../../src/paxos/cluster-version.ts';
 import type { Neighbours } from '../../src/replica/peers/peer-registry.ts';
-import { TICK_MS } from '../../src/replica/limits.ts';
 import type { CopiedDirectory } from '../../src/replica/health/quarantine-monitor.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import type { SnapshotSizes } from '../../src/storage/snapshot/keeper.ts';
@@ -254,9 +253,11 @@ export class Machine {
     const send = (frame: Uint8Array, pass: () => boolean): boolean => {
       // The process crashed in the middle of this turn, although the turn still runs to its end.
       if (this.#mute) return true;
-      if (!pass()) return false;
-      this.#owner.sends(self, frame, this.replica?.core.chosen ?? 0);
+      const isSent = pass();
       const kind = sentKind(frame);
+      // A follower counts its own vote even if it cannot send it.
+      if (isSent || kind === 'accepted') this.#owner.sends(self, frame, this.replica?.core.chosen ?? 0);
+      if (!isSent) return false;
       if (kind !== undefined) this.#trigger?.note(kind);
       return true;
     };
@@ -386,10 +387,19 @@ export class Machine {
   }
 
   #tick(process: Process, replica: AssembledReplica): void {
-    process.after(this.clock.worldMs(TICK_MS), () => {
-      replica.loop.tick();
-      this.#tick(process, replica);
-    });
+    const { loop } = replica;
+    let timers = 0;
+    const restart = (): void => {
+      timers += 1;
+      const timer = timers;
+      process.after(this.clock.worldMs(loop.pace.intervalMs), () => {
+        if (timer !== timers) return;
+        loop.tick();
+        if (timer === timers) restart();
+      });
+    };
+    loop.pace.onChange = restart;
+    restart();
   }
 
   /** Kills the process. Only what is on disk or already sent survives. */

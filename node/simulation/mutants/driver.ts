@@ -190,6 +190,18 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     why: 'a follower returns a state that lacks acknowledged writes',
   },
   {
+    // The read only fails, which the simulator allows while there are faults.
+    name: 'announced vote: read waits for the slots of a replaced leader',
+    file: 'src/replica/replica.ts',
+    replace: 'this.#parts.clients.retryUnchosenReads();',
+    by: '',
+    why: 'a read waits for slots that an idle cluster never fills',
+    seenBy: {
+      file: 'simulation/cluster/announced-votes.test.ts',
+      name: 'a read that waits for slots of a replaced leader gets its answer from the next one',
+    },
+  },
+  {
     name: 'slots served as chosen that are not',
     file: 'src/replica/peer-router.ts',
     replace: 'catchUpServer.serve(peer, from, this.#loop.chosenDurable);',

@@ -2,6 +2,7 @@
  * The language of scenarios: one command a line.
  *
  *     cluster 3 [alpha 2]     replicas A, B, C, each knowing the configuration as slot 1
+ *     cluster 3 version 6     the same in another cluster version than 2
  *     spare D                 a fresh replica, with links to all others
  *     tick [A] 700            time passes, for all or for one
  *     campaign A              A's clock advances until it starts an election
@@ -13,9 +14,12 @@
  *     cut A B · mend A B      the link between them breaks silently · is reestablished
  *     persist A               A's writes become durable, and the messages that waited for them are sent
  *     crash A · restart A     A loses what was not on disk · starts again
+ *     tear A                  A crashes during a write: its entries are on disk, but not its chosen mark
+ *     fetch A B               a delayed `fetch` of A reaches B, and the reply reaches A
  *     disk A 3 in 1.B x=1     while A is down: its disk holds this acceptance
  *     copy A · restore A      A's disk is copied · while A is down: the copy replaces its disk
  *     propose A x=1 · read A  requests
+ *     urgent A x=1            A proposes a write for which a client waits at a follower
  *     configure A ABC D       A proposes other members: voters, and perhaps learners
  *     transfer A B            A is asked to transfer leadership to B
  *     probe A B               A asks B to confirm what is on its disk
@@ -48,7 +52,8 @@ function runCommands(world: World, lines: readonly string[]): string {
 }
 
 const COMMANDS: Readonly<Record<string, (world: World, words: readonly string[]) => void>> = {
-  cluster: (world, words) => world.form(number(words[0]), words[1] === 'alpha' ? number(words[2]) : 256),
+  cluster: (world, words) =>
+    world.form(number(words[0]), option(words, 'alpha', 256), option(words, 'version', 2)),
   tick: (world, words) =>
     world.tick(words.length === 1 ? world.all : [world.replica(id(words[0]))], number(words.at(-1))),
   campaign: (world, words) => world.campaign(world.replica(id(words[0]))),
@@ -70,6 +75,13 @@ const COMMANDS: Readonly<Record<string, (world: World, words: readonly string[])
   crash: (world, words) => {
     for (const name of words) world.crash(world.replica(id(name)));
   },
+  tear: (world, words) => {
+    for (const replica of words.map((name) => world.replica(id(name)))) {
+      replica.writeWithoutChosenMark();
+      world.crash(replica);
+    }
+  },
+  fetch: (world, words) => world.fetch(world.replica(id(words[0])), world.replica(id(words[1]))),
   restart: (world, words) => {
     for (const name of words) world.restart(world.replica(id(name)));
   },
@@ -91,6 +103,7 @@ const COMMANDS: Readonly<Record<string, (world: World, words: readonly string[])
     }
   },
   propose: (world, words) => world.propose(world.replica(id(words[0])), words.slice(1).join(' ')),
+  urgent: (world, words) => world.propose(world.replica(id(words[0])), words.slice(1).join(' '), true),
   spare: (world, words) => world.addSpare(id(words[0])),
   configure: (world, words) =>
     world.configure(world.replica(id(words[0])), ids(words[1] ?? ''), ids(words[2] ?? '')),
@@ -103,7 +116,7 @@ const COMMANDS: Readonly<Record<string, (world: World, words: readonly string[])
 };
 
 function id(name: string | undefined): ReplicaId {
-  assert(name !== undefined && /^[A-E]$/.test(name), `${name} must be the name of a replica, A to E`);
+  assert(name !== undefined && /^[A-G]$/.test(name), `${name} must be the name of a replica, A to G`);
   return name.charCodeAt(0) - 64;
 }
 
@@ -115,6 +128,10 @@ function number(word: string | undefined): number {
   const value = Number(word);
   assert(Number.isInteger(value) && value > 0, `${word} must be a whole number above 0`);
   return value;
+}
+
+function option(words: readonly string[], name: string, fallback: number): number {
+  return words.includes(name) ? number(words[words.indexOf(name) + 1]) : fallback;
 }
 
 function countMax(word: string | undefined): number {

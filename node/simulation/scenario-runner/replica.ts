@@ -115,6 +115,11 @@ export class ScenarioReplica {
     return { written, envelopes };
   }
 
+  /** The log writes the chosen mark after the entries that it covers. */
+  writeWithoutChosenMark(): void {
+    for (const write of this.#unwritten) if (write.kind !== 'chosen') this.disk.write(write);
+  }
+
   show(): string[] {
     const { promised, chosen, acceptedThrough, durableThrough, window } = this.core;
     const lines = [

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Value } from '../../src/paxos/entry.ts';
-import type { Envelope, Event, Message } from '../../src/paxos/message.ts';
+import type { Chosen, Envelope, Event, Message } from '../../src/paxos/message.ts';
 import { messageText } from '../../src/replica/peers/message-text.ts';
 import { type OnStart, ScenarioReplica } from './replica.ts';
 import { nameOf } from './transcript.ts';
@@ -49,10 +49,10 @@ export class World {
   }
 
   /** Creates replicas that know only their configuration, which is in slot 1. */
-  form(replicaCount: number, alpha: number): void {
+  form(replicaCount: number, alpha: number, version: number): void {
     for (let id = 1; id <= replicaCount; id += 1) this.#replicas.push(new ScenarioReplica(id, this.#onStart));
     const configuration: Configuration = {
-      version: 2,
+      version,
       alpha,
       members: this.#replicas.map(({ id }) => ({ id, voter: true, addresses: ADDRESSES })),
       removed: [],
@@ -181,12 +181,19 @@ export class World {
 
   /** Serves chosen entries from the log, as the driver of a real replica does. */
   #serve(replica: ScenarioReplica, to: ReplicaId, from: number, head: string): void {
-    const entries = replica.disk.entries(from, Math.min(replica.disk.chosen, from + FETCH_ENTRIES_MAX - 1));
-    const message: Message = { kind: 'chosen', entries };
+    const message = chosenFrom(replica, from);
+    const { entries } = message;
     if (entries.length > 0) this.#send(replica, [{ to, message }]);
     if (this.#isQuiet) return;
     this.say(head);
     if (entries.length > 0) this.say(`  to ${nameOf(to)}: ${messageText(message, nameOf)}`);
+  }
+
+  fetch(replica: ScenarioReplica, source: ScenarioReplica): void {
+    const message = chosenFrom(source, replica.core.chosen + 1);
+    if (message.entries.length === 0) return this.say(`${source.name} has nothing for ${replica.name}`);
+    const head = `${replica.name} hears from ${source.name}: ${messageText(message, nameOf)}`;
+    this.#step(replica, { kind: 'message', from: source.id, message }, head, 'always');
   }
 
   #takeTransit(from: ReplicaId, to: ReplicaId, countMax: number): Message[] {
@@ -235,17 +242,12 @@ export class World {
 
   // --- Requests ------------------------------------------------------------------------------------
 
-  propose(replica: ScenarioReplica, text: string): void {
+  propose(replica: ScenarioReplica, text: string, urgent = false): void {
     const leadership = replica.core.leadership;
     if (leadership === undefined) return this.say(`${replica.name} does not lead`);
     if (!leadership.roomToPropose) return this.say(`${replica.name} may propose nothing now`);
     const value: Value = { kind: 'commands', bytes: Buffer.from(text) };
-    this.#step(
-      replica,
-      { kind: 'propose', value, urgent: false },
-      `${replica.name} proposes "${text}"`,
-      'always',
-    );
+    this.#step(replica, { kind: 'propose', value, urgent }, `${replica.name} proposes "${text}"`, 'always');
   }
 
   configure(replica: ScenarioReplica, voters: readonly ReplicaId[], learners: readonly ReplicaId[]): void {
@@ -341,6 +343,10 @@ export class World {
     }
     assert.fail('the cluster does not come to rest');
   }
+}
+
+function chosenFrom({ disk }: ScenarioReplica, from: number): Chosen {
+  return { kind: 'chosen', entries: disk.entries(from, Math.min(disk.chosen, from + FETCH_ENTRIES_MAX - 1)) };
 }
 
 function linkName(from: ReplicaId, to: ReplicaId): string {

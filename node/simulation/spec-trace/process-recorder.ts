@@ -5,7 +5,15 @@
 import { type Ballot, BALLOT_NONE, type ReplicaId, sameBallot, type Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import type { Leader } from '../../src/paxos/leader.ts';
-import type { Event, LogWrite, Message, PromiseMessage, Step } from '../../src/paxos/message.ts';
+import type {
+  Accepted,
+  Event,
+  HeartbeatReply,
+  LogWrite,
+  Message,
+  PromiseMessage,
+  Step,
+} from '../../src/paxos/message.ts';
 import type { Paxos } from '../../src/paxos/paxos.ts';
 import { isUnanimous } from '../../src/paxos/quarantine.ts';
 import type { RecordedReads } from './recorded-reads.ts';
@@ -102,8 +110,8 @@ export class ProcessRecorder {
     const step = perform(event);
     const linesBefore = lines.length;
     if (event.kind === 'read') lines.push(reads.arrive(this.#id, event.id));
-    // A read index may be as old as the read, so it is noted before the chosen mark advances.
-    if (hadBarrier && step.writes.length > 0) this.#coverReads('StartReadRound');
+    // A read index may be as old as the read, so it is noted before the step can raise it.
+    if (hadBarrier && step.writes.length + step.messages.length > 0) this.#coverReads('StartReadRound');
     if (event.kind === 'message' && event.message.kind === 'promise')
       this.#onPromise(event.from, event.message);
     if (quarantine !== undefined && this.#core.quarantine === undefined) this.#add('EndQuarantine');
@@ -112,7 +120,7 @@ export class ProcessRecorder {
     for (const { to, message } of step.messagesAfterSync) this.#onMessage(to, message, event, false);
     for (const { to, message } of step.messages) this.#onMessage(to, message, event, true);
     for (const { id, index } of step.reads) {
-      if (this.#leadership !== undefined) this.#onAnswer(this.#id, id, index);
+      this.#onAnswer(this.#id, id, index);
       reads.abandon(this.#id, id);
     }
     if (lines.length > linesBefore) this.#noteState();
@@ -130,8 +138,10 @@ export class ProcessRecorder {
       );
     }
     if (write.kind !== 'chosen' || write.slot <= this.#chosen) return;
+    if (event.kind === 'installed') this.#add('SaveSnapshot', write.slot);
     if (event.kind === 'installed') this.#learn('InstallSnapshot', write.slot);
-    else this.#learn(this.#leadership === undefined ? 'LearnChosenMark' : 'AdvanceChosen', write.slot);
+    else if (this.#leadership !== undefined) this.#learn('AdvanceChosen', write.slot);
+    else this.#learn(received === 'accepted' ? 'LearnByVotes' : 'LearnChosenMark', write.slot);
   }
 
   #onNewPromise(ballot: Ballot, { messagesAfterSync }: Step): void {
@@ -195,18 +205,19 @@ export class ProcessRecorder {
       this.#add('Promise', message.chosen, first, this.#entries(message.entries));
       if (isAtOnce) this.#add('HasSentPromise');
     } else if (message.kind === 'accepted' || message.kind === 'heartbeatReply') {
-      this.#onVote(message.mark, isAtOnce);
+      this.#onVote(message, isAtOnce);
       if (message.kind === 'heartbeatReply') this.#coverReads('ConfirmLeader');
     } else if (message.kind === 'readIndexRequest') {
       if (message.promised.round > 0) this.#coverReads('ConfirmLeader');
     } else if (message.kind === 'readIndexReply') this.#onAnswer(to, message.id, message.index);
   }
 
-  #onVote(mark: Slot, isAtOnce: boolean): void {
+  #onVote({ ballot, mark }: Accepted | HeartbeatReply, isAtOnce: boolean): void {
     const key = isAtOnce ? 'markAtOnce' : 'markAfterSync';
-    if (mark <= this.#in[key]) return;
+    if (mark <= this.#in[key] && sameBallot(ballot, this.#in.ballot)) return;
     this.#in[key] = mark;
-    this.#add(isAtOnce ? 'ReplyToHeartbeat' : 'ConfirmDurable', mark);
+    if (!isAtOnce) this.#add('ConfirmDurable', mark, ballot);
+    else this.#add(this.#leadership === undefined ? 'ReplyToHeartbeat' : 'AnnounceDurable', mark, ballot);
   }
 
   #coverReads(action: 'ConfirmLeader' | 'StartReadRound'): void {
@@ -216,12 +227,12 @@ export class ProcessRecorder {
     this.#add(action);
   }
 
-  /** Index 0 is no answer: it tells the reader to ask again. */
+  /** Index 0 tells the reader to ask again. A follower that only uses its leader's answer gets no line. */
   #onAnswer(reader: ReplicaId, id: number, index: Slot): void {
-    if (index === 0) return;
+    const { reads } = this.#recording;
+    if (index === 0 || !reads.needsAnswer(reader, id, index)) return;
     this.#coverReads('StartReadRound');
-    const number = this.#recording.reads.answer(reader, id);
-    if (number !== undefined) this.#add('AnswerRead', number, index, this.#usesLeases);
+    this.#add('AnswerRead', reads.answer(reader, id, index), index, this.#usesLeases);
   }
 
   #entries(entries: Iterable<Entry>): Term {

@@ -12,6 +12,13 @@ import { TraceRecorder } from './trace-recorder.ts';
 
 const SCENARIOS = path.join(import.meta.dirname, '../scenarios');
 
+/**
+ * TLC walks through all logs at every step, so its time grows with the square of their length. A traced run
+ * has the faults of its seed, but fewer requests, and few no-ops for each membership change.
+ */
+const ALPHAS = [2, 4, 8];
+const THINK_MEAN_MS = 300;
+
 export interface RecordedRun {
   readonly name: string;
   readonly trace: SpecTrace | undefined;
@@ -21,7 +28,11 @@ export interface RecordedRun {
 
 export function recordSeed(seed: number): RecordedRun {
   return record(`seed ${seed}`, (recorder) =>
-    runSeed(seed, undefined, (machine, cluster) => attach(recorder, machine, cluster)),
+    runSeed(seed, undefined, {
+      onStart: (machine, cluster) => attach(recorder, machine, cluster),
+      cluster: { alpha: ALPHAS[seed % ALPHAS.length] as number },
+      workload: { thinkMeanMs: THINK_MEAN_MS },
+    }),
   );
 }
 

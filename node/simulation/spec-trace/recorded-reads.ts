@@ -1,10 +1,13 @@
 /** Tracks the linearizable reads of all replicas while a trace is recorded. */
-import type { ReplicaId } from '../../src/paxos/ballot.ts';
+import assert from 'node:assert/strict';
+import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Line } from './trace-lines.ts';
 
 interface OpenRead {
   readonly number: number;
   readonly line: Line;
+  /** The index with which a leader has answered it. */
+  index?: Slot;
 }
 
 export class RecordedReads {
@@ -16,7 +19,7 @@ export class RecordedReads {
   /** The number of the newest read that has no answer yet, or 0 if there is none. */
   get newestOpen(): number {
     const open = [...this.#open.values()].flatMap((reads) => [...reads.values()]);
-    return Math.max(0, ...open.map(({ number }) => number));
+    return Math.max(0, ...open.filter(({ index }) => index === undefined).map(({ number }) => number));
   }
 
   arrive(replica: ReplicaId, id: number): Line {
@@ -28,11 +31,17 @@ export class RecordedReads {
     return line;
   }
 
-  /** Returns the number of the read, or undefined if it no longer waits for an answer. */
-  answer(replica: ReplicaId, id: number): number | undefined {
+  /** False if the read is over, or if an earlier answer justifies this index. */
+  needsAnswer(replica: ReplicaId, id: number, index: Slot): boolean {
     const read = this.#open.get(replica)?.get(id);
-    if (read === undefined) return undefined;
-    this.abandon(replica, id);
+    return read !== undefined && (read.index === undefined || index < read.index);
+  }
+
+  /** Returns the number of the read. */
+  answer(replica: ReplicaId, id: number, index: Slot): number {
+    const read = this.#open.get(replica)?.get(id);
+    assert(read !== undefined, 'only an open read is answered');
+    read.index = index;
     this.#unanswered.delete(read.line);
     return read.number;
   }

@@ -34,11 +34,8 @@ export function youngBytes(nodeOptions: readonly string[]): number {
   return 3 * Number(given ?? SEMI_SPACE_MIB) * 1024 * 1024;
 }
 
-/**
- * The sampling interval for the event loop delay. It is coarser than prom-client's 10 ms, because each sample
- * wakes the process.
- */
-const EVENT_LOOP_SAMPLE_MS = 20;
+/** prom-client's sampling of the event loop cannot be turned off. `EventLoopDelay` replaces its figures. */
+const EVENT_LOOP_SAMPLE_MS = 3_600_000;
 
 export function registerMachineGauges(registry: Registry, sources: MachineSources): void {
   const registers = [registry];

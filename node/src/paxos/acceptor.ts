@@ -87,11 +87,12 @@ export class Acceptor {
   }
 
   /**
-   * The highest mark that may be reported without waiting for the disk. A chosen slot needs no further vote,
-   * so it counts even if only the disks of other replicas hold it.
+   * The highest mark that may be reported without waiting for the disk. A slot that the leader already knows
+   * to be chosen needs no further vote, so it counts even if it is only in memory. Any other slot might
+   * complete a quorum, and so must be on disk, even if catch-up has delivered it (invariant ChosenIsFinal).
    */
-  get votedThrough(): Slot {
-    return Math.max(this.#durableThrough, this.#chosen);
+  votedThrough(leaderChosen: Slot): Slot {
+    return Math.max(this.#durableThrough, Math.min(this.#chosen, leaderChosen));
   }
 
   /**

@@ -101,6 +101,8 @@ export const SINCE = {
   standbyRoster: 6,
   /** `pipeline-order` and `cross-slot-commands` are settings, and gateways report slowed pipelines. */
   gatewaySettings: 6,
+  /** A leader sends its own vote to followers, which may then acknowledge a write before the leader can. */
+  announcedVotes: 6,
 } as const;
 
 /**

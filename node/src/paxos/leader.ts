@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import type { Acceptor } from './acceptor.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from './ballot.ts';
-import { type Configuration, quorumMark } from './configuration.ts';
+import { type Configuration, isQuorum } from './configuration.ts';
 import { type Entry, NOOP, type Value } from './entry.ts';
 import { LeaseTerm } from './lease.ts';
 import type { Accepted, HeartbeatReply, ReadIndexRequest } from './message.ts';
@@ -16,6 +16,7 @@ import { ReadRounds } from './read-rounds.ts';
 import type { StepBuilder } from './step.ts';
 import { ReplicationStream } from './replication-stream.ts';
 import type { Timing } from './timing.ts';
+import { learnByVotes, ownVote } from './votes.ts';
 import { SINCE } from './cluster-version.ts';
 
 /** The first slot that the first configuration applies to: its entry is slot 1. */
@@ -58,7 +59,10 @@ export class Leader {
   #barrier: Slot = 0;
   #round = 0;
   #announced: Slot = 0;
+  /** The last slot for which a client waits at a follower. */
   #announceAt: Slot = 0;
+  /** The highest mark of its own that this leader has sent to followers. */
+  #announcedDurable: Slot = 0;
   #heartbeatAtMs = 0;
   /** The newest round that went to every member. */
   #roundToAll = 0;
@@ -117,6 +121,14 @@ export class Leader {
 
   get barrierChosen(): boolean {
     return this.#barrier > 0 && this.#acceptor.chosen >= this.#barrier;
+  }
+
+  /**
+   * The last slot that any replica may have learned to be chosen from this leadership, and may therefore have
+   * acknowledged. A linearizable read waits for it (ReadAfterRound).
+   */
+  get readIndex(): Slot {
+    return Math.max(this.#acceptor.chosen, this.#announcedDurable);
   }
 
   /** True if a new value may be proposed now. */
@@ -232,6 +244,7 @@ export class Leader {
     if (message.gap && nowMs - progress.advancedAtMs >= this.#timing.heartbeatMs)
       this.#stream.rewind(progress, nowMs);
     this.#advanceChosen(nowMs, out);
+    if (progress === this.#own) this.#announceDurable(out);
     this.#stream.send(progress, this.#last, out);
     this.#reviewTransfer(nowMs, out);
   }
@@ -265,7 +278,7 @@ export class Leader {
       return this.startReadRound(nowMs, out);
     }
     if (this.#hasUnannounced()) this.#sendHeartbeats(nowMs, out);
-    out.send(from, { kind: 'readIndexReply', id, index: this.#acceptor.chosen });
+    out.send(from, { kind: 'readIndexReply', id, index: this.readIndex });
   }
 
   /**
@@ -275,13 +288,13 @@ export class Leader {
   startReadRound(nowMs: number, out: StepBuilder): void {
     if (!this.barrierChosen || !this.reads.wantsRound) return;
     if (this.#leaseIsValid(nowMs)) {
-      this.reads.answerAll(this.#acceptor.chosen, out);
+      this.reads.answerAll(this.readIndex, out);
       return;
     }
     // Only as many members are asked as a quorum needs. If one of them is slow, the next tick asks all.
     if (this.#hasUnannounced() || !this.#isQuorumWith(this.#lastReadQuorum)) this.#sendHeartbeats(nowMs, out);
     else this.#sendRound(this.#lastReadQuorum, nowMs, out);
-    this.reads.begin(this.#round, this.#acceptor.chosen);
+    this.reads.begin(this.#round, this.readIndex);
     this.#finishReads(nowMs, out);
   }
 
@@ -449,22 +462,14 @@ export class Leader {
   /** The chosen mark is the highest slot that a quorum has acknowledged in this ballot. */
   #advanceChosen(nowMs: number, out: StepBuilder): void {
     const before = this.#acceptor.chosen;
-    for (;;) {
-      const next = this.#acceptor.chosen + 1;
-      if (next > this.#last) break;
-      const reached = quorumMark(this.#acceptor.configurations.at(next), this.#markOf);
-      const through = Math.min(reached, this.#acceptor.configurations.lastSlotWith(next));
-      if (through < next) break;
-      this.#acceptor.learnChosenMark(through, out);
-    }
+    learnByVotes(this.#acceptor, this.#markOf, out);
     if (this.#acceptor.chosen === before) return;
     this.#stream.noteChosen();
     this.#stream.syncMembers(nowMs);
     this.proposeRecovered(nowMs, out);
     this.#fill(nowMs, out);
-    if (this.#announced < this.#announceAt && this.#announceAt <= this.#acceptor.chosen) {
-      this.#sendHeartbeats(nowMs, out);
-    }
+    if (before < this.#announceAt && this.#announceAt <= this.#acceptor.chosen)
+      this.#announceChosen(nowMs, out);
     // Fewer replies may be needed now, and removed members send none.
     this.#finishReads(nowMs, out);
     this.startReadRound(nowMs, out);
@@ -472,6 +477,36 @@ export class Leader {
 
   readonly #markOf = (id: ReplicaId): Slot =>
     id === this.#self ? this.#acceptor.durableThrough : (this.#stream.progress.get(id)?.mark ?? 0);
+
+  /**
+   * Sends this leader's vote to the followers that form a quorum with it. They learn that the slots are chosen
+   * when their own votes are on disk, one round trip sooner than from the chosen mark.
+   */
+  #announceDurable(out: StepBuilder): void {
+    const mark = Math.min(this.#acceptor.durableThrough, this.#announceAt);
+    if (mark <= this.readIndex || this.#acceptor.configurations.version < SINCE.announcedVotes) return;
+    const vote = ownVote(this.ballot, mark);
+    for (const progress of this.#stream.progress.values()) {
+      if (!this.#learnsByVotes(progress, mark)) continue;
+      this.#announcedDurable = mark;
+      out.send(progress.id, vote);
+    }
+  }
+
+  #learnsByVotes({ id, streaming }: Progress, slot: Slot): boolean {
+    return streaming && isQuorum(this.#acceptor.configurations.at(slot), new Set([this.#self, id]));
+  }
+
+  /** Notifies the members that have not learned by themselves that the awaited slot is chosen. */
+  #announceChosen(nowMs: number, out: StepBuilder): void {
+    const slot = this.#announceAt;
+    if (this.#announced >= slot) return;
+    if (this.#announcedDurable < slot) return this.#sendHeartbeats(nowMs, out);
+    const others = [...this.#stream.progress.values()]
+      .filter((progress) => progress.durable < slot || !this.#learnsByVotes(progress, slot))
+      .map(({ id }) => id);
+    if (others.length > 0) this.#sendRound(others, nowMs, out);
+  }
 
   #leaseIsValid(nowMs: number): boolean {
     const { configurations, chosen } = this.#acceptor;
@@ -552,13 +587,4 @@ export class Leader {
     this.reads.finish(out);
     this.startReadRound(nowMs, out);
   }
-}
-
-/**
- * Builds the vote that a replica sends to itself. It is sent once everything written so far is on disk, and
- * comes back as an event. The replica's own vote, like any other, thus counts only when it is durable.
- */
-export function ownVote(ballot: Ballot, mark: Slot): Accepted {
-  // The replica reads its own clock directly, so `clockMs` is unused.
-  return { kind: 'accepted', ballot, mark, gap: false, clockMs: 0 };
 }

@@ -75,6 +75,7 @@ export interface Accept {
 /**
  * Phase 2b, cumulative within `ballot`: every slot up to `mark` is either durably accepted by this replica in
  * this ballot, or was already known to be chosen. `gap` asks the leader to resume the stream at mark + 1.
+ * A leader also sends its own vote to followers: see `votes.ts`.
  */
 export interface Accepted {
   readonly kind: 'accepted';
@@ -196,8 +197,8 @@ export type Event =
   | { readonly kind: 'time'; readonly nowMs: number }
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
   /**
-   * Allowed only while `leading` and `roomToPropose`. With `urgent`, followers are notified as soon as the
-   * value is chosen.
+   * Allowed only while `leading` and `roomToPropose`. With `urgent`, followers learn as soon as possible that
+   * the value is chosen.
    */
   | { readonly kind: 'propose'; readonly value: Value; readonly urgent: boolean }
   /**

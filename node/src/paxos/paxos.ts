@@ -11,9 +11,9 @@ import { CatchUp } from './catch-up.ts';
 import type { ConfigurationHistory } from './configuration-history.ts';
 import { ElectionTimer } from './election-timer.ts';
 import { ExcusedPauses } from './excused-pauses.ts';
-import { Leader, type LeaderOptions, ownVote } from './leader.ts';
+import { Leader, type LeaderOptions } from './leader.ts';
 import { LeaderStickiness } from './leader-stickiness.ts';
-import type { Accept, Event, Heartbeat, Message, Prepare, Step } from './message.ts';
+import type { Accept, Accepted, Event, Heartbeat, Message, Prepare, Step } from './message.ts';
 import { SINCE } from './cluster-version.ts';
 import {
   isQuarantineProbe,
@@ -27,6 +27,7 @@ import { PausableClock } from './pausable-clock.ts';
 import { ReadIndex } from './read-index.ts';
 import { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
+import { KnownVotes, ownVote } from './votes.ts';
 import type { ReadonlyWindow } from './window.ts';
 
 export interface PaxosOptions extends LeaderOptions {
@@ -59,6 +60,7 @@ export class Paxos {
   readonly #election: ElectionTimer;
   readonly #catchUp: CatchUp;
   readonly #campaign: Campaign;
+  readonly #knownVotes: KnownVotes;
   readonly #remoteReads = new ReadIndex();
   readonly #leaderStickiness: LeaderStickiness;
   readonly #pausableClock: PausableClock;
@@ -92,6 +94,7 @@ export class Paxos {
     this.#pausableClock = new PausableClock(options.timing.heartbeatMs);
     this.#election = new ElectionTimer(options.timing, options.random);
     this.#acceptor = new Acceptor(restored, options.windowBytes);
+    this.#knownVotes = new KnownVotes(options.self, this.#acceptor);
     this.#catchUp = new CatchUp(options.timing);
     this.#campaign = new Campaign(options.self, this.#acceptor, this.#catchUp, options.timing, () =>
       this.#quarantine?.isSoleVoter === true ? this.#linked : [],
@@ -120,6 +123,11 @@ export class Paxos {
   /** Like `acceptedThrough`, but counts only what is on disk. */
   get durableThrough(): Slot {
     return this.#acceptor.durableThrough;
+  }
+
+  /** True on a follower that lacks only its own vote to learn that a slot is chosen. */
+  get awaitsOwnVote(): boolean {
+    return this.#knownVotes.leaderMark > this.#acceptor.chosen;
   }
 
   /** See `Acceptor.settled`. */
@@ -387,9 +395,7 @@ export class Paxos {
       case 'accept':
         return this.#onAccept(from, message, out);
       case 'accepted':
-        if (from === this.#self) this.#noteDurable(message.ballot, message.mark);
-        if (this.#role.kind !== 'leading' || !sameBallot(this.#role.ballot, message.ballot)) return;
-        return this.#role.onAccepted(from, message, this.#nowMs, out);
+        return this.#onAccepted(from, message, out);
       case 'heartbeat':
         return this.#onHeartbeat(from, message, out);
       case 'heartbeatReply':
@@ -414,6 +420,15 @@ export class Paxos {
       case 'fetch':
         // The driver answers this from the log on disk.
         return;
+    }
+  }
+
+  #onAccepted(from: ReplicaId, message: Accepted, out: StepBuilder): void {
+    if (from === this.#self) this.#noteDurable(message.ballot, message.mark);
+    if (this.#role.kind !== 'leading') {
+      if (this.#mayAnswerLeader()) this.#knownVotes.count(from, message, out);
+    } else if (sameBallot(this.#role.ballot, message.ballot)) {
+      this.#role.onAccepted(from, message, this.#nowMs, out);
     }
   }
 
@@ -591,7 +606,7 @@ export class Paxos {
       kind: 'heartbeatReply',
       ballot: message.ballot,
       round: message.round,
-      mark: this.#acceptor.votedThrough,
+      mark: this.#acceptor.votedThrough(message.chosen),
       clockMs: this.#clockMs,
       leaseGranted: this.#leaderStickiness.grant(message.leaseMs, this.#nowMs),
     } as const;

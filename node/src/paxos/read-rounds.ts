@@ -1,7 +1,8 @@
 /**
  * Linearizable reads without the log: one quorum round confirms the leadership for every read that
  * had arrived before the round began, and never for one that came later (invariant ReadAfterRound;
- * Ongaro's ReadIndex). The reads may run once everything chosen before the round is applied.
+ * Ongaro's ReadIndex). The reads may run once every slot is applied that any replica could have learned
+ * before the round.
  */
 import type { ReplicaId, Slot } from './ballot.ts';
 import type { StepBuilder } from './step.ts';
@@ -31,18 +32,18 @@ export class ReadRounds {
   }
 
   /**
-   * Assigns all waiting reads to this round. `chosen` covers every write that has been acknowledged so far.
+   * Assigns all waiting reads to this round. `index` covers every write that has been acknowledged so far.
    */
-  begin(round: number, chosen: Slot): void {
+  begin(round: number, index: Slot): void {
     this.#round = round;
-    this.#index = chosen;
+    this.#index = index;
     this.#inFlight = this.#waiting;
     this.#waiting = [];
   }
 
   /** Answers the waiting reads without a round. The lease must be valid at this moment. */
-  answerAll(chosen: Slot, out: StepBuilder): void {
-    for (const read of this.#waiting) answer(read, chosen, out);
+  answerAll(index: Slot, out: StepBuilder): void {
+    for (const read of this.#waiting) answer(read, index, out);
     this.#waiting = [];
   }
 

@@ -55,7 +55,7 @@ import { MemoryUpdates } from './members/memory-updates.ts';
 /** The parts of a replica that its process, or the simulator, connects to the outside world. */
 export interface AssembledReplica {
   /** Receives the ticks, and stops the replica. */
-  readonly loop: Pick<Replica, 'tick' | 'retire' | 'close'>;
+  readonly loop: Pick<Replica, 'pace' | 'tick' | 'retire' | 'close'>;
   /** Receives the requests of clients. */
   readonly clients: ClientService;
   /** Receives the requests of resumable connections. */

@@ -35,7 +35,7 @@ export interface ClientServiceOptions {
   readonly random: () => number;
   readonly observe: Observer;
   readonly turn: Pick<Turn, 'step' | 'wake' | 'wakeForReads'>;
-  readonly core: Pick<Paxos, 'role' | 'leader' | 'pausableMs' | 'configurations'>;
+  readonly core: Pick<Paxos, 'role' | 'leader' | 'chosen' | 'pausableMs' | 'configurations'>;
   readonly applier: Pick<Applier, 'store' | 'applied' | 'isPrimary' | 'notPrimary'>;
   readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
   readonly lifecycle: ReadonlyLifecycle;
@@ -163,7 +163,12 @@ export class ClientService implements ReplicaApi {
     this.#options.pendingReads.retry();
   }
 
-  /** Measures how far this replica lags behind its leader. Called after the turn of every tick. */
+  /** Called when the leadership has changed, because the next leader may never fill the slots of the last. */
+  retryUnchosenReads(): void {
+    this.#options.pendingReads.retryBeyond(this.#options.core.chosen);
+  }
+
+  /** Measures how far this replica lags behind its leader. Called after a turn, at least once per tick. */
   updateStaleness(): void {
     this.#options.staleReads.updateStaleness();
     this.broker.tracking.noteStaleness(this.staleness.ageMs);

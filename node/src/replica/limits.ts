@@ -5,6 +5,8 @@
  * to the cost of a tick (a few microseconds).
  */
 export const TICK_MS = 10;
+/** The interval while the replica is idle. Two of these safely reach the interval of heartbeats. */
+export const IDLE_TICK_MS = 52;
 
 /**
  * A batch of this size stays well below the link's frame limit. A larger one would only delay its first

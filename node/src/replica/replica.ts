@@ -21,13 +21,15 @@ import type { Store } from '../kv/store.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';
 import type { Envelope, Event } from '../paxos/message.ts';
 import type { SnapshotHeader } from '../storage/snapshot/format/header.ts';
-import { UNSYNCED_TURNS_MAX } from './limits.ts';
+import { IDLE_TICK_MS, UNSYNCED_TURNS_MAX } from './limits.ts';
 import type { LoopOptions, LoopParts } from './loop-parts.ts';
 import { withoutSuperseded } from './peers/outbox.ts';
 import type { PermanentExit } from './peers/peer-registry.ts';
+import { TickPace } from './tick-pace.ts';
 import type { Turn } from './turn.ts';
 
 export class Replica implements Turn {
+  readonly pace = new TickPace();
   readonly #parts: LoopParts;
   readonly #options: LoopOptions;
   readonly #appliedAtStart: Slot;
@@ -60,7 +62,7 @@ export class Replica implements Turn {
 
   // --- What starts a turn -----------------------------------------------------------------------
 
-  /** Drives all timers and runs a full turn. Must be called every `TICK_MS`. */
+  /** Drives all timers and runs a full turn. Must be called at the interval of `pace`. */
   tick(): void {
     const parts = this.#parts;
     const { clock } = this.#options;
@@ -83,6 +85,16 @@ export class Replica implements Turn {
     parts.clients.availability.review(clock.nowMs());
     parts.peerQueries.tick();
     if (!parts.lifecycle.isClosed) this.#reviewDisks(tickedAtMs);
+    this.pace.noteTick(parts.core.role !== 'leader', this.#needsPreciseTicks());
+  }
+
+  #needsPreciseTicks(): boolean {
+    const { core, log, clients, applier, timeKeeper } = this.#parts;
+    if (core.leader === undefined || core.quarantine !== undefined || log.durability.isPending) return true;
+    const { writes, reads } = clients.pending;
+    if (writes + reads > 0 || applier.applied < core.acceptedThrough) return true;
+    if (core.role !== 'leader' || !applier.isPrimary) return false;
+    return (applier.store.expiry.earliestExpiryMs() ?? Infinity) <= timeKeeper.nowMs + IDLE_TICK_MS;
   }
 
   #reviewDisks(nowMs: number): void {
@@ -96,16 +108,22 @@ export class Replica implements Turn {
   receive(event: Event): void {
     if (this.#parts.lifecycle.isClosed) return;
     this.#inbox.push(event);
+    const kind = event.kind === 'message' ? event.message.kind : undefined;
+    if (kind === 'heartbeat') this.pace.noteHeartbeat();
+    else if (kind !== 'heartbeatReply') this.pace.noteActivity();
     // Tracing samples the progress of the core only in full turns.
-    if (this.#options.traceHook !== undefined) this.wake();
-    else if (!this.#isRedundantVote(event)) this.#scheduleTurn();
+    if (this.#options.traceHook !== undefined) this.#needsFullTurn = true;
+    else if (this.#isRedundantVote(event)) return;
+    this.#scheduleTurn();
   }
 
   wakeForReads(): void {
+    this.pace.noteActivity();
     this.#scheduleTurn();
   }
 
   wake(): void {
+    this.pace.noteActivity();
     this.#needsFullTurn = true;
     this.#scheduleTurn();
   }
@@ -116,8 +134,9 @@ export class Replica implements Turn {
    */
   #isRedundantVote(event: Event): boolean {
     if (event.kind !== 'message' || event.message.kind !== 'accepted' || event.message.gap) return false;
-    const { role, chosen } = this.#parts.core;
-    return role === 'leader' ? event.message.mark <= chosen : role === 'follower';
+    const { role, chosen, awaitsOwnVote } = this.#parts.core;
+    if (role === 'follower' && event.from === this.#options.self) return !awaitsOwnVote;
+    return (role === 'leader' || role === 'follower') && event.message.mark <= chosen;
   }
 
   #scheduleTurn(): void {
@@ -156,6 +175,7 @@ export class Replica implements Turn {
   #shortTurn(): void {
     this.#serveReads();
     this.#flushLog();
+    if (this.pace.isIdle) this.#parts.clients.updateStaleness();
     this.#parts.flowMonitor.endTurn();
   }
 
@@ -301,6 +321,7 @@ export class Replica implements Turn {
   #reportLeaderChange(): void {
     const { leader, promised: ballot } = this.#parts.core;
     if (leader === this.#lastLeader && sameBallot(ballot, this.#lastBallot)) return;
+    this.#parts.clients.retryUnchosenReads();
     // A change of the ballot alone is not reported while there is no leader.
     const shouldReport = leader !== this.#lastLeader || leader !== undefined;
     this.#lastLeader = leader;

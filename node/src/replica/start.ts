@@ -208,9 +208,12 @@ class Replay {
 
   /** Replays the slots that the log records as chosen, then those that its entries prove to be chosen. */
   run({ chosen, entries }: Recovered, done: Done): void {
-    this.#replayThrough(chosen, (error) => {
+    // Slot 1 is stored only as chosen. It holds alpha, which the proof needs.
+    const known = entries[0]?.slot === 1 ? 1 : chosen;
+    const above = entries.filter(({ slot }) => slot > known);
+    this.#replayThrough(known, (error) => {
       if (error !== undefined) return done(error);
-      this.#replayThrough(provenChosen(chosen, entries, this.#configurations.alpha), done);
+      this.#replayThrough(provenChosen(known, above, this.#configurations.alpha), done);
     });
   }
 

@@ -11,6 +11,7 @@ const BASE = {
   view: 'Essentials',
   invariants: [
     'Agreement',
+    'ChosenIsFinal',
     'ReadAfterRound',
     'ChosenIsHeld',
     'ToldIsKept',
@@ -36,9 +37,11 @@ const CONSTANTS = {
   ReadIds: '{}',
   OpeningSteps: '0',
   Pace: '1',
+  Snapshotting: '{}',
 };
 
-const SLOW_DISKS = { Founding: 'ModelFounding', Changes: 'ModelChanges' };
+const COMPLETE = { Founding: 'ModelFounding', Changes: 'ModelChanges' };
+const SLOW_DISKS = { ...COMPLETE, AnnouncedMark: 'OwnMark' };
 const INSTANT_DISKS = { ...SLOW_DISKS, Begin: 'BeginAndComplete' };
 
 function broken(name: string, rule: string, by: string, violates = 'Agreement'): Variant {
@@ -62,6 +65,7 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
       broken('a mark is kept across ballots', 'Promised', 'PromisedKeepingMark'),
       broken('a follower trusts the leader beyond its mark', 'TrustedThrough', 'TrustedBeyondMark'),
       broken('a fetched entry has no ballot', 'LearnedEntries', 'LearnedWithoutBallots'),
+      broken('a lost disk keeps its id', 'WrongAction', 'LoseDisk'),
       broken('a restart forgets the promise', 'Restored', 'RestoredWithoutPromise'),
       broken('a restart counts entries of older ballots', 'Restored', 'RestoredWithOldMark'),
       broken('a fetched ballot is no promise', 'Restored', 'RestoredIgnoringEntries', 'AcceptedGrows'),
@@ -86,6 +90,7 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
     replacements: INSTANT_DISKS,
     variants: [
       broken('a leader fetches entries', 'WrongAction', 'FetchWhileLeading'),
+      broken('any two votes are a quorum', 'KnowsQuorum', 'BothHaveVoted'),
       broken('a learner counts as a voter', 'IsQuorum', 'IsQuorumWithLearners'),
     ],
   },
@@ -100,8 +105,26 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
       broken('a promise leaves before the sync', 'WrongAction', 'SendPromiseEarly'),
       broken('a vote leaves before the sync', 'WrongAction', 'SendVoteEarly'),
       broken('a leader counts its vote before the sync', 'WrongAction', 'CountOwnVoteEarly'),
+      broken('a leader announces its vote before the sync', 'AnnouncedMark', 'ProposedMark', 'ChosenIsHeld'),
+      broken('a follower counts its vote before the sync', 'KnowsQuorum', 'LeaderHasVoted', 'ChosenIsHeld'),
       broken('a heartbeat reply votes for unsynced slots', 'VotedThrough', 'Regardless'),
     ],
+  },
+  {
+    ...BASE,
+    name: 'replaced leader',
+    bounds: '7 voters, 3 ballots, 1 slot; after a fixed opening, 3 of them act, with 1 crash and snapshots',
+    constants: {
+      ...CONSTANTS,
+      Replicas: '{1, 2, 3, 4, 5, 6, 7}',
+      Founders: '{1, 2, 3, 4, 5, 6, 7}',
+      Ballots: '{}',
+      CrashesMax: '1',
+      Snapshotting: '{4}',
+      OpeningSteps: '16',
+    },
+    replacements: { ...SLOW_DISKS, Opening: 'ReplacedLeader', IsExplored: 'PursuesBallot' },
+    variants: [broken('a fetched slot in memory is a vote', 'NeedsNoVote', 'OwnChosenMark', 'ChosenIsFinal')],
   },
   {
     ...BASE,
@@ -122,6 +145,7 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
       broken('the old voters go on choosing', 'HasQuorum', 'HasFoundingQuorum'),
       broken('a leader proposes beyond the window', 'RoomInWindow', 'Always', 'AlphaWindow'),
       broken('a change begins during another', 'ChangeUnderWay', 'Never', 'OneChange'),
+      broken('a change replaces all voters', 'MayConfigure', 'AnyChange', 'OneChange'),
       broken('a change is complete when it takes effect', 'Settled', 'SettledAtOnce', 'QuorumTakesOver'),
     ],
   },
@@ -130,8 +154,7 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
     ...BASE,
     invariants: BASE.invariants.filter((name) => name !== 'OneChange'),
     name: 'jump',
-    bounds:
-      'one change replaces the only voter, which the code forbids; 3 ballots, 2 slots, alpha 1, 1 crash',
+    bounds: 'one change replaces the only voter, which the code forbids; 3 ballots, 2 slots, alpha 1, 1 read',
     constants: {
       ...CONSTANTS,
       Replicas: '{1, 2}',
@@ -140,12 +163,13 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
       Ballots: '{202, 301}',
       SlotMax: '3',
       ModelAlpha: '1',
-      CrashesMax: '1',
+      ReadIds: '{1}',
     },
-    replacements: { ...INSTANT_DISKS, MayConfigure: 'AnyChange' },
+    replacements: { ...COMPLETE, Begin: 'BeginAndComplete', MayConfigure: 'AnyChange' },
     properties: ['FollowsNext'],
     variants: [
       broken('phase 1 ignores the configurations that it finds', 'ExtendedToRecovered', 'KnownOnly'),
+      broken('the old voters confirm a read', 'IsConfirmed', 'IsConfirmedByFounders', 'ReadAfterRound'),
     ],
   },
   {
@@ -154,11 +178,12 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
     bounds: '3 voters, the leader or the candidate is removed in the first of 3 slots, alpha 2, 2 ballots',
     constants: { ...CONSTANTS, LaterVoters: '{{1, 3}, {2, 3}}', SlotMax: '4', OpeningSteps: '1' },
     replacements: { ...INSTANT_DISKS, Opening: 'ChangeProposed' },
+    variants: [broken('the removed voter still counts', 'HasQuorum', 'HasFoundingQuorum', 'ChosenIsHeld')],
   },
   {
     ...BASE,
-    name: 'copy',
-    bounds: '3 voters, 2 ballots, 1 slot, 1 start from any earlier disk',
+    name: 'copy of a follower',
+    bounds: '3 voters, 2 ballots, 1 slot; a follower starts from any earlier disk',
     constants: { ...CONSTANTS, Copied: '{3}' },
     replacements: INSTANT_DISKS,
     variants: [
@@ -167,6 +192,22 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
       broken('a copy promises to any candidate', 'MayElect', 'ElectsWithAnyQuorum'),
       broken('a quarantine ends without a new slot', 'HasNewSlot', 'Always'),
     ],
+  },
+  {
+    ...BASE,
+    name: 'copy of a leader',
+    bounds: '3 voters, 2 ballots, 1 slot; the first leader starts from any earlier disk',
+    constants: { ...CONSTANTS, Copied: '{1}' },
+    replacements: INSTANT_DISKS,
+    variants: [broken('its forgotten vote is needed', 'MayElect', 'ElectsWithAnyQuorum')],
+  },
+  {
+    ...BASE,
+    name: 'copy of a candidate',
+    bounds: '3 voters, 2 ballots, 1 slot; the candidate starts from any earlier disk',
+    constants: { ...CONSTANTS, Copied: '{2}' },
+    replacements: INSTANT_DISKS,
+    variants: [broken('it uses a ballot again', 'HasUnusedBallot', 'Always')],
   },
   {
     ...BASE,
@@ -205,12 +246,13 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
     name: 'reads',
     bounds: '3 voters, 2 ballots, 1 slot, 1 read',
     constants: { ...CONSTANTS, ReadIds: '{1}' },
-    replacements: INSTANT_DISKS,
+    replacements: { ...COMPLETE, Begin: 'BeginAndComplete' },
     variants: [
       broken('a read needs no quorum', 'IsConfirmed', 'Regardless', 'ReadAfterRound'),
       broken('a read uses an earlier round', 'WrongAction', 'ConfirmedBeforeArrival', 'ReadAfterRound'),
       broken('a read counts another ballot', 'IsConfirmed', 'IsConfirmedInAnyBallot', 'ReadAfterRound'),
       broken('a read does not wait for the barrier', 'BarrierChosen', 'Always', 'ReadAfterRound'),
+      broken('a read waits only for the chosen mark', 'ReadIndex', 'ChosenMark', 'ReadAfterRound'),
       broken('a lease is not kept', 'LeaseIsKept', 'Always', 'ReadAfterRound'),
     ],
   },
@@ -230,9 +272,10 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
       UnsyncedMax: '2',
       CrashesMax: '3',
       Copied: '{3}',
+      Snapshotting: '{2, 5}',
       ReadIds: '{1}',
     },
-    replacements: SLOW_DISKS,
+    replacements: COMPLETE,
     random: { behaviours: 60, steps: 400 },
   },
 ];

@@ -6,6 +6,9 @@
 /** The interval of the checks, and so of the pulses. Twelve fit into the shortest election timeout. */
 export const CHECK_INTERVAL_MS = 50;
 
+/** The interval while the replica is idle. It spans two of its ticks, and delays a first pulse only a little. */
+export const IDLE_CHECK_INTERVAL_MS = 150;
+
 /**
  * A main thread that makes no progress for this long is considered hung. Garbage collection and large copies
  * do not advance the step counter, and can take seconds on a throttled processor.

@@ -29,12 +29,14 @@ export class LivenessThread {
   readonly #worker: Worker;
   readonly #shared: SharedState = {
     ticks: new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)),
+    isIdle: new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)),
     steps: PROGRESS_COUNTER,
     leader: new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT)),
     isPortOpen: new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)),
   };
   readonly #onDisconnected = new Map<number, (reason: string) => void>();
   #connections = 0;
+  #tickTimer: NodeJS.Timeout | undefined;
   #adopt: ((connection: Duplex & RelayedClient) => void) | undefined;
 
   /**
@@ -53,7 +55,20 @@ export class LivenessThread {
     this.#worker.on('error', onFailure);
     this.#worker.on('message', (message: FromThread) => this.#receive(message));
     this.#worker.unref();
-    setInterval(() => Atomics.add(this.#shared.ticks, 0, 1), TICK_INTERVAL_MS).unref();
+    this.setIdle(false);
+  }
+
+  /** Shows that the event loop runs. */
+  readonly noteTick = (): void => {
+    Atomics.add(this.#shared.ticks, 0, 1);
+  };
+
+  /** While the replica is idle, its own ticks must call `noteTick`, and the thread checks less often. */
+  setIdle(isIdle: boolean): void {
+    clearInterval(this.#tickTimer);
+    this.#tickTimer = isIdle ? undefined : setInterval(this.noteTick, TICK_INTERVAL_MS).unref();
+    Atomics.store(this.#shared.isIdle, 0, isIdle ? 1 : 0);
+    this.noteTick();
   }
 
   /** Sets the leader that pulses name. */

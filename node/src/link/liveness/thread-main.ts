@@ -1,7 +1,7 @@
 /** The program of the liveness thread. It speaks for the main thread while that one is busy. */
 import assert from 'node:assert/strict';
 import { parentPort, workerData } from 'node:worker_threads';
-import { ActivityMonitor, CHECK_INTERVAL_MS } from './activity-monitor.ts';
+import { ActivityMonitor, CHECK_INTERVAL_MS, IDLE_CHECK_INTERVAL_MS } from './activity-monitor.ts';
 import { ProbeResponder } from './probe-responder.ts';
 import { PulseSender } from './pulse-sender.ts';
 import type { FromThread, SharedState, ToThread } from './thread-protocol.ts';
@@ -38,11 +38,16 @@ mainThread.on('message', (message: ToThread) => {
   }
 });
 
-setInterval(() => {
+function check(): void {
   const ticks = Atomics.load(shared.ticks, 0);
-  const isBusy = monitor.check(ticks, Atomics.load(shared.steps, 0)) === 'busy';
+  const activity = monitor.check(ticks, Atomics.load(shared.steps, 0));
+  const isBusy = activity === 'busy';
   if (isBusy) pulses.send({ leader: shared.leader[0] === 0 ? undefined : shared.leader[0], ticks });
   probes.setActive(isBusy && monitor.blockedMs >= PROBE_WAIT_MS && isPortOpen());
-}, CHECK_INTERVAL_MS);
+  const isIdle = activity === 'responsive' && Atomics.load(shared.isIdle, 0) === 1;
+  setTimeout(check, isIdle ? IDLE_CHECK_INTERVAL_MS : CHECK_INTERVAL_MS);
+}
+
+setTimeout(check, CHECK_INTERVAL_MS);
 
 mainThread.postMessage({ kind: 'started' } satisfies FromThread, []);

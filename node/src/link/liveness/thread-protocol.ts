@@ -5,6 +5,8 @@ import type { MessagePort } from 'node:worker_threads';
 /** Cells of shared memory. Only the main thread writes them. */
 export interface SharedState {
   readonly ticks: Int32Array;
+  /** 1 while the replica is idle, and `ticks` advances only about once per `CHECK_INTERVAL_MS`. */
+  readonly isIdle: Int32Array;
   /** See `PROGRESS_COUNTER`. */
   readonly steps: Int32Array;
   /** `Paxos.supportedLeader`, or 0 for none. */

@@ -12,7 +12,7 @@ import type { Servers } from './servers.ts';
 export interface RunningParts {
   readonly shards: PollingDirectory;
   readonly servers: Servers;
-  readonly ticks: NodeJS.Timeout;
+  readonly stopTicks: () => void;
   readonly peers: Peers;
   readonly copyCheck: Closable;
   readonly halting: Halting;
@@ -22,13 +22,13 @@ export interface RunningParts {
 export function prepareToStop(
   { options, exit, events, tracing }: Pick<Setup, 'options' | 'exit' | 'events' | 'tracing'>,
   { replica, log, failure }: Started,
-  { shards, servers, ticks, peers, copyCheck, halting }: RunningParts,
+  { shards, servers, stopTicks, peers, copyCheck, halting }: RunningParts,
 ): void {
   let isStopped = false;
   const startTimer = timersOn(() => (isStopped ? undefined : replica.core.pausableMs));
   const stop = (): void => {
     isStopped = true;
-    clearInterval(ticks);
+    stopTicks();
     clearInterval(peers.addressReview);
     shards.close();
     replica.loop.close();

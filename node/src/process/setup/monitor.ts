@@ -6,6 +6,7 @@ import { PAXOSKV_VERSION } from '../../../lib/release.ts';
 import type { Tls } from '../../../lib/tls/tls.ts';
 import { DigestCheckpoints } from '../../observe/digest-checkpoints.ts';
 import { DiskSpace } from '../../observe/disk-space.ts';
+import { EventLoopDelay } from '../../observe/event-loop-delay.ts';
 import { ReplicaMetrics } from '../../observe/metrics.ts';
 import { registerRetentionMetric } from '../../observe/retention-metric.ts';
 import { WriteTimer } from '../../observe/write-timer.ts';
@@ -18,6 +19,7 @@ export class Monitor {
   readonly writes = new WriteTimer(() => performance.now());
   readonly diskSpace: DiskSpace;
   readonly metrics: ReplicaMetrics;
+  readonly eventLoopDelay: EventLoopDelay;
   #tls: Tls | undefined;
   #started: Started | undefined;
 
@@ -45,6 +47,7 @@ export class Monitor {
       memoryLimitBytes: options.memoryLimitBytes,
       certificateEndMs: () => this.#tls?.certificateEndMs,
     });
+    this.eventLoopDelay = new EventLoopDelay(this.metrics.registry);
     registerRetentionMetric(
       this.metrics.registry,
       () => this.#started?.replica.snapshots.retention.bytes ?? 0,

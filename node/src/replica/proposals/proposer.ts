@@ -264,8 +264,7 @@ export class Proposer {
       const taken: readonly (PendingBundle | Bundle)[] = own
         ? this.#pendingWrites.submit(leadership.ballot, bytesLeft, this.#options.clock.nowMs(), workLeft)
         : this.#forwardedWrites.take(bytesLeft, workLeft);
-      // A follower's clients are waiting, so announce that this batch is chosen without waiting for the next
-      // one.
+      // A follower's clients are waiting, so it must not learn only from the next batch that this one is chosen.
       if (!own && taken.length > 0) urgent = true;
       for (const bundle of taken) {
         // Followers should execute a long command at the same time as the leader, not after it.

@@ -107,6 +107,13 @@ export class PendingReads {
     this.#awaitingRetry = [];
   }
 
+  /** Discards the read indexes above `slot`. Their reads get another round after the next tick. */
+  retryBeyond(slot: Slot): void {
+    const beyond = this.#awaitingApply.filter(({ index }) => index > slot);
+    this.#awaitingApply = this.#awaitingApply.filter(({ index }) => index <= slot);
+    this.#awaitingRetry = [...beyond.flatMap(({ reads }) => reads), ...this.#awaitingRetry];
+  }
+
   /** Starts a round for all queued reads, and returns its id. */
   startRound(nowMs: number): number {
     const id = this.#nextId;

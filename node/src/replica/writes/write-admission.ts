@@ -40,7 +40,7 @@ export interface WriteAdmissionOptions {
   readonly self: ReplicaId;
   readonly incarnation: number;
   readonly clock: Clock;
-  readonly core: Pick<Paxos, 'role' | 'chosen' | 'configurations'>;
+  readonly core: Pick<Paxos, 'leadership' | 'configurations'>;
   readonly applier: Pick<Applier, 'store' | 'applied' | 'isPrimary' | 'notPrimary' | 'replication'>;
   readonly pendingWrites: PendingWrites;
   readonly waitingReads: WaitingReads;
@@ -152,7 +152,7 @@ export class WriteAdmission {
     if (lifecycle.isClosed) return new Failure('notDone', lifecycle.refusalReason);
     if (!applier.isPrimary) return this.#refuseForRole(code);
     if (servingGate.refusal !== undefined && !runsInEveryRole(code)) return servingGate.refusal;
-    const isCaughtUp = core.role === 'leader' && applier.applied === core.chosen;
+    const isCaughtUp = applier.applied === core.leadership?.readIndex;
     const isSizeCurrent = isCaughtUp && !pendingWrites.mayShrink;
     const refusal = growthRefusal(applier.store, isSizeCurrent, code, args);
     return refusal ?? (memoryPressure.isCritical ? pressureRefusal(applier.store, code, args) : undefined);
