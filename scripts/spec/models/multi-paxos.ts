@@ -44,7 +44,8 @@ const COMPLETE = { Founding: 'ModelFounding', Changes: 'ModelChanges' };
 const SLOW_DISKS = { ...COMPLETE, AnnouncedMark: 'OwnMark' };
 const INSTANT_DISKS = { ...SLOW_DISKS, Begin: 'BeginAndComplete' };
 
-function broken(name: string, rule: string, by: string, violates = 'Agreement'): Variant {
+/** ChosenIsFinal fails when a second value is proposed, which is a few steps before Agreement does. */
+function broken(name: string, rule: string, by: string, violates = 'ChosenIsFinal'): Variant {
   return { name, replacements: { [rule]: by }, violates };
 }
 
@@ -124,7 +125,7 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
       OpeningSteps: '16',
     },
     replacements: { ...SLOW_DISKS, Opening: 'ReplacedLeader', IsExplored: 'PursuesBallot' },
-    variants: [broken('a fetched slot in memory is a vote', 'NeedsNoVote', 'OwnChosenMark', 'ChosenIsFinal')],
+    variants: [broken('a fetched slot in memory is a vote', 'NeedsNoVote', 'OwnChosenMark')],
   },
   {
     ...BASE,
