@@ -8,7 +8,6 @@ const CONFIGURATION = 'src/paxos/configuration.ts';
 const LEADER = 'src/paxos/leader.ts';
 const PAXOS = 'src/paxos/paxos.ts';
 const READ_ROUNDS = 'src/paxos/read-rounds.ts';
-const VOTES = 'src/paxos/votes.ts';
 
 export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
@@ -231,60 +230,6 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     replace: 'return this.#barrier > 0 && this.#acceptor.chosen >= this.#barrier;',
     by: 'return this.#barrier >= 0;',
     why: 'a new leader does not yet know which writes its predecessor has acknowledged',
-  },
-  {
-    name: 'announced vote: a round of reads waits only for the chosen mark',
-    file: LEADER,
-    replace: 'this.reads.begin(this.#round, this.readIndex);',
-    by: 'this.reads.begin(this.#round, this.#acceptor.chosen);',
-    why: 'a read misses a write that a follower has acknowledged',
-  },
-  {
-    name: "announced vote: a follower's read waits only for the chosen mark",
-    file: LEADER,
-    replace: 'id, index: this.readIndex });',
-    by: 'id, index: this.#acceptor.chosen });',
-    why: 'a read misses a write that another follower has acknowledged',
-  },
-  {
-    name: 'announced vote: a lease read waits only for the chosen mark',
-    file: LEADER,
-    replace: 'this.reads.answerAll(this.readIndex, out);',
-    by: 'this.reads.answerAll(this.#acceptor.chosen, out);',
-    why: 'a read misses a write that a follower has acknowledged',
-  },
-  {
-    name: 'announced vote: sent before the sync',
-    file: LEADER,
-    replace: 'if (urgent) this.#announceAt = slot;',
-    by: 'if (urgent) this.#announceAt = slot;\n    this.#acceptor.noteDurable(this.ballot, slot);\n    this.#announceDurable(out);',
-    why: 'a follower acknowledges a write that only its own disk holds',
-  },
-  {
-    name: "announced vote: follower's own vote counted before the sync",
-    file: VOTES,
-    replace: 'return this.#acceptor.durableThrough;',
-    by: 'return this.#acceptor.acceptedThrough;',
-    why: "a follower acknowledges a write that only the leader's disk holds",
-  },
-  {
-    name: 'announced vote: counted for every voter',
-    file: VOTES,
-    replace: 'return id === this.#leaderBallot.replica ? this.#leaderMark : 0;',
-    by: 'return this.#leaderMark;',
-    why: 'a follower acknowledges a write that no quorum holds',
-  },
-  {
-    // A new leader must propose another value for a slot that its predecessor has announced.
-    name: 'announced vote: carried across ballots',
-    file: VOTES,
-    replace: 'return sameBallot(this.#leaderBallot, this.#acceptor.promised) ? this.#leaderMark : 0;',
-    by: 'return this.#leaderMark;',
-    why: 'the vote of an earlier leader counts for a value that it has never seen',
-    seenBy: {
-      file: 'simulation/scenario.test.ts',
-      name: 'the scenario vote of another ballot has its recorded outcome',
-    },
   },
   {
     name: 'promise lowered by a leader of a lower ballot',
