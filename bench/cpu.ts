@@ -1,5 +1,5 @@
 /** Reads the CPU time of processes from /proc. It is unknown on systems other than Linux. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 
 /** Linux reports in hundredths of a second on every architecture that Node.js runs on. */
@@ -18,6 +18,29 @@ export function cpuSeconds(pids: readonly number[]): number | undefined {
   let ticks = 0;
   for (const pid of pids) ticks += ticksOf(readFileSync(`/proc/${pid}/stat`, 'latin1'));
   return ticks / TICKS_PER_SECOND;
+}
+
+/** The nanoseconds for which each thread of a process has run, by the thread's ID. */
+export type ThreadTimes = ReadonlyMap<string, number>;
+
+/** Reads the scheduler's own account, which is not rounded to ticks. Throws if the kernel keeps none. */
+export function threadTimes(pid: number): ThreadTimes {
+  const times = new Map<string, number>();
+  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    const folder = `/proc/${pid}/task/${thread}`;
+    try {
+      times.set(thread, Number(readFileSync(`${folder}/schedstat`, 'latin1').split(' ')[0]));
+    } catch (error) {
+      // A thread may have ended since the folder was listed.
+      if (existsSync(folder)) throw error;
+    }
+  }
+  return times;
+}
+
+/** It omits the time of threads that have ended in between. */
+export function nanosecondsBetween(before: ThreadTimes, after: ThreadTimes): number {
+  return [...after].reduce((sum, [thread, time]) => sum + time - (before.get(thread) ?? 0), 0);
 }
 
 /**

@@ -28,7 +28,9 @@ export async function measureJobRates(
     await withFreshSystems(async (systems) => {
       for (const [index, bySystem] of runs.entries()) {
         for (const system of inTurn(systems, round)) {
-          const measurement = await measureOnce(system, () => completeJobs(queue, system, jobs));
+          const measurement = await measureOnce(system, async () =>
+            completeJobs(queue, await leaderPort(system), jobs),
+          );
           const rate = measurement.operationsPerSecond.toFixed(0);
           progress(`${queue}, ${system.name}: round ${round} of ${rounds}, run ${index + 1}, ${rate} jobs/s`);
           bySystem?.set(system.name, [...(bySystem.get(system.name) ?? []), measurement]);
@@ -39,13 +41,16 @@ export async function measureJobRates(
   return all;
 }
 
+async function leaderPort(system: System): Promise<number> {
+  return (await system.redisPorts?.())?.[(await system.leader?.()) ?? 0] ?? 0;
+}
+
 /** Each run has a new client process, so that only the servers differ between a cold run and a warm one. */
-async function completeJobs(
+export async function completeJobs(
   queue: Queue,
-  system: System,
+  port: number,
   jobs: number,
 ): Promise<LoadResult & { operations: number }> {
-  const port = (await system.redisPorts?.())?.[(await system.leader?.()) ?? 0];
   const output = await QUEUE_PROGRAMS[queue].run([String(port), String(jobs)]);
   // A library may print advice about the server's settings first.
   const seconds = Number(output.trim().split('\n').at(-1));

@@ -11,7 +11,7 @@ import { otherCheckout, paxoskv, paxoskvWithFewKeys } from './systems/paxoskv.ts
 import { redis } from './systems/redis.ts';
 import { valkey, valkeyAlone } from './systems/valkey.ts';
 
-export type Purpose = 'loads' | 'restart' | 'queue' | 'start';
+export type Purpose = 'loads' | 'restart' | 'queue' | 'start' | 'idle';
 
 const PEER_SYSTEMS: Readonly<Record<Purpose, Partial<Record<Peer, readonly (() => System)[]>>>> = {
   loads: { etcd: [etcd], valkey: [valkey], redis: [redis] },
@@ -19,6 +19,7 @@ const PEER_SYSTEMS: Readonly<Record<Purpose, Partial<Record<Peer, readonly (() =
   restart: { valkey: [valkey] },
   queue: { valkey: [valkey, valkeyAlone] },
   start: {},
+  idle: { etcd: [etcd] },
 };
 
 export class Lineup {
@@ -47,8 +48,17 @@ export class Lineup {
     keys: number,
     work: (systems: readonly System[]) => Promise<T>,
   ): Promise<T> {
-    const directory = mkdtempSync(path.join(this.#directory, `${purpose}-`));
-    const systems = this.#systemsFor(purpose).filter((system) => this.#canStart(system));
+    return await this.withSystems(this.#systemsFor(purpose), keys, work);
+  }
+
+  /** Does the same with those of the given systems that are installed. */
+  async withSystems<T>(
+    candidates: readonly System[],
+    keys: number,
+    work: (systems: readonly System[]) => Promise<T>,
+  ): Promise<T> {
+    const directory = mkdtempSync(path.join(this.#directory, 'systems-'));
+    const systems = candidates.filter((system) => this.#canStart(system));
     this.#running = systems;
     try {
       // All starts must have finished before a failure stops the systems.

@@ -1,3 +1,4 @@
+import type { Queue } from './queues.ts';
 import { MIXED_WRITES, RATE_LIMITER, type RedisCommand, TYPE_READS, TYPE_WRITES } from './redis-commands.ts';
 
 /**
@@ -14,8 +15,18 @@ export interface Load {
   readonly valueBytes?: number;
   /** The default is database 0. */
   readonly database?: number;
-  /** Sends all requests to one follower instead of the leader. */
+  /** Sends all requests to one follower instead of the leader. With zones, it sends them from its zone. */
   readonly at?: 'follower';
+  /** With zones, the clients connect to the gateway in their zone. */
+  readonly via?: 'gateway';
+  /** With zones, another client writes all the time in a follower's zone. */
+  readonly hasWriter?: true;
+  /** With zones, an operation is a job of this queue, whose program determines the clients. */
+  readonly queue?: Queue;
+  /** The length of every run. By default, a run gets the length that fills its time. */
+  readonly operations?: number;
+  /** Limits the warm-up to one run of this length. */
+  readonly warmUpOperations?: number;
   /**
    * The command to send instead of `SET` or `GET`. Systems that do not speak the Redis protocol skip the
    * load.
@@ -37,7 +48,7 @@ const SIZED_BYTES_MAX = 64 * 1024 * 1024;
 
 const CURVE_CLIENTS = [1, 3, 10, 30, 100, 300, 1_000];
 
-function load(operation: Load['operation'], clients: number, pipeline = 1): Load {
+export function load(operation: Load['operation'], clients: number, pipeline = 1): Load {
   const name = `${operation}_c${clients}${pipeline === 1 ? '' : `_p${pipeline}`}`;
   return { name, operation, clients, pipeline };
 }

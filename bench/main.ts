@@ -9,10 +9,12 @@ import { optionsOrExit } from '../node/lib/cli/command-line.ts';
 import { drawCurves } from './curve-chart.ts';
 import { curvesOf } from './curves.ts';
 import { describeGateway } from './gateway-report.ts';
+import { IdleBenchmark } from './idle/benchmark.ts';
+import { describeIdle, type IdleFigures } from './idle/figures.ts';
 import { measureJobRates, queueLoads } from './job-rates.ts';
 import { Lineup } from './lineup.ts';
 import { LOAD_GROUPS } from './load.ts';
-import { RECORDED_FILE } from './manual/recorded-run.ts';
+import { readRecordedRun, RECORDED_FILE, withGroups } from './manual/recorded-run.ts';
 import { measure, type Measurements } from './measure.ts';
 import { parseBenchOptions } from './options.ts';
 import { measureOutages, type Outage, type OutageTimes } from './outage.ts';
@@ -27,6 +29,8 @@ import { describePipelines, type PipelineFigures, PipelinesBenchmark } from './s
 import { StandbyBenchmark } from './standby/benchmark.ts';
 import { describeStandby, type StandbyFigures } from './standby/figures.ts';
 import { describeStarts, measureStarts, type StartCosts } from './start-cost.ts';
+import { ZonesBenchmark } from './zones/benchmark.ts';
+import { describeZones, type ZoneFigures } from './zones/figures.ts';
 
 /** The Linux file system type of tmpfs, where a sync costs nothing. */
 const TMPFS_MAGIC = 0x0102_1994;
@@ -36,7 +40,9 @@ interface Figures {
   outageTimes: OutageTimes;
   scenarioFigures: ScenarioFigures;
   startCosts?: StartCosts;
-  standby?: StandbyFigures;
+  zones?: ZoneFigures | undefined;
+  idle?: IdleFigures | undefined;
+  standby?: StandbyFigures | undefined;
   scaling?: readonly ScalingFigures[];
   pipelines?: readonly PipelineFigures[];
 }
@@ -46,6 +52,8 @@ const dataFolder = path.join(import.meta.dirname, '../data');
 mkdirSync(dataFolder, { recursive: true });
 const directory = mkdtempSync(path.join(dataFolder, 'bench-'));
 const lineup = new Lineup(options, directory, progress);
+const zonesBenchmark = new ZonesBenchmark(options, directory, progress);
+const idleBenchmark = new IdleBenchmark(options, directory, progress);
 const standbyBenchmark = new StandbyBenchmark(options, directory, progress);
 const shardsBenchmark = new ShardsBenchmark(options, directory, progress);
 const pipelinesBenchmark = new PipelinesBenchmark(options.rounds, directory, progress);
@@ -102,17 +110,29 @@ async function measureAll(): Promise<Figures> {
       .catch(withoutResults('restart'));
     figures.outageTimes = new Map([...figures.outageTimes, ...times]);
   }
-  try {
-    if (options.standby) figures.standby = await standbyBenchmark.measure();
-  } catch (error) {
-    withoutResults('standby')(error);
-  }
-  await standbyBenchmark.stop();
+  if (options.zones) figures.zones = await measureGroup('zones', zonesBenchmark);
+  if (options.idle) figures.idle = await measureGroup('idle', idleBenchmark);
+  if (options.standby) figures.standby = await measureGroup('standby', standbyBenchmark);
   if (options.pipelines)
     figures.pipelines = await pipelinesBenchmark.measure().catch(withoutResults('pipelines'));
   await pipelinesBenchmark.stop();
   if (options.shards) figures.scaling = await shardsBenchmark.measure().catch(withoutResults('shards'));
   return figures;
+}
+
+/** Returns undefined if the benchmark fails. */
+async function measureGroup<T>(
+  name: string,
+  benchmark: { measure(): Promise<T>; stop(): Promise<void> },
+): Promise<T | undefined> {
+  try {
+    return await benchmark.measure();
+  } catch (error) {
+    withoutResults(name)(error);
+    return undefined;
+  } finally {
+    await benchmark.stop();
+  }
 }
 
 /** Reports a failure late in the run without discarding what has already been measured. */
@@ -126,6 +146,7 @@ function withoutResults(name: string): (error: unknown) => never[] {
 
 async function report(figures: Figures): Promise<void> {
   const { measurements, outageTimes, scenarioFigures, startCosts, standby, scaling, pipelines } = figures;
+  const { zones, idle } = figures;
   const { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds } = options;
   const { settings } = lineup;
   const loads = [...options.loads, ...options.queues.flatMap(queueLoads)];
@@ -137,12 +158,17 @@ async function report(figures: Figures): Promise<void> {
     ...resultsRecord(measurements, ratios, setting, outageTimes),
     scenarios: plain(scenarioFigures),
     startCpuMs: startCosts,
+    zones,
+    idle,
     standby,
     scaling,
     pipelines,
   };
   // The results are saved first, so that no later failure can lose them.
-  if (options.record) save(RECORDED_FILE, `${JSON.stringify(record, undefined, 2)}\n`);
+  if (options.record) {
+    const recorded = options.recordsPart ? withGroups(readRecordedRun(), figures) : record;
+    save(RECORDED_FILE, `${JSON.stringify(recorded, undefined, 2)}\n`);
+  }
   const reports = [
     Object.entries(settings)
       .map(([name, text]) => `${name}: ${text}`)
@@ -151,6 +177,8 @@ async function report(figures: Figures): Promise<void> {
     describeStarts(startCosts ?? {}),
     describeGateway(measurements),
     describeScenarios(scenarioFigures),
+    zones === undefined ? '' : describeZones(zones),
+    idle === undefined ? '' : describeIdle(idle),
     standby === undefined ? '' : describeStandby(standby),
     describeScaling(scaling ?? []),
     describePipelines(pipelines ?? []),
@@ -189,6 +217,8 @@ function save(file: string, text: string): void {
 async function stopAll(): Promise<void> {
   await Promise.all([
     lineup.stop(),
+    zonesBenchmark.stop(),
+    idleBenchmark.stop(),
     standbyBenchmark.stop(),
     shardsBenchmark.stop(),
     pipelinesBenchmark.stop(),

@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { cpuSeconds, ticksOf } from './cpu.ts';
+import { cpuSeconds, nanosecondsBetween, threadTimes, ticksOf } from './cpu.ts';
 import { keysOf, type Load, LOAD_GROUPS } from './load.ts';
 import { measure } from './measure.ts';
 import { residentBytesOf } from './memory.ts';
-import { isInstalled } from './processes.ts';
+import { isInstalled, launchedBy, runTool } from './processes.ts';
 import type { System, SystemName } from './system.ts';
 import { redis } from './systems/redis.ts';
 
@@ -19,6 +19,22 @@ test('cpuSeconds() sees the work of a process', { skip: process.platform !== 'li
   const before = cpuSeconds([process.pid]) ?? 0;
   while ((cpuSeconds([process.pid]) ?? 0) === before);
   assert.ok((cpuSeconds([process.pid]) ?? 0) > before);
+});
+
+test('threadTimes() sees the work of a process', { skip: process.platform !== 'linux' }, () => {
+  const before = threadTimes(process.pid);
+  assert.ok(before.size > 1);
+  while (nanosecondsBetween(before, threadTimes(process.pid)) <= 0);
+});
+
+test('nanosecondsBetween() counts new threads, and is not reduced by those that have ended', () => {
+  const before = new Map(Object.entries({ 1: 100, 2: 5_000 }));
+  assert.equal(nanosecondsBetween(before, new Map(Object.entries({ 1: 130, 3: 7 }))), 37);
+});
+
+test('launchedBy() applies only to the programs that its work starts', async () => {
+  const outputs = [launchedBy(['echo', 'via'], () => runTool('echo', ['a'])), runTool('echo', ['b'])];
+  assert.deepEqual(await Promise.all(outputs), ['via echo a\n', 'b\n']);
 });
 
 test('residentBytesOf() reads the status of a process', () => {
@@ -71,6 +87,35 @@ test('measure() keeps the figures of the others when a system fails a load', asy
   assert.deepEqual([...(measurements.get('put_c1')?.keys() ?? [])], ['redis']);
   assert.deepEqual([...(measurements.get('get_c1_follower')?.keys() ?? [])], ['etcd']);
   assert.ok(lines.includes('put_c1, etcd failed and has no figures: Error: no space'), lines.join('\n'));
+});
+
+test('measure() keeps to the lengths that a load sets, and skips a system that does not accept it', async () => {
+  const lengths: number[] = [];
+  const system: System = {
+    ...redis(),
+    run(_, operations) {
+      lengths.push(operations);
+      return Promise.resolve({ operationsPerSecond: 100 });
+    },
+    writeFor: () => Promise.reject(new Error('a run of a fixed length has no time limit')),
+  };
+  const load: Load = {
+    name: 'jobs',
+    operation: 'put',
+    clients: 1,
+    pipeline: 1,
+    operations: 7,
+    warmUpOperations: 3,
+  };
+  await measure(
+    [system, { ...system, name: 'etcd', accepts: () => false }],
+    [load],
+    10,
+    2,
+    1,
+    () => undefined,
+  );
+  assert.deepEqual(lengths, [3, 7, 7]);
 });
 
 test('measure() reverses the order of the systems in every second round', async () => {

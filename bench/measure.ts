@@ -56,6 +56,7 @@ export async function measure(
     systems
       .filter(({ hasFollowers }) => hasFollowers || load.at !== 'follower')
       .filter(({ name }) => name !== 'etcd' || load.command === undefined)
+      .filter(({ accepts }) => accepts?.(load) ?? true)
       .map((system) => ({ load, system, rate: 0, measurements: [], failed: false })),
   );
   const forEach = async (some: readonly Run[], work: (run: Run) => Promise<string>) => {
@@ -77,9 +78,14 @@ export async function measure(
     runs.filter(({ load }) => load.database),
   ]) {
     await forEach(some, async (run) => {
-      run.rate = await warmUp(run.system, run.load, keys);
-      // That rate is still that of a cold server.
-      run.rate = (await runRound(run, runSeconds, keys)).operationsPerSecond;
+      const { system, load } = run;
+      if (load.warmUpOperations === undefined) {
+        run.rate = await warmUp(system, load, keys);
+        // That rate is still that of a cold server.
+        run.rate = (await runRound(run, runSeconds, keys)).operationsPerSecond;
+      } else {
+        run.rate = (await system.run(load, load.warmUpOperations, keysOf(load, keys))).operationsPerSecond;
+      }
       return 'warmed up';
     });
     for (let round = 1; round <= rounds; round += 1) {
@@ -106,8 +112,8 @@ async function runRound(
   seconds: number,
   keys: number,
 ): Promise<LoadResult & { operations: number }> {
-  if (load.operation === 'get' || system.writeFor === undefined) {
-    const operations = Math.max(load.clients * load.pipeline, Math.ceil(rate * seconds));
+  if (load.operation === 'get' || load.operations !== undefined || system.writeFor === undefined) {
+    const operations = load.operations ?? Math.max(load.clients * load.pipeline, Math.ceil(rate * seconds));
     return { ...(await system.run(load, operations, keysOf(load, keys))), operations };
   }
   const wholeSeconds = Math.ceil(seconds);

@@ -42,9 +42,32 @@ test('parseBenchOptions() measures a fixed set of loads with --record', () => {
     [true, ['bullmq', 'sidekiq'], ['restart', 'failover']],
   );
   assert.deepEqual([options.standby, options.shards], [true, true]);
+  assert.deepEqual([options.zones, options.idle, options.recordsPart], [true, true, false]);
   assert.deepEqual([options.rounds, options.runSeconds, options.standbySeconds], [3, 1.5, 4]);
-  assert.throws(() => parsed('--record', '--only', 'put'), /--only cannot be combined with --record/);
+  assert.throws(
+    () => parsed('--record', '--only', 'put'),
+    /--only must be a list of zones, idle with --record/,
+  );
   assert.throws(() => parsed('--record', '--quick'), /--record measures a fixed set of loads/);
+});
+
+test('parseBenchOptions() records the zones and an idle cluster without the other groups', () => {
+  const options = parsed('--record', '--only', 'zones,idle');
+  assert.deepEqual(
+    [options.record, options.recordsPart, options.zones, options.idle],
+    [true, true, true, true],
+  );
+  assert.deepEqual([options.loads, options.queues, options.outages, options.shards], [[], [], [], false]);
+  assert.deepEqual([options.zoneSeconds, options.zoneJobs, options.idleSeconds], [0.8, 1_500, 12]);
+  assert.equal(parsed('--record', '--only', 'idle').zones, false);
+  assert.throws(() => parsed('--record', '--only', 'zones,put'), /--only must be a list of zones, idle/);
+  assert.throws(() => parsed('--record', '--only', 'zones', '--quick'), /cannot be combined with --quick/);
+});
+
+test('parseBenchOptions() applies --seconds and --jobs to the zones and to an idle cluster', () => {
+  const options = parsed('--only', 'zones,idle', '--seconds', '3', '--jobs', '10');
+  assert.deepEqual([options.zoneSeconds, options.zoneJobs, options.idleSeconds], [3, 10, 3]);
+  assert.equal(options.recordsPart, false);
 });
 
 test('parseBenchOptions() takes groups and single loads, each load once', () => {

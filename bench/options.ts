@@ -30,6 +30,16 @@ export interface BenchOptions {
   readonly shards: boolean;
   /** Measures pipelines through a gateway to shards, in both orders. */
   readonly pipelines: boolean;
+  /** Measures clients and servers in three zones. */
+  readonly zones: boolean;
+  /** The intended duration of one run in the zones. */
+  readonly zoneSeconds: number;
+  /** The number of jobs in one run of a queue in the zones. */
+  readonly zoneJobs: number;
+  /** Measures the CPU time of idle clusters. */
+  readonly idle: boolean;
+  /** How long the idle clusters are observed in each round. */
+  readonly idleSeconds: number;
   readonly queues: readonly Queue[];
   /** The number of jobs in one run of a queue. */
   readonly jobs: number;
@@ -40,6 +50,8 @@ export interface BenchOptions {
   readonly peers: readonly Peer[];
   /** Saves the results as the recorded run, and regenerates the manual's figures from it. */
   readonly record: boolean;
+  /** The recording replaces only the figures of the groups that were measured. */
+  readonly recordsPart: boolean;
   /** Draws latency against throughput. */
   readonly curve: boolean;
   /** The number of keys that each system stores before the loads start, and that the loads use. */
@@ -60,6 +72,13 @@ export interface BenchOptions {
 const SHORT_RUN_SECONDS = 1.5;
 /** Several times the request timeout, so that a backlog has time to turn into errors. */
 const SCENARIO_SECONDS = 10;
+/** The zones have about sixty combinations of load and system, which must fit into a few minutes. */
+const ZONE_SECONDS = 0.8;
+const ZONE_JOBS = 1_500;
+/** Long enough to include the timers that fire only every few seconds. */
+const IDLE_SECONDS = 12;
+/** Their figures state their own release and machine, so they can be recorded without the others. */
+const SEPARATE_GROUPS: readonly string[] = ['zones', 'idle'];
 const RUN_SECONDS_MAX = 600;
 const RUN_SECONDS_MIN = 0.1;
 const RESTART_KEYS = 1_000_000;
@@ -74,6 +93,8 @@ type Group =
   | Scenario
   | Queue
   | 'start'
+  | 'zones'
+  | 'idle'
   | 'standby'
   | 'shards'
   | 'pipelines';
@@ -93,6 +114,8 @@ const GROUPS: Readonly<Record<Group, string>> = {
   start: 'the CPU time that a replica of a new cluster needs to start',
   restart: 'all servers restart with a million keys: time until a write is acknowledged',
   failover: 'the leader is killed: time until a write is acknowledged',
+  zones: 'writes, reads, leases and job queues with 2 ms between three zones; needs root (6 minutes)',
+  idle: 'the CPU time of the leader and of a follower in a cluster without clients (1 minute)',
   standby: 'a standby cluster under BullMQ: lag, outages, CPU time of the leader, switchovers (3 minutes)',
   shards: 'two and four shards compared with one, under equal CPU quotas; needs root (15 minutes)',
   pipelines: 'pipelines through a gateway to shards: unrelated keys compared with a hash tag (2 minutes)',
@@ -104,7 +127,14 @@ const DEFAULT_ONLY = 'put,get,follower,put_c50_1MiB,bullmq,restart';
 const SHORTCUTS = {
   quick: QUICK_LOADS.map(({ name }) => name),
   types: ['types'],
-  record: [...RECORDED_LOADS.map(({ name }) => name), ...QUEUES, ...OUTAGES, 'standby', 'shards'],
+  record: [
+    ...RECORDED_LOADS.map(({ name }) => name),
+    ...QUEUES,
+    ...OUTAGES,
+    ...SEPARATE_GROUPS,
+    'standby',
+    'shards',
+  ],
 };
 
 const ABOUT = `Compares PaxosKV with etcd, Valkey and redis-server: npm run bench -- [options]
@@ -139,7 +169,7 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'seconds',
     value: 'N',
-    help: `duration of a run; ${SHORT_RUN_SECONDS} with --quick or --record (except in standby), ${SCENARIO_SECONDS} in shards, overload and fairness`,
+    help: `duration of a run; ${SHORT_RUN_SECONDS} with --quick or --record (except in standby), but ${ZONE_SECONDS} in zones, ${IDLE_SECONDS} in idle, and ${SCENARIO_SECONDS} in shards, overload and fairness`,
     fallback: '4',
   },
   {
@@ -148,10 +178,10 @@ const SPECS: readonly OptionSpec[] = [
     help: 'number of stored keys; without --peers, PaxosKV with 1,000 keys is also measured',
     fallback: String(KEYS),
   },
-  { name: 'jobs', value: 'N', help: 'jobs in one run of a queue', fallback: '8000' },
+  { name: 'jobs', value: 'N', help: `jobs in one run of a queue; ${ZONE_JOBS} in zones`, fallback: '8000' },
   {
     name: 'record',
-    help: "measure the manual's loads, save bench/results/recorded.json and update the manual",
+    help: "measure the manual's loads, save bench/results/recorded.json and update the manual; --only can limit it to zones and idle",
   },
   { name: 'json', help: 'also print the results as one line of JSON' },
   ...HELP_OPTIONS,
@@ -167,10 +197,15 @@ export function parseBenchOptions(
   const answer = line.helpOrVersion('paxoskv', ABOUT);
   if (answer !== undefined) return answer;
   const only = line.text('only') ?? '';
-  const shortcuts = Object.entries(SHORTCUTS).filter(([name]) => line.has(name));
+  const record = line.has('record');
+  const recordsPart = record && line.has('only');
+  if (recordsPart && !only.split(',').every((name) => SEPARATE_GROUPS.includes(name)))
+    throw new InvalidInput('--only', only, `must be a list of ${SEPARATE_GROUPS.join(', ')} with --record`);
+  const shortcuts = Object.entries(SHORTCUTS).filter(
+    ([name]) => line.has(name) && !(recordsPart && name === 'record'),
+  );
   if (shortcuts[0] !== undefined && line.has('only'))
     throw new InvalidInput('--only', only, `cannot be combined with --${shortcuts[0][0]}`);
-  const record = line.has('record');
   if (record && shortcuts.length > 1)
     throw new InvalidInput(
       '--record',
@@ -179,6 +214,7 @@ export function parseBenchOptions(
     );
   const names = shortcuts.length === 0 ? only.split(',') : shortcuts.flatMap(([, chosen]) => chosen);
   const keys = line.integer('keys', 1, KEYS_MAX);
+  const jobs = line.integer('jobs', 1, JOBS_MAX);
   const isShort = (record || line.has('quick')) && !line.has('seconds');
   const runSeconds = isShort ? SHORT_RUN_SECONDS : secondsOf(line.text('seconds'));
   return Object.freeze({
@@ -187,11 +223,17 @@ export function parseBenchOptions(
     scenarios: SCENARIOS.filter((scenario) => names.includes(scenario)),
     scenarioSeconds: line.has('seconds') ? runSeconds : SCENARIO_SECONDS,
     queues: QUEUES.filter((queue) => names.includes(queue)),
-    jobs: line.integer('jobs', 1, JOBS_MAX),
+    jobs,
     against: checkoutOf(line.text('against'), environment),
     gateway: line.has('gateway'),
     peers: peersOf(line.text('peers') ?? ''),
     record,
+    recordsPart,
+    zones: names.includes('zones'),
+    zoneSeconds: line.has('seconds') ? runSeconds : ZONE_SECONDS,
+    zoneJobs: line.has('jobs') ? jobs : ZONE_JOBS,
+    idle: names.includes('idle'),
+    idleSeconds: line.has('seconds') ? runSeconds : IDLE_SECONDS,
     start: names.includes('start'),
     standby: names.includes('standby'),
     standbySeconds: secondsOf(line.text('seconds')),

@@ -1,4 +1,5 @@
 /** Finds, runs and stops third-party programs. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import path from 'node:path';
@@ -11,6 +12,18 @@ const TOOL_OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 const START_TIMEOUT_MS = 120_000;
 const GOODBYE_MS = 5_000;
 const POLL_MS = 50;
+
+const launchers = new AsyncLocalStorage<readonly string[]>();
+
+/** Puts the words of `launcher` before the command of every tool and server that `work` starts. */
+export function launchedBy<T>(launcher: readonly string[], work: () => T): T {
+  return launchers.run(launcher, work);
+}
+
+function commandOf(program: string, args: readonly string[]): [program: string, args: string[]] {
+  const [first = program, ...rest] = [...(launchers.getStore() ?? []), program, ...args];
+  return [first, rest];
+}
 
 /** `program` is a path, or a name to look for on PATH. */
 export function isInstalled(program: string): boolean {
@@ -29,7 +42,7 @@ export function isInstalled(program: string): boolean {
  * Runs a program to completion and returns its standard output. If it fails, the error includes its message.
  */
 export async function runTool(program: string, args: readonly string[]): Promise<string> {
-  const { stdout } = await promisify(execFile)(program, args, {
+  const { stdout } = await promisify(execFile)(...commandOf(program, args), {
     timeout: TOOL_TIMEOUT_MS,
     maxBuffer: TOOL_OUTPUT_BYTES_MAX,
     killSignal: 'SIGKILL',
@@ -48,7 +61,10 @@ export class ServerProcess {
     this.#program = program;
     // The server gets its own session, like each PaxosKV replica, because Linux shares a busy CPU among
     // sessions.
-    this.#child = spawn(program, args, { detached: true, stdio: ['ignore', 'ignore', 'inherit'] });
+    this.#child = spawn(...commandOf(program, args), {
+      detached: true,
+      stdio: ['ignore', 'ignore', 'inherit'],
+    });
     this.#closed = new Promise((resolve) => {
       const ended = () => {
         this.#running = false;
@@ -56,6 +72,10 @@ export class ServerProcess {
       };
       this.#child.once('exit', ended).once('error', ended);
     });
+  }
+
+  get isRunning(): boolean {
+    return this.#running;
   }
 
   /** Throws if the server has exited, because its measurements would be invalid. */

@@ -1,6 +1,6 @@
 /** Formats the results as text and as JSON. */
-import { cpus, release, totalmem } from 'node:os';
 import type { Measurement, Measurements } from './measure.ts';
+import { thisMachine } from './origin.ts';
 import type { OutageTimes } from './outage.ts';
 import { medianOf, type Ratio, type Ratios } from './ratios.ts';
 
@@ -81,13 +81,7 @@ export function resultsRecord(
     );
   return {
     date: new Date().toISOString(),
-    machine: {
-      processor: cpus()[0]?.model ?? 'unknown',
-      cores: cpus().length,
-      memoryBytes: totalmem(),
-      kernel: release(),
-      node: process.version,
-    },
+    machine: thisMachine(),
     ...setting,
     ratios: numbers((ratio) => rounded(ratio.median)),
     ratioRanges: numbers((ratio) => [rounded(ratio.min), rounded(ratio.max)]),
@@ -96,7 +90,9 @@ export function resultsRecord(
   };
 }
 
-export function plain(bySystems: ReadonlyMap<string, ReadonlyMap<string, unknown>>): Record<string, unknown> {
+export function plain<T>(
+  bySystems: ReadonlyMap<string, ReadonlyMap<string, T>>,
+): Record<string, Record<string, T>> {
   return Object.fromEntries([...bySystems].map(([name, bySystem]) => [name, Object.fromEntries(bySystem)]));
 }
 

@@ -33,6 +33,8 @@ export interface System {
   /** A one-line description of the configuration, for the report. */
   readonly setting: string;
   readonly hasFollowers: boolean;
+  /** Whether the load applies to this system. Absent if all loads do. */
+  readonly accepts?: (load: Load) => boolean;
   version?(): Promise<string | undefined>;
   /** Starts empty servers in the directory, waits until they are ready, and stores the keys. */
   start(directory: string, keys: number): Promise<void>;

@@ -2,9 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RECORDED_LOADS } from '../load.ts';
 import type { Measurement } from '../measure.ts';
+import type { Origin } from '../origin.ts';
+import { QUEUES } from '../queues.ts';
 import type { StandbyFigures } from '../standby/figures.ts';
+import type { ZoneFigures } from '../zones/figures.ts';
+import { LEASE_LOADS, zoneLoads } from '../zones/loads.ts';
 import { performanceChart, performanceParts, readmeParts } from './figures.ts';
-import type { RecordedRun } from './recorded-run.ts';
+import { type RecordedRun, withGroups } from './recorded-run.ts';
 
 function rounds(...rates: readonly number[]): Measurement[] {
   return rates.map((operationsPerSecond) => ({
@@ -36,6 +40,28 @@ const RUN: RecordedRun = {
   },
   outagesMs: { failover: { paxoskv: [100, 900, 130], against: [1] } },
 };
+
+const ORIGIN: Origin = {
+  date: '',
+  machine: { processor: 'Other', cores: 4, memoryBytes: 8e9, node: 'v24.2.0' },
+  versions: { paxoskv: '2.0.0' },
+  rounds: 5,
+  runSeconds: 1,
+};
+const ZONES: ZoneFigures = {
+  ...ORIGIN,
+  keys: 10,
+  jobs: 20,
+  roundTrips: { withinMs: 0.05, betweenMs: 2.1, addedMs: 2 },
+  measurements: {
+    put_c1_leader_gateway: { paxoskv: rounds(250) },
+    put_c50_leader_gateway: { paxoskv: rounds(900, 100, 800), against: rounds(7) },
+    put_c50_follower_gateway: { paxoskv: rounds(700) },
+    put_c50_leader_direct: { etcd: rounds(300) },
+    put_c50_follower_direct: { etcd: rounds(200) },
+  },
+};
+const IDLE = { ...ORIGIN, millicores: { paxoskv: [{ leader: 20, follower: 12.5 }] } };
 
 test('a table has the medians and their ratio, and only the rows and columns that were measured', () => {
   assert.equal(
@@ -96,6 +122,39 @@ test('without figures for a standby or for shards, one sentence says how to meas
     assert.match(standby, /^To measure[^|]*--only\sstandby/);
     assert.match(shards, /^To measure[^|]*--only\sshards/);
   }
+});
+
+test('without figures for the zones or an idle cluster, one sentence says how to measure them', () => {
+  const { zones = '', idle = '' } = performanceParts(RUN);
+  assert.match(zones, /^To measure[^|]*--only\szones/);
+  assert.match(idle, /^To measure[^|]*--only\sidle/);
+});
+
+test("a cell of the zones has the figures for the leader's zone and for a follower's", () => {
+  const part = performanceParts({ ...RUN, zones: ZONES })['zones'] ?? '';
+  assert.match(part, /^A round trip between zones took 2\.1 ms/);
+  assert.ok(part.includes('| Writes, 50 clients | 800 / 700 | 300 / 200 |\n'), part);
+});
+
+test('every load of the zones appears in exactly one cell', () => {
+  for (const { name } of [...zoneLoads(QUEUES, 1), ...LEASE_LOADS]) {
+    const paxoskv = rounds(777).map((round) => ({ ...round, p50Ms: 777 }));
+    const part = performanceParts({ ...RUN, zones: { ...ZONES, measurements: { [name]: { paxoskv } } } });
+    assert.equal(part['zones']?.match(/777/g)?.length, 1, name);
+  }
+});
+
+test('the zones and the idle cluster state their own release and machine', () => {
+  const { zones = '', idle = '', method = '' } = performanceParts({ ...RUN, zones: ZONES, idle: IDLE });
+  for (const part of [zones, idle]) assert.match(part, /Other,\s4\scores[^]*PaxosKV\s2\.0\.0/);
+  assert.match(method, /Example, 8 cores[^]*PaxosKV 1\.2\.3/);
+  assert.match(idle, /\| Leader \| 20 \|\n\| Each follower \| 12\.5 \|$/);
+});
+
+test('recording some groups keeps all other figures', () => {
+  const later = { ...IDLE, rounds: 9 };
+  const run = { ...RUN, zones: ZONES, idle: IDLE };
+  assert.deepEqual(withGroups(run, { zones: undefined, idle: later }), { ...run, idle: later });
 });
 
 test('the figures of a standby have their own tables', () => {

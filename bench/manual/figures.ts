@@ -7,9 +7,11 @@ import type { Outage } from '../outage.ts';
 import { medianOf } from '../ratios.ts';
 import { format } from '../report.ts';
 import type { SystemName } from '../system.ts';
-import { shardsPart, standbyPart } from './group-figures.ts';
-import { type Column, introduced, markdownTable, paragraph } from './markdown.ts';
+import { idlePart, shardsPart, standbyPart } from './group-figures.ts';
+import { type Column, count, introduced, markdownTable, paragraph } from './markdown.ts';
+import { machineText, softwareText } from './origin-text.ts';
 import { measurementsOf, type RecordedRun } from './recorded-run.ts';
+import { zonesPart } from './zone-figures.ts';
 
 const TITLES = {
   paxoskv: 'PaxosKV',
@@ -83,6 +85,7 @@ export function performanceParts(run: RecordedRun): Record<string, string> {
   const commandsSetting =
     'Each command is sent by 50 clients. All clients use the same large hash or sorted set:';
   return {
+    zones: zonesPart(run),
     throughput: markdownTable('Operations per second', loads, [
       ...rates(['paxoskv', 'etcd', 'valkey', 'redis']),
       ratioColumn(run, 'etcd'),
@@ -97,6 +100,7 @@ export function performanceParts(run: RecordedRun): Record<string, string> {
       loads,
       columnsOf(run, ['paxoskv', 'etcd', 'valkey'], ['leaderCpuUsPerOperation', 'cpuUsPerOperation']),
     ),
+    idle: idlePart(run),
     commands: commands === '' ? '' : `## Types and scripts\n\n${introduced(commandsSetting, commands)}`,
     queues: introduced(
       `Each run adds ${count(run.jobs)} jobs in batches, and one worker processes several jobs at a time:`,
@@ -166,26 +170,12 @@ function outageTable(run: RecordedRun, outage: Outage, label: string): string {
 }
 
 function method({ machine, versions = {}, keys, rounds, runSeconds }: RecordedRun): string {
-  const software = Object.entries({
-    PaxosKV: versions.paxoskv,
-    'Node.js': machine.node.replace(/^v/, ''),
-    etcd: versions.etcd,
-    Valkey: versions.valkey,
-    Redis: versions.redis,
-    BullMQ: versions.bullmq,
-    Sidekiq: versions.sidekiq,
-  }).flatMap(([name, version]) => (version === undefined ? [] : [`${name} ${version}`]));
-  const gigabytes = Math.round(machine.memoryBytes / 1e9);
   return [
     '| Setting | Value |',
     '| --- | --- |',
-    `| Machine | ${machine.processor}, ${machine.cores} cores, ${gigabytes} GB of memory |`,
-    `| Software | ${software.join(', ')} |`,
+    `| Machine | ${machineText(machine)} |`,
+    `| Software | ${softwareText(machine, versions)} |`,
     `| Data | ${count(keys)} keys with values of ${VALUE_BYTES} bytes |`,
     `| Duration | ${rounds} rounds of about ${runSeconds} s for each workload and system |`,
   ].join('\n');
-}
-
-function count(value: number): string {
-  return value.toLocaleString('en');
 }

@@ -1,8 +1,10 @@
-/** Turns the recorded figures of a standby and of shards into parts of the manual. Performs no I/O. */
-import { type Ratio, ratio } from '../ratios.ts';
+/** Turns the figures of idle clusters, a standby and shards into parts of the manual. Performs no I/O. */
+import type { Role } from '../idle/figures.ts';
+import { medianOf, type Ratio, ratio } from '../ratios.ts';
 import { format } from '../report.ts';
 import type { Times } from '../standby/figures.ts';
 import { type Column, introduced, markdownTable } from './markdown.ts';
+import { originText } from './origin-text.ts';
 import type { RecordedRates, RecordedRun, RecordedScaling } from './recorded-run.ts';
 
 const TIME_TITLES: Readonly<Record<keyof Times, string>> = {
@@ -11,6 +13,26 @@ const TIME_TITLES: Readonly<Record<keyof Times, string>> = {
   maxMs: 'Longest',
 };
 const SHARD_LOAD_TITLES: Readonly<Record<string, string>> = { writes: 'Pipelined writes', bullmq: 'BullMQ' };
+
+export function idlePart({ idle }: RecordedRun): string {
+  const method = '../../bench/README.md#an-idle-cluster';
+  if (idle === undefined) {
+    return `To measure the CPU time of a cluster without clients, run\n[\`npm run bench -- --only idle\`](${method}).`;
+  }
+  const columns = (
+    [
+      ['PaxosKV', idle.millicores.paxoskv],
+      ['etcd', idle.millicores.etcd],
+    ] as const
+  ).map(([title, rounds]) => ({
+    title,
+    cell: (role: Role) => rounds && format(medianOf(rounds.map((round) => round[role]))),
+  }));
+  return introduced(
+    `Each cluster has three servers, and neither data nor clients ([method](${method})). ${originText(idle)}`,
+    markdownTable('Millicores', { leader: 'Leader', follower: 'Each follower' }, columns),
+  );
+}
 
 export function standbyPart({ standby }: RecordedRun): string {
   if (standby === undefined) {

@@ -32,6 +32,10 @@ export function markdownTable<Row extends string>(
     .join('\n');
 }
 
+export function count(value: number): string {
+  return value.toLocaleString('en');
+}
+
 export function paragraph(text: string): string {
   return wordWrap(text, PAGE_COLUMNS);
 }

@@ -1,10 +1,14 @@
 /** The run from which the manual's figures are generated. */
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import type { IdleFigures } from '../idle/figures.ts';
 import type { Measurement, Measurements } from '../measure.ts';
+import type { Machine } from '../origin.ts';
 import type { Outage } from '../outage.ts';
 import type { Queue } from '../queues.ts';
 import type { StandbyFigures } from '../standby/figures.ts';
 import type { SystemName } from '../system.ts';
+import type { ZoneFigures } from '../zones/figures.ts';
 
 export const RECORDED_FILE = path.join(import.meta.dirname, '../results/recorded.json');
 
@@ -22,14 +26,15 @@ export interface RecordedScaling {
   readonly independent: RecordedRates;
 }
 
+/** The groups that can be recorded without the others. */
+interface SeparateGroups {
+  readonly zones?: ZoneFigures | undefined;
+  readonly idle?: IdleFigures | undefined;
+}
+
 /** The fields of `bench/results/recorded.json` that the manual uses. */
-export interface RecordedRun {
-  readonly machine: {
-    readonly processor: string;
-    readonly cores: number;
-    readonly memoryBytes: number;
-    readonly node: string;
-  };
+export interface RecordedRun extends SeparateGroups {
+  readonly machine: Machine;
   readonly versions?: Readonly<Partial<Record<SystemName | Queue, string>>>;
   readonly keys: number;
   readonly restartKeys: number;
@@ -41,6 +46,15 @@ export interface RecordedRun {
   readonly outagesMs: Readonly<Partial<Record<Outage, BySystem<number>>>>;
   readonly standby?: StandbyFigures;
   readonly scaling?: readonly RecordedScaling[];
+}
+
+export function readRecordedRun(): RecordedRun {
+  return JSON.parse(readFileSync(RECORDED_FILE, 'utf8')) as RecordedRun;
+}
+
+/** Replaces the groups that have new figures, and keeps everything else. */
+export function withGroups(run: RecordedRun, { zones, idle }: SeparateGroups): RecordedRun {
+  return { ...run, zones: zones ?? run.zones, idle: idle ?? run.idle };
 }
 
 /** Returns the measurements of the given systems only. */

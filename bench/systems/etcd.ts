@@ -1,11 +1,12 @@
 /** Three members of etcd with its default settings. */
 import path from 'node:path';
 import { ETCD_BENCHMARK, runEtcdBenchmark } from '../etcd-benchmark.ts';
-import { VALUE_BYTES } from '../load.ts';
+import { type Load, VALUE_BYTES } from '../load.ts';
 import { untilWritten } from '../outage.ts';
 import { freePort } from '../../node/lib/net/free-port.ts';
-import { ServerProcess, until } from '../processes.ts';
-import type { System } from '../system.ts';
+import { ONE_HOST, type Placement } from '../placement.ts';
+import { launchedBy, ServerProcess, until } from '../processes.ts';
+import type { LoadResult, System } from '../system.ts';
 import { programVersion } from '../versions.ts';
 
 const MEMBERS = 3;
@@ -17,13 +18,29 @@ interface Member {
   readonly peer: string;
 }
 
-export function etcd(): System {
+export interface Etcd extends System {
+  /** Like `run`, but sends the operations to the member with the given index. */
+  runAt(index: number, load: Load, operations: number, keys: number): Promise<LoadResult>;
+}
+
+export function etcd(placement: Placement = ONE_HOST): Etcd {
   const members: Member[] = [];
   const servers: ServerProcess[] = [];
   let dataDirectory = '';
 
   async function leader(): Promise<Member> {
     return await until('etcd has a leader', () => findLeader(members));
+  }
+
+  function launch(member: Member): ServerProcess {
+    return launchedBy(placement.launcher(members.indexOf(member)), () =>
+      startMember(member, members, dataDirectory),
+    );
+  }
+
+  function runAt(index: number, load: Load, operations: number, keys: number): Promise<LoadResult> {
+    const endpoint = members[index]?.client.replace('http://', '') ?? '';
+    return runEtcdBenchmark(endpoint, load, operations, keys, GET_KEY);
   }
 
   return {
@@ -35,27 +52,30 @@ export function etcd(): System {
     async start(directory) {
       dataDirectory = directory;
       for (let index = 0; index < MEMBERS; index += 1) {
+        const [clientPort, peerPort] = [await freePort(), await freePort()];
+        await placement.publish(index, [clientPort, peerPort]);
         members.push({
           name: `member-${index}`,
-          client: `http://127.0.0.1:${await freePort()}`,
-          peer: `http://127.0.0.1:${await freePort()}`,
+          client: `http://127.0.0.1:${clientPort}`,
+          peer: `http://127.0.0.1:${peerPort}`,
         });
       }
-      for (const member of members) servers.push(startMember(member, members, directory));
+      for (const member of members) servers.push(launch(member));
       await put(await leader());
     },
     pids: () => servers.map((server) => server.pid),
     async run(load, operations, keys) {
       const leading = await leader();
       const member = load.at === 'follower' ? followerOf(leading, members) : leading;
-      return await runEtcdBenchmark(member.client.replace('http://', ''), load, operations, keys, GET_KEY);
+      return await runAt(members.indexOf(member), load, operations, keys);
     },
+    runAt,
     leader: async () => members.indexOf(await leader()),
     async killLeader() {
       const leading = await leader();
       const index = members.indexOf(leading);
       await servers[index]?.kill();
-      servers[index] = startMember(leading, members, dataDirectory);
+      servers[index] = launch(leading);
       const milliseconds = await untilWritten(() => put(followerOf(leading, members)));
       await leader();
       return milliseconds;

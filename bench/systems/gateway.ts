@@ -6,13 +6,17 @@ import { untilWritten } from '../outage.ts';
 import { ServerProcess } from '../processes.ts';
 import { runRedisBenchmark } from '../redis-benchmark.ts';
 import type { System } from '../system.ts';
-import { paxoskv } from './paxoskv.ts';
+import { paxoskv, THIS_CHECKOUT } from './paxoskv.ts';
 
-const PROGRAM = path.join(import.meta.dirname, '../../node/bin/paxoskv-gateway.mjs');
+const PROGRAM = 'node/bin/paxoskv-gateway.mjs';
 /** The smallest limit that a gateway accepts. It must suffice for 1,000 connections. */
 const MEMORY_LIMIT = '128MiB';
 
-export async function spawnGateway(port: number, replicaPorts: readonly number[]): Promise<ServerProcess> {
+export async function spawnGateway(
+  port: number,
+  replicaPorts: readonly number[],
+  checkout = THIS_CHECKOUT,
+): Promise<ServerProcess> {
   const options = {
     '--endpoints': replicaPorts.map((each) => `127.0.0.1:${each}`).join(','),
     '--port': port,
@@ -20,7 +24,10 @@ export async function spawnGateway(port: number, replicaPorts: readonly number[]
     '--memory-limit': MEMORY_LIMIT,
     '--log-level': 'warn',
   };
-  return new ServerProcess(process.execPath, [PROGRAM, ...Object.entries(options).flat().map(String)]);
+  return new ServerProcess(process.execPath, [
+    path.join(checkout, PROGRAM),
+    ...Object.entries(options).flat().map(String),
+  ]);
 }
 
 export function paxoskvWithGateway(): System {

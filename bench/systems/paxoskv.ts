@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { allReady, clusterStatus, leaderOf } from '../../node/local/cluster-watch.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { describeEvent } from '../../node/local/messages.ts';
+import { addressesOf } from '../../node/local/options.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
 import type { Supervisor, SupervisorOptions } from '../../node/local/supervisor.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
@@ -12,21 +13,24 @@ import { TIMING } from '../../node/src/paxos/timing.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { fill } from '../fill.ts';
 import { untilWritten } from '../outage.ts';
+import type { Placement } from '../placement.ts';
 import { until } from '../processes.ts';
 import { REDIS_BENCHMARK, runRedisBenchmark } from '../redis-benchmark.ts';
 import type { Disturbances, System } from '../system.ts';
 import { packageVersion } from '../versions.ts';
+import type { ReplicaLaunch } from './launch-replica.ts';
 import { ReplicaMetrics } from './replica-metrics.ts';
 
 export const REPLICAS = 3;
 const FEW_KEYS = 1_000;
 /** Replicas that were suspended report their old leader until their election timers have fired. */
 const RESUME_MS = 2 * TIMING.electionMaxMs;
-const THIS_CHECKOUT = path.join(import.meta.dirname, '../..');
+export const THIS_CHECKOUT: string = path.join(import.meta.dirname, '../..');
 /** Each checkout starts its replicas itself, because the settings of the runtime are part of a release. */
 export const SUPERVISOR_FILE = 'node/local/supervisor.ts';
 /** As under `npm start`, replicas do not compile their sources again when they restart. */
 const COMPILE_CACHE = path.join(THIS_CHECKOUT, 'node_modules/.cache/bench');
+const LAUNCH_PROGRAM = path.join(import.meta.dirname, 'launch-replica.ts');
 export const INFO_LINE = /^\S+ info /;
 
 interface SupervisorModule {
@@ -34,12 +38,19 @@ interface SupervisorModule {
   readonly REPLICA_PROGRAM: string;
 }
 
-export function paxoskv(checkout = THIS_CHECKOUT): System {
-  const cluster = new Cluster(checkout);
+/** How a cluster differs from that of `npm start`. */
+export interface ClusterSetup {
+  readonly placement: Placement;
+  /** Further options of every replica. */
+  readonly options: readonly string[];
+}
+
+export function paxoskv(checkout = THIS_CHECKOUT, setup?: ClusterSetup): System {
+  const cluster = new Cluster(checkout, setup);
   return {
     name: 'paxoskv',
     needs: [REDIS_BENCHMARK],
-    setting: 'three replicas, default settings',
+    setting: `three replicas, ${setup?.options.join(' ') || 'default settings'}`,
     hasFollowers: true,
     version: () => packageVersion(checkout),
     async start(directory, keys) {
@@ -64,8 +75,8 @@ export function paxoskv(checkout = THIS_CHECKOUT): System {
   };
 }
 
-export function otherCheckout(checkout: string): System {
-  const system = paxoskv(checkout);
+export function otherCheckout(checkout: string, setup?: ClusterSetup): System {
+  const system = paxoskv(checkout, setup);
   return { ...system, name: 'against', setting: `${system.setting}, from ${path.basename(checkout)}` };
 }
 
@@ -85,8 +96,22 @@ export function followerOf(leader: number): number {
   return (leader + 1) % REPLICAS;
 }
 
+/** Publishes the ports of the replicas, and returns options that start them in their places. */
+async function placed(options: SupervisorOptions, setup: ClusterSetup): Promise<SupervisorOptions> {
+  const launchers: Record<string, readonly string[]> = {};
+  for (let index = 0; index < options.replicas; index += 1) {
+    const { host: _host, ...ports } = addressesOf(options.portBase, index);
+    await setup.placement.publish(index, Object.values(ports));
+    launchers[`--redis-port=${ports.redisPort}`] = setup.placement.launcher(index);
+  }
+  const launch: ReplicaLaunch = { program: options.program, options: setup.options, launchers };
+  const environment = { ...options.environment, PAXOSKV_BENCH_LAUNCH: JSON.stringify(launch) };
+  return { ...options, program: LAUNCH_PROGRAM, environment };
+}
+
 export class Cluster {
   readonly #checkout: string;
+  readonly #setup: ClusterSetup | undefined;
   readonly #metrics = new ReplicaMetrics();
   #createSupervisor: (() => Supervisor) | undefined;
   #supervisor: Supervisor | undefined;
@@ -98,8 +123,9 @@ export class Cluster {
   #killed: number | undefined;
   #lost: string | undefined;
 
-  constructor(checkout = THIS_CHECKOUT) {
+  constructor(checkout = THIS_CHECKOUT, setup?: ClusterSetup) {
     this.#checkout = checkout;
+    this.#setup = setup;
   }
 
   get addresses(): readonly Addresses[] {
@@ -109,7 +135,7 @@ export class Cluster {
   async start(directory: string, portBase?: number): Promise<void> {
     const file = pathToFileURL(path.join(this.#checkout, SUPERVISOR_FILE));
     const local = (await import(file.href)) as SupervisorModule;
-    const options: SupervisorOptions = {
+    const usual: SupervisorOptions = {
       replicas: REPLICAS,
       directory,
       portBase: portBase ?? (await freePortBase(REPLICAS)),
@@ -120,6 +146,7 @@ export class Cluster {
       program: local.REPLICA_PROGRAM,
       environment: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? COMPILE_CACHE },
     };
+    const options = this.#setup === undefined ? usual : await placed(usual, this.#setup);
     this.#createSupervisor = () => new local.Supervisor(options, (event) => this.#observe(event));
     this.#startReplicas();
   }

@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { fill } from '../fill.ts';
 import { untilWritten } from '../outage.ts';
+import { ONE_HOST, type Placement } from '../placement.ts';
 import { until } from '../processes.ts';
 import { REDIS_BENCHMARK, runRedisBenchmark, VALKEY_BENCHMARK, VALKEY_SERVER } from '../redis-benchmark.ts';
 import type { System } from '../system.ts';
@@ -14,9 +15,10 @@ export function valkeyAlone(): System {
   return { ...redis(VALKEY_SERVER), name: 'valkey_alone', setting: 'one valkey-server, appendfsync always' };
 }
 
-export function valkey(): System {
-  const primary = new SyncedServer(VALKEY_SERVER);
-  const replicas = [new SyncedServer(VALKEY_SERVER), new SyncedServer(VALKEY_SERVER)] as const;
+export function valkey(placement: Placement = ONE_HOST): System & Required<Pick<System, 'writeFor'>> {
+  const serverAt = (index: number): SyncedServer => new SyncedServer(VALKEY_SERVER, placement, index);
+  const primary = serverAt(0);
+  const replicas = [serverAt(1), serverAt(2)] as const;
   const servers = [primary, ...replicas];
   const untilReplicated = (): Promise<true> =>
     until('both replicas of Valkey are online', async () => {
