@@ -6,9 +6,6 @@
 /** The interval of the checks, and so of the pulses. Twelve fit into the shortest election timeout. */
 export const CHECK_INTERVAL_MS = 50;
 
-/** The interval while the replica is idle. It spans two of its ticks, and delays a first pulse only a little. */
-export const IDLE_CHECK_INTERVAL_MS = 150;
-
 /**
  * The interval while the replica is idle. It spans two of its ticks, and delays a first pulse only a little.
  */
