@@ -71,7 +71,7 @@ testAlerts('quorum and leader', [
     labels: CLUSTER_LABELS,
     summary: 'Writes to shop/demo-peers make no progress',
     description:
-      'No quorum accepts the writes of the leader (pending slots: 1). The followers are responding, so either their disks are hanging or the network is dropping large packets. Reads still work.',
+      'No quorum accepts the writes of the leader (pending slots: 1). The followers are responding, so either their disks are hanging or the network is dropping large packets. Reads work unless one of these writes came from a follower.',
   },
   {
     name: 'PaxosKVLeaderChangesOften',

@@ -34,7 +34,7 @@ export const LEADERSHIP_ALERTS: readonly Alert[] = [
     expr: 'max by (namespace, job, paxoskv_dev_cluster) (paxoskv_durable_slot - paxoskv_chosen_slot and paxoskv_is_leader == 1 and changes(paxoskv_chosen_slot[2m]) == 0) > 0',
     summary: `Writes to ${CLUSTER} make no progress`,
     description:
-      'No quorum accepts the writes of the leader (pending slots: {{ $value }}). The followers are responding, so either their disks are hanging or the network is dropping large packets. Reads still work.',
+      'No quorum accepts the writes of the leader (pending slots: {{ $value }}). The followers are responding, so either their disks are hanging or the network is dropping large packets. Reads work unless one of these writes came from a follower.',
   },
   {
     name: 'PaxosKVLeaderChangesOften',

@@ -26,6 +26,7 @@ export const UNSEEN_MUTANTS: Readonly<Record<string, readonly string[]>> = {
     'old members leave as soon as the new ones vote',
   ],
   'The specification forbids it, but the recorded runs do not reach the situation': [
+    'announced vote: a lease read waits only for the chosen mark',
     'ballot of an entry above the promise forgotten',
     'copy ignores a removed voter without skipping rounds',
   ],

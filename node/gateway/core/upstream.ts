@@ -10,7 +10,7 @@ export interface Upstream {
   stream: Stream | undefined;
   /** The link of the stream, or of the last one. */
   link: Link | undefined;
-  /** The preferred replica to which a lane has moved the upstream, until that has accepted it. */
+  /** The preferred replica to which a lane has moved the upstream, until another one is preferred. */
   triedLink: Link | undefined;
 }
 

@@ -20,17 +20,22 @@ export const ANNOUNCED_VOTE_MUTANTS: readonly Mutant[] = [
     why: 'a read misses a write that another follower has acknowledged',
   },
   {
+    // The readers of a simulation with leases rarely pause for long enough that a vote is announced.
     name: 'announced vote: a lease read waits only for the chosen mark',
     file: LEADER,
     replace: 'this.reads.answerAll(this.readIndex, out);',
     by: 'this.reads.answerAll(this.#acceptor.chosen, out);',
     why: 'a read misses a write that a follower has acknowledged',
+    seenBy: {
+      file: 'src/paxos/votes.test.ts',
+      name: 'a read under the lease waits for the vote that the leader has announced',
+    },
   },
   {
     name: 'announced vote: sent before the sync',
     file: LEADER,
     replace: 'if (urgent) this.#announceAt = slot;',
-    by: 'if (urgent) this.#announceAt = slot;\n    this.#acceptor.noteDurable(this.ballot, slot);\n    this.#announceDurable(out);',
+    by: 'if (urgent) this.#announceAt = slot;\n    this.#acceptor.noteDurable(this.ballot, slot);\n    this.#announceDurable(nowMs, out);',
     why: 'a follower acknowledges a write that only its own disk holds',
   },
   {

@@ -32,6 +32,9 @@ import { Redial } from './redial.ts';
 import { discard, refuse } from './web-socket-options.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
 
+/** The pings of a minute. Even under load, some of them wait in no queue. */
+const RECENT_ROUND_TRIPS = 120;
+
 /** By then, the caches of DNS have expired, and a reported address may belong to another server. */
 const HINT_LIFETIME_MS = 60_000;
 
@@ -105,7 +108,7 @@ export class PeerLink implements ConnectionOwner {
   #bulk: Connection | undefined;
   #pulses: PulseLink | undefined;
   #roundTripMs: number | undefined;
-  #shortestRoundTripMs: number | undefined;
+  #recentRoundTripsMs: number[] = [];
   #linked: LinkedProcess | undefined;
 
   constructor(id: ReplicaId, self: ReplicaId, owner: PeerLinkOwner) {
@@ -141,9 +144,9 @@ export class PeerLink implements ConnectionOwner {
     return this.#roundTripMs;
   }
 
-  /** Undefined while there is no link. */
+  /** The shortest of the recent round trips. Undefined while there is no link. */
   get shortestRoundTripMs(): number | undefined {
-    return this.#shortestRoundTripMs;
+    return this.#recentRoundTripsMs.length === 0 ? undefined : Math.min(...this.#recentRoundTripsMs);
   }
 
   /** Undefined while there is no link. */
@@ -243,7 +246,7 @@ export class PeerLink implements ConnectionOwner {
   roundTrip(connection: Connection, durationMs: number, sentAtMs: number): void {
     if (connection !== this.#consensus) return;
     this.#roundTripMs = durationMs;
-    this.#shortestRoundTripMs = Math.min(durationMs, this.#shortestRoundTripMs ?? durationMs);
+    if (this.#recentRoundTripsMs.push(durationMs) > RECENT_ROUND_TRIPS) this.#recentRoundTripsMs.shift();
     if (this.#linked !== undefined) this.#linked.aliveAtMs = sentAtMs;
     this.#owner.observer({ kind: 'peerRoundTrip', peer: this.id, durationMs });
   }
@@ -276,7 +279,8 @@ export class PeerLink implements ConnectionOwner {
     if (connection !== this.#consensus) return;
     this.#consensus = undefined;
     this.#linked = undefined;
-    this.#roundTripMs = this.#shortestRoundTripMs = undefined;
+    this.#roundTripMs = undefined;
+    this.#recentRoundTripsMs = [];
     this.#pulses?.close();
     this.#pulses = undefined;
     this.#bulkRedial.stop();

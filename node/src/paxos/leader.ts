@@ -25,6 +25,9 @@ export const FIRST_CONFIGURED: Slot = 2;
 /** Clients wait during a transfer, and a voter that needs longer than this to catch up is a poor target. */
 export const TRANSFER_MS_MAX = 1_000;
 
+/** A client that has read under the lease within this time is expected to read again. */
+const LEASE_READERS_MS = 1_000;
+
 interface Transfer {
   readonly to: ReplicaId;
   untilMs: number;
@@ -63,6 +66,8 @@ export class Leader {
   #announceAt: Slot = 0;
   /** The highest mark of its own that this leader has sent to followers. */
   #announcedDurable: Slot = 0;
+  /** When a client of this replica last read under the lease. */
+  #leaseReadAtMs = Number.NEGATIVE_INFINITY;
   #heartbeatAtMs = 0;
   /** The newest round that went to every member. */
   #roundToAll = 0;
@@ -244,7 +249,7 @@ export class Leader {
     if (message.gap && nowMs - progress.advancedAtMs >= this.#timing.heartbeatMs)
       this.#stream.rewind(progress, nowMs);
     this.#advanceChosen(nowMs, out);
-    if (progress === this.#own) this.#announceDurable(out);
+    if (progress === this.#own) this.#announceDurable(nowMs, out);
     this.#stream.send(progress, this.#last, out);
     this.#reviewTransfer(nowMs, out);
   }
@@ -259,6 +264,13 @@ export class Leader {
     this.#advanceChosen(nowMs, out);
     this.#stream.send(progress, this.#last, out);
     this.#finishReads(nowMs, out);
+  }
+
+  /** Registers reads of this replica's own clients. */
+  onRead(id: number, nowMs: number, out: StepBuilder): void {
+    if (this.#leaseIsValid(nowMs)) this.#leaseReadAtMs = nowMs;
+    this.reads.add(id, undefined);
+    this.startReadRound(nowMs, out);
   }
 
   /**
@@ -482,7 +494,9 @@ export class Leader {
    * Sends this leader's vote to the followers that form a quorum with it. They learn that the slots are
    * chosen when their own votes are on disk, one round trip sooner than from the chosen mark.
    */
-  #announceDurable(out: StepBuilder): void {
+  #announceDurable(nowMs: number, out: StepBuilder): void {
+    // Reads under the lease need no round trip, and must not have to wait for one because of this.
+    if (nowMs - this.#leaseReadAtMs < LEASE_READERS_MS) return;
     const mark = Math.min(this.#acceptor.durableThrough, this.#announceAt);
     if (mark <= this.readIndex || this.#acceptor.configurations.version < SINCE.announcedVotes) return;
     const vote = ownVote(this.ballot, mark);

@@ -696,11 +696,7 @@ export class Paxos {
   }
 
   #onRead(id: number, out: StepBuilder): void {
-    if (this.#role.kind === 'leading') {
-      this.#role.reads.add(id, undefined);
-      this.#role.startReadRound(this.#nowMs, out);
-      return;
-    }
+    if (this.#role.kind === 'leading') return this.#role.onRead(id, this.#nowMs, out);
     // The leader counts the ballot as this replica's answer to a heartbeat.
     const namesBallot = this.configurations.version >= SINCE.ballotsInReads && this.#mayAnswerLeader();
     const promised = namesBallot ? this.promised : BALLOT_NONE;

@@ -3,6 +3,11 @@ import type { AssembledReplica } from '../../replica/assemble.ts';
 import type { Setup } from '../setup/setup.ts';
 
 /**
+ * Work that bypasses the replica's loop, such as stale reads and backups, shows in this share of the time.
+ */
+const IDLE_BUSY_SHARE_MAX = 0.2;
+
+/**
  * Returns a function that stops the ticks. Everything else that needs a frequent timer joins them, because
  * each further timer would wake an idle process.
  */
@@ -13,6 +18,7 @@ export function startTicks(
   const { pace } = loop;
   let timer: NodeJS.Timeout | undefined;
   let dueAtMs = 0;
+  let busyMs = 0;
   const tick = (): void => {
     const nowMs = performance.now();
     monitor.eventLoopDelay.record(nowMs - dueAtMs);
@@ -20,11 +26,18 @@ export function startTicks(
     liveness.noteTick();
     memory.guard.review();
     loop.tick();
+    const busyBeforeMs = busyMs;
+    busyMs = nowMs - performance.nodeTiming.idleTime;
+    // The memory guard needs frequent ticks whenever memory may grow quickly or is short.
+    if (busyMs - busyBeforeMs > IDLE_BUSY_SHARE_MAX * pace.intervalMs || memory.guard.isHigh)
+      pace.noteActivity();
   };
   const restart = (): void => {
+    const nowMs = performance.now();
+    if (timer !== undefined && nowMs > dueAtMs) monitor.eventLoopDelay.record(nowMs - dueAtMs);
     clearInterval(timer);
     timer = setInterval(tick, pace.intervalMs);
-    dueAtMs = performance.now() + pace.intervalMs;
+    dueAtMs = nowMs + pace.intervalMs;
     liveness.setIdle(pace.isIdle);
   };
   pace.onChange = restart;

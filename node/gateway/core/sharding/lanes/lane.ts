@@ -310,7 +310,7 @@ export class Lane implements StreamOwner {
     const { upstream } = this;
     const { shard, stream, link, state } = upstream;
     const { preferred } = shard.replicas;
-    if (link === upstream.triedLink && stream?.isAttached === true) upstream.triedLink = undefined;
+    if (preferred !== undefined && preferred !== upstream.triedLink) upstream.triedLink = undefined;
     if (stream === undefined || link === undefined || preferred === upstream.triedLink) return;
     if (!shard.replicas.hasBetterThan(link) || this.#isAheadOfCheckpoint) return;
     if (state.expectsPushes || state.fields.isWatching === true) return;
