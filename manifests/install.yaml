@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 32558a83fa55133ff72d0366b56961fcac644f558f5fcc635de97beeb337a854
+# sha256 of the chart's files: c2a38b2ab9e0220f65c22bca715115f93f651ed7c7ba66e90609614a0c019dc1
 ---
 apiVersion: v1
 kind: Namespace
@@ -1418,6 +1418,12 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 65535
+                    trafficDistribution:
+                      description: Set it to lead new connections to a replica in the zone of the client, if one is ready. Both values mean the same, and work on every supported version of Kubernetes.
+                      type: string
+                      enum:
+                        - PreferSameZone
+                        - PreferClose
                     externalTrafficPolicy:
                       description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
@@ -1549,6 +1555,12 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 65535
+                    trafficDistribution:
+                      description: Set it to lead new connections to a replica in the zone of the client, if one is ready. Both values mean the same, and work on every supported version of Kubernetes.
+                      type: string
+                      enum:
+                        - PreferSameZone
+                        - PreferClose
                     externalTrafficPolicy:
                       description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
@@ -1678,6 +1690,12 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 65535
+                    trafficDistribution:
+                      description: Set it to lead new connections to a replica in the zone of the client, if one is ready. Both values mean the same, and work on every supported version of Kubernetes.
+                      type: string
+                      enum:
+                        - PreferSameZone
+                        - PreferClose
                     externalTrafficPolicy:
                       description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
@@ -1917,6 +1935,12 @@ spec:
                           memory: 128Mi
                         limits:
                           memory: 256Mi
+                    prefer:
+                      description: Which replica a gateway uses. With Nearest, the default, it uses a replica in its own zone if that is faster than the leader.
+                      type: string
+                      enum:
+                        - Nearest
+                        - Leader
                     quorumTimeoutSeconds:
                       description: How long requests wait for a quorum before the gateway closes their connection.
                       type: integer

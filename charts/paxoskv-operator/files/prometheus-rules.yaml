@@ -55,7 +55,7 @@ groups:
           severity: critical
         annotations:
           summary: Writes to {{ $labels.namespace }}/{{ $labels.job }} make no progress
-          description: 'No quorum accepts the writes of the leader (pending slots: {{ $value }}). The followers are responding, so either their disks are hanging or the network is dropping large packets. Reads still work.'
+          description: 'No quorum accepts the writes of the leader (pending slots: {{ $value }}). The followers are responding, so either their disks are hanging or the network is dropping large packets. Reads work unless one of these writes came from a follower.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVWritesStandStill.md
       - alert: PaxosKVLeaderChangesOften
         expr: max by (namespace, job, paxoskv_dev_cluster) (increase(paxoskv_leader_changes_total[15m])) > 4
