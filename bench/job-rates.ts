@@ -3,7 +3,7 @@ import type { ComparedLoad } from './load.ts';
 import { type Measurement, type Measurements, measureOnce } from './measure.ts';
 import { QUEUE_PROGRAMS, type Queue } from './queues.ts';
 import type { LoadResult, System, SystemName } from './system.ts';
-import { inTurn } from './turns.ts';
+import { giveTurn, inTurn } from './turns.ts';
 
 /** Starts new systems without data, passes them to `work`, and stops them. */
 type WithFreshSystems = (work: (systems: readonly System[]) => Promise<void>) => Promise<void>;
@@ -28,6 +28,7 @@ export async function measureJobRates(
     await withFreshSystems(async (systems) => {
       for (const [index, bySystem] of runs.entries()) {
         for (const system of inTurn(systems, round)) {
+          await giveTurn(systems, system);
           const measurement = await measureOnce(system, async () =>
             completeJobs(queue, await leaderPort(system), jobs),
           );

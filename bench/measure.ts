@@ -6,7 +6,7 @@ import { cpuSeconds, untilQuiet } from './cpu.ts';
 import { keysOf, type Load, VALUE_BYTES } from './load.ts';
 import { peakResidentBytes, residentBytes } from './memory.ts';
 import type { Disturbances, LoadResult, System, SystemName } from './system.ts';
-import { inTurn } from './turns.ts';
+import { giveTurn, inTurn, resumeAll } from './turns.ts';
 
 export interface Measurement extends LoadResult, Partial<Disturbances> {
   readonly operations: number;
@@ -63,6 +63,7 @@ export async function measure(
     for (const run of some.filter(({ failed }) => !failed)) {
       const name = `${run.load.name}, ${run.system.name}`;
       try {
+        await giveTurn(systems, run.system);
         progress(`${name}: ${await work(run)}`);
       } catch (error) {
         run.failed = true;
@@ -99,6 +100,7 @@ export async function measure(
       });
     }
   }
+  await resumeAll(systems);
   return new Map(
     loads.map((load) => {
       const measured = runs.filter((run) => run.load === load && !run.failed);

@@ -56,6 +56,8 @@ export interface System {
   /** The index of the leader among those ports and among the processes. Absent if it is always 0. */
   leader?(): Promise<number>;
   disturbances?(): Promise<Disturbances>;
+  /** Stops the servers while another system has its turn, and lets them continue. */
+  readonly suspension?: { suspend(): void; resume(): Promise<void> } | undefined;
   /**
    * Stops all servers and starts them again. Returns the milliseconds from the start to the first
    * acknowledged write.

@@ -41,6 +41,7 @@ export function paxoskvWithGateway(): System {
     name: 'gateway',
     setting: `${cluster.setting}, through a gateway with --memory-limit ${MEMORY_LIMIT}`,
     hasFollowers: false,
+    suspension: undefined,
     async start(directory, keys) {
       await cluster.start(directory, keys);
       port = await freePort();

@@ -25,6 +25,8 @@ export const REPLICAS = 3;
 const FEW_KEYS = 1_000;
 /** Replicas that were suspended report their old leader until their election timers have fired. */
 const RESUME_MS = 2 * TIMING.electionMaxMs;
+/** A suspension for one turn causes no election, so the replicas only need to exchange heartbeats again. */
+const RESUME_AFTER_TURN_MS = 2 * TIMING.heartbeatMs;
 export const THIS_CHECKOUT: string = path.join(import.meta.dirname, '../..');
 /** Each checkout starts its replicas itself, because the settings of the runtime are part of a release. */
 export const SUPERVISOR_FILE = 'node/local/supervisor.ts';
@@ -58,6 +60,11 @@ export function paxoskv(checkout = THIS_CHECKOUT, setup?: ClusterSetup): System 
       await fill(cluster.redisPort(await cluster.leader()), keys);
     },
     pids: () => cluster.pids(),
+    // The gateways of a cluster in zones would leave its replicas.
+    suspension:
+      setup === undefined
+        ? { suspend: () => cluster.suspend(), resume: () => cluster.resume(RESUME_AFTER_TURN_MS) }
+        : undefined,
     async run(load, operations, keys) {
       const leader = await cluster.leader();
       const index = load.at === 'follower' ? followerOf(leader) : leader;
@@ -201,10 +208,10 @@ export class Cluster {
   }
 
   /** Resolves when any election that the suspension has caused is over. */
-  async resume(): Promise<void> {
+  async resume(waitMs = RESUME_MS): Promise<void> {
     if (!this.#isSuspended) return;
     this.#signal('SIGCONT');
-    await pause(RESUME_MS);
+    await pause(waitMs);
     await this.leader();
     this.#isSuspended = false;
   }
