@@ -298,6 +298,7 @@ KnownVotes(r, slot) ==
     IN (IF AnnouncedMark(ballot) >= slot THEN {Owner(ballot)} ELSE {})
            \cup (IF VotedThrough(r, slot) THEN {r} ELSE {})
 
+\* Reads wait only for the announced mark, so even a sole voter must not learn beyond it.
 KnowsQuorum(r, slot) ==
     LET votes == KnownVotes(r, slot)
     IN Owner(acceptor[r].promised) \in votes /\ IsQuorum(At(acceptor[r].configurations, slot), votes)
@@ -443,7 +444,7 @@ Next ==
     \/ \E r \in Replicas :
         \/ Elect(r) \/ Accept(r) \/ ConfirmDurable(r) \/ Learn(r) \/ Read(r) \/ Sync(r)
         \/ TakeCopy(r) \/ EndQuarantine(r)
-        \/ \E ballot \in Ballots : RaisePromise(r, ballot)
+        \/ \E ballot \in Ballots \cup DOMAIN leaderships : RaisePromise(r, ballot)
         \/ \E value \in Proposals(r) : Propose(r, value)
         \/ \E slot \in Slots \cup {0} :
             ReplyToHeartbeat(r, slot) \/ Restart(r, slot) \/ StartFromCopy(r, copy[r], slot)

@@ -41,9 +41,21 @@ export const ANNOUNCED_VOTE_MUTANTS: readonly Mutant[] = [
   {
     name: "announced vote: follower's own vote counted before the sync",
     file: VOTES,
-    replace: 'return this.#acceptor.durableThrough;',
-    by: 'return this.#acceptor.acceptedThrough;',
+    replace: 'this.#acceptor.durableThrough,',
+    by: 'this.#acceptor.acceptedThrough,',
     why: "a follower acknowledges a write that only the leader's disk holds",
+  },
+  {
+    // A leader must be removing itself from a cluster of two, and be read from before it gets the next vote.
+    name: 'announced vote: a sole voter learns beyond it',
+    file: VOTES,
+    replace: 'Math.min(this.#acceptor.durableThrough, this.#leaderMark)',
+    by: 'this.#acceptor.durableThrough',
+    why: 'a read at the leader misses a write that the follower has acknowledged',
+    seenBy: {
+      file: 'simulation/scenario.test.ts',
+      name: 'the scenario sole voter follows has its recorded outcome',
+    },
   },
   {
     name: 'announced vote: counted for every voter',

@@ -50,7 +50,8 @@ export class KnownVotes {
   }
 
   readonly #markOf = (id: ReplicaId): Slot => {
-    if (id === this.#self) return this.#acceptor.durableThrough;
+    // Reads wait only for the announced mark, so even a sole voter must not learn beyond it (ReadAfterRound).
+    if (id === this.#self) return Math.min(this.#acceptor.durableThrough, this.#leaderMark);
     return id === this.#leaderBallot.replica ? this.#leaderMark : 0;
   };
 }
