@@ -28,6 +28,7 @@ export const UNSEEN_MUTANTS: Readonly<Record<string, readonly string[]>> = {
   'The specification forbids it, but the recorded runs do not reach the situation': [
     'announced vote: a lease read waits only for the chosen mark',
     'ballot of an entry above the promise forgotten',
+    'two changes at a time',
     'copy ignores a removed voter without skipping rounds',
   ],
   'No behaviour leaves a hole in a log': ['hole unfilled'],

@@ -43,7 +43,7 @@ Elected ==
 \* leader may as well announce each vote at once.
 OwnMark(ballot) == leaderships[ballot].marks[Owner(ballot)]
 
-\* Replaces MayConfigure in the model in which a change may replace all voters.
+\* Replaces MayConfigure where a change may affect any number of voters.
 AnyChange(r, configuration) == BarrierChosen(r) /\ ~ChangeUnderWay(acceptor[r])
 
 \* Replaces Begin in the models whose writes are on disk at once.

@@ -113,9 +113,6 @@ PromisesToRemoved(a, candidate) == IsJoined(a)
 
 \* Reads
 
-IsConfirmedByFounders(r, read) ==
-    IsQuorum(Founding, {r} \cup {peer \in Replicas : <<peer, acceptor[r].promised>> \in read.confirmed})
-
 ChosenMark(r) == acceptor[r].chosen
 
 ConfirmedBeforeArrival(r) ==

@@ -155,7 +155,8 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
     ...BASE,
     invariants: BASE.invariants.filter((name) => name !== 'OneChange'),
     name: 'jump',
-    bounds: 'one change replaces the only voter, which the code forbids; 3 ballots, 2 slots, alpha 1, 1 read',
+    bounds:
+      'one change replaces the only voter, which the code forbids; 3 ballots, 2 slots, alpha 1, 1 crash',
     constants: {
       ...CONSTANTS,
       Replicas: '{1, 2}',
@@ -164,13 +165,12 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
       Ballots: '{202, 301}',
       SlotMax: '3',
       ModelAlpha: '1',
-      ReadIds: '{1}',
+      CrashesMax: '1',
     },
-    replacements: { ...COMPLETE, Begin: 'BeginAndComplete', MayConfigure: 'AnyChange' },
+    replacements: { ...INSTANT_DISKS, MayConfigure: 'AnyChange' },
     properties: ['FollowsNext'],
     variants: [
       broken('phase 1 ignores the configurations that it finds', 'ExtendedToRecovered', 'KnownOnly'),
-      broken('the old voters confirm a read', 'IsConfirmed', 'IsConfirmedByFounders', 'ReadAfterRound'),
     ],
   },
   {
@@ -256,6 +256,22 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
       broken('a read waits only for the chosen mark', 'ReadIndex', 'ChosenMark', 'ReadAfterRound'),
       broken('a lease is not kept', 'LeaseIsKept', 'Always', 'ReadAfterRound'),
     ],
+  },
+  {
+    ...BASE,
+    name: 'reads during a change',
+    bounds: '3 voters, the leader is removed in the first of 2 slots, alpha 1, 2 ballots, 1 read',
+    constants: {
+      ...CONSTANTS,
+      // Only the broken variant can propose the second set.
+      LaterVoters: '{{2, 3}, {2}}',
+      SlotMax: '3',
+      ModelAlpha: '1',
+      ReadIds: '{1}',
+      OpeningSteps: '1',
+    },
+    replacements: { ...COMPLETE, Begin: 'BeginAndComplete', Opening: 'ChangeProposed' },
+    variants: [broken('a change removes two voters', 'MayConfigure', 'AnyChange', 'ReadAfterRound')],
   },
   {
     ...BASE,
