@@ -121,6 +121,14 @@ Opening(step) == FALSE
 
 ChangeProposed(step) == \E configuration \in Changes : Propose(1, configuration)
 
+\* Replica 2 learns of a change before its leader does, and campaigns.
+ChangeLearnedByVotes(step) ==
+    CASE step = 1 -> ChangeProposed(step)
+      [] step = 2 -> Accept(2)
+      [] step = 3 -> AnnounceDurable(1, 2)
+      [] step = 4 -> LearnByVotes(2, 2)
+      [] step = 5 -> Prepare(2, 202, FALSE)
+
 \* Replica 4 campaigns and gets the promise of replica 2. The others then complete the removal of replica 4.
 RemovedCandidate(step) ==
     CASE step = 1 -> Propose(1, WithVoters({1, 2, 3}))

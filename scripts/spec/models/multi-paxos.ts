@@ -260,7 +260,8 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
   {
     ...BASE,
     name: 'reads during a change',
-    bounds: '3 voters, the leader is removed in the first of 2 slots, alpha 1, 2 ballots, 1 read',
+    bounds:
+      '3 voters; a follower learns first that the leader is removed, and campaigns; then 1 slot and 1 read',
     constants: {
       ...CONSTANTS,
       // Only the broken variant can propose the second set.
@@ -268,9 +269,9 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
       SlotMax: '3',
       ModelAlpha: '1',
       ReadIds: '{1}',
-      OpeningSteps: '1',
+      OpeningSteps: '5',
     },
-    replacements: { ...COMPLETE, Begin: 'BeginAndComplete', Opening: 'ChangeProposed' },
+    replacements: { ...COMPLETE, Begin: 'BeginAndComplete', Opening: 'ChangeLearnedByVotes' },
     variants: [broken('a change removes two voters', 'MayConfigure', 'AnyChange', 'ReadAfterRound')],
   },
   {
