@@ -132,7 +132,7 @@ test('without figures for the zones or an idle cluster, one sentence says how to
 
 test("a cell of the zones has the figures for the leader's zone and for a follower's", () => {
   const part = performanceParts({ ...RUN, zones: ZONES })['zones'] ?? '';
-  assert.match(part, /^A round trip between zones took 2\.1 ms/);
+  assert.match(part, /^The network adds 2 ms to a round trip/);
   assert.ok(part.includes('| Writes, 50 clients | 800 / 700 | 300 / 200 |\n'), part);
 });
 

@@ -42,7 +42,7 @@ export function zonesPart({ zones }: RecordedRun): string {
   }
   return [
     introduced(
-      `A round trip between zones took ${format(zones.roundTrips.betweenMs)} ms. Each cell has the figure ` +
+      `The network adds ${format(zones.roundTrips.addedMs)} ms to a round trip between zones. Each cell has the figure ` +
         "for clients in the leader's zone, and then for clients in a follower's zone:",
       markdownTable('Median milliseconds, 1 client', LATENCIES, columnsOf(zones, 'p50Ms')),
     ),
