@@ -24,7 +24,7 @@ export interface Links {
   flush(): void;
   /** Returns the last measured round-trip time in milliseconds, or undefined if there is none yet. */
   roundTripMs(peer: ReplicaId): number | undefined;
-  /** Returns the shortest round-trip time of the present link, which shows the distance to the peer. */
+  /** Returns the shortest round-trip time of the last minute, which shows the distance to the peer. */
   shortestRoundTripMs?(peer: ReplicaId): number | undefined;
   /** Returns the IP address behind the host name of this replica or of a linked peer, if it is known. */
   ipOf?(replica: ReplicaId): string | undefined;

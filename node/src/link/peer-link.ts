@@ -107,7 +107,6 @@ export class PeerLink implements ConnectionOwner {
   #consensus: Connection | undefined;
   #bulk: Connection | undefined;
   #pulses: PulseLink | undefined;
-  #roundTripMs: number | undefined;
   #recentRoundTripsMs: number[] = [];
   #linked: LinkedProcess | undefined;
 
@@ -141,7 +140,7 @@ export class PeerLink implements ConnectionOwner {
 
   /** The last measured round-trip time. Undefined while there is no link. */
   get roundTripMs(): number | undefined {
-    return this.#roundTripMs;
+    return this.#recentRoundTripsMs.at(-1);
   }
 
   /** The shortest of the recent round trips. Undefined while there is no link. */
@@ -245,7 +244,6 @@ export class PeerLink implements ConnectionOwner {
 
   roundTrip(connection: Connection, durationMs: number, sentAtMs: number): void {
     if (connection !== this.#consensus) return;
-    this.#roundTripMs = durationMs;
     if (this.#recentRoundTripsMs.push(durationMs) > RECENT_ROUND_TRIPS) this.#recentRoundTripsMs.shift();
     if (this.#linked !== undefined) this.#linked.aliveAtMs = sentAtMs;
     this.#owner.observer({ kind: 'peerRoundTrip', peer: this.id, durationMs });
@@ -279,7 +277,6 @@ export class PeerLink implements ConnectionOwner {
     if (connection !== this.#consensus) return;
     this.#consensus = undefined;
     this.#linked = undefined;
-    this.#roundTripMs = undefined;
     this.#recentRoundTripsMs = [];
     this.#pulses?.close();
     this.#pulses = undefined;

@@ -55,7 +55,7 @@ export class LivenessThread {
     this.#worker.on('error', onFailure);
     this.#worker.on('message', (message: FromThread) => this.#receive(message));
     this.#worker.unref();
-    this.setIdle(false);
+    this.useOwnTimer();
   }
 
   /** Shows that the event loop runs. */
@@ -63,10 +63,15 @@ export class LivenessThread {
     Atomics.add(this.#shared.ticks, 0, 1);
   };
 
-  /** While the replica is idle, its own ticks must call `noteTick`, and the thread checks less often. */
-  setIdle(isIdle: boolean): void {
+  /** Calls `noteTick` from a timer, before the replica's ticks have started and after they have stopped. */
+  useOwnTimer(): void {
+    this.useReplicaTicks(false);
+    this.#tickTimer = setInterval(this.noteTick, TICK_INTERVAL_MS).unref();
+  }
+
+  /** The replica's ticks must call `noteTick` from now on. While it is idle, the thread checks less often. */
+  useReplicaTicks(isIdle: boolean): void {
     clearInterval(this.#tickTimer);
-    this.#tickTimer = isIdle ? undefined : setInterval(this.noteTick, TICK_INTERVAL_MS).unref();
     Atomics.store(this.#shared.isIdle, 0, isIdle ? 1 : 0);
     this.noteTick();
   }

@@ -1,4 +1,6 @@
 /** The timer that drives a running replica. */
+import { BusyMeter } from '../../../lib/gateway-protocol/busy-meter.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
 import type { AssembledReplica } from '../../replica/assemble.ts';
 import type { Setup } from '../setup/setup.ts';
 
@@ -18,7 +20,7 @@ export function startTicks(
   const { pace } = loop;
   let timer: NodeJS.Timeout | undefined;
   let dueAtMs = 0;
-  let busyMs = 0;
+  const busy = new BusyMeter();
   const tick = (): void => {
     const nowMs = performance.now();
     monitor.eventLoopDelay.record(nowMs - dueAtMs);
@@ -26,11 +28,9 @@ export function startTicks(
     liveness.noteTick();
     memory.guard.review();
     loop.tick();
-    const busyBeforeMs = busyMs;
-    busyMs = nowMs - performance.nodeTiming.idleTime;
+    busy.read(nowMs, REAL_LOOP.idleMs());
     // The memory guard needs frequent ticks whenever memory may grow quickly or is short.
-    if (busyMs - busyBeforeMs > IDLE_BUSY_SHARE_MAX * pace.intervalMs || memory.guard.isHigh)
-      pace.noteActivity();
+    if (busy.share > IDLE_BUSY_SHARE_MAX || memory.guard.isHigh) pace.noteActivity();
   };
   const restart = (): void => {
     const nowMs = performance.now();
@@ -38,13 +38,13 @@ export function startTicks(
     clearInterval(timer);
     timer = setInterval(tick, pace.intervalMs);
     dueAtMs = nowMs + pace.intervalMs;
-    liveness.setIdle(pace.isIdle);
+    liveness.useReplicaTicks(pace.isIdle);
   };
   pace.onChange = restart;
   restart();
   return () => {
     pace.onChange = undefined;
     clearInterval(timer);
-    liveness.setIdle(false);
+    liveness.useOwnTimer();
   };
 }
