@@ -113,7 +113,7 @@ export interface LinkStatus {
   readonly members: readonly MemberAddress[] | undefined;
 }
 
-/** The shortest round-trip time from a replica to another voter since they were last linked. */
+/** The shortest round-trip time from a replica to another voter during the last minute. */
 export interface VoterDistance {
   readonly id: number;
   readonly roundTripMicroseconds: number;
