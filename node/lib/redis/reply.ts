@@ -17,6 +17,7 @@ export type Reply =
   | SetReply
   | PairsReply
   | KeyedReply
+  | ProtocolReply
   | NullArray
   | Resp3Scalar
   | readonly Reply[];
@@ -112,6 +113,20 @@ export class KeyedReply {
   readonly entries: readonly (readonly [Reply, Reply])[];
   constructor(entries: readonly (readonly [Reply, Reply])[]) {
     this.entries = entries;
+  }
+}
+
+/** A reply with a different structure in each protocol. The log does not know the protocol of a client. */
+export class ProtocolReply {
+  readonly resp2: Reply;
+  readonly resp3: Reply;
+  constructor(resp2: Reply, resp3: Reply) {
+    this.resp2 = resp2;
+    this.resp3 = resp3;
+  }
+
+  in(protocol: 2 | 3): Reply {
+    return protocol === 2 ? this.resp2 : this.resp3;
   }
 }
 

@@ -103,6 +103,8 @@ export const SINCE = {
   gatewaySettings: 6,
   /** A leader sends its own vote to followers, which may then acknowledge a write before the leader can. */
   announcedVotes: 6,
+  /** There are JSON documents and search indexes, which snapshots hold too. */
+  documents: 6,
 } as const;
 
 /**

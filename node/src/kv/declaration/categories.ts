@@ -1,12 +1,19 @@
-/** Groups, flags and ACL categories of commands, as Redis 7.2 defines them. */
+/** Groups, flags and ACL categories of commands, as Redis defines them. */
+import { SINCE, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
 
 // oxfmt-ignore
 export const CATEGORIES = [
   'keyspace', 'read', 'write', 'set', 'sortedset', 'list', 'hash', 'string', 'bitmap', 'hyperloglog', 'geo',
   'stream', 'pubsub', 'admin', 'fast', 'slow', 'blocking', 'dangerous', 'connection', 'transaction', 'scripting',
+  'json', 'search',
 ] as const;
 
 export type Category = (typeof CATEGORIES)[number];
+
+/** The first cluster version whose ACL rules may name the category. */
+export function versionOfCategory(category: Category): number {
+  return category === 'json' || category === 'search' ? SINCE.documents : VERSION_OLDEST;
+}
 
 /** The groups in the order of the reference, each with the ACL category that its commands have. */
 const CATEGORY_OF_GROUP = {
@@ -20,6 +27,8 @@ const CATEGORY_OF_GROUP = {
   bitmap: 'bitmap',
   hyperloglog: 'hyperloglog',
   geo: 'geo',
+  json: 'json',
+  search: 'search',
   scripting: 'scripting',
   pubsub: 'pubsub',
   transactions: 'transaction',

@@ -1,12 +1,14 @@
-/** Records and snapshots store a type as its index in `STORED_TYPES`, so the order must never change. */
-export const VALUE_TYPES = ['string', 'list', 'set', 'zset', 'hash', 'stream'] as const;
+export const VALUE_TYPES = ['string', 'list', 'set', 'zset', 'hash', 'stream', 'json'] as const;
 
 export type ValueType = (typeof VALUE_TYPES)[number];
 
 export type CollectionType = Exclude<ValueType, 'string'>;
 
-/** How a record holds its value. `pieces` is a long string, whose record only points to its pieces. */
-export const STORED_TYPES = [...VALUE_TYPES, 'pieces'] as const;
+/**
+ * How a record holds its value. `pieces` is a long string, whose record only points to its pieces. Records and
+ * snapshots store a type as its index here, so the order must never change.
+ */
+export const STORED_TYPES = ['string', 'list', 'set', 'zset', 'hash', 'stream', 'pieces', 'json'] as const;
 
 export type StoredType = (typeof STORED_TYPES)[number];
 

@@ -5,7 +5,7 @@
  */
 import { MapReply, PairsReply, type Reply, SetReply } from '../../../lib/redis/reply.ts';
 
-export type LazyReply = LazyText | LazyList | LazyKeyed;
+export type LazyReply = LazyText | LazyList | LazyKeyed | LazyByProtocol;
 
 /** Some elements of a long reply, in the same reply type as the whole. */
 export type ReplyPart = readonly Reply[] | SetReply | MapReply | PairsReply;
@@ -42,15 +42,29 @@ export class LazyList {
 
 /** The lazy form of `KeyedReply`. */
 export class LazyKeyed {
-  readonly entries: readonly (readonly [string, LazyList])[];
+  readonly entries: readonly (readonly [string, Reply | LazyList])[];
 
   constructor(entries: LazyKeyed['entries']) {
     this.entries = entries;
   }
 }
 
+/** The lazy form of `ProtocolReply`. */
+export class LazyByProtocol {
+  readonly in: (protocol: 2 | 3) => LazyReply;
+
+  constructor(create: LazyByProtocol['in']) {
+    this.in = create;
+  }
+}
+
 export function isLazy(reply: Reply | LazyReply): reply is LazyReply {
-  return reply instanceof LazyText || reply instanceof LazyList || reply instanceof LazyKeyed;
+  return (
+    reply instanceof LazyText ||
+    reply instanceof LazyList ||
+    reply instanceof LazyKeyed ||
+    reply instanceof LazyByProtocol
+  );
 }
 
 /** Returns the elements of a part. A pair counts as one element. */

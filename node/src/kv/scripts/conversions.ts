@@ -10,6 +10,7 @@ import {
   MapReply,
   NullArray,
   PairsReply,
+  ProtocolReply,
   type Reply,
   Resp3Scalar,
   SetReply,
@@ -48,6 +49,7 @@ export function luaOfReply(reply: Reply, protocol: ScriptProtocol): LuaValue {
   if (reply instanceof Status) return tagged('ok', reply.text);
   if (reply instanceof ErrorReply) return tagged('err', reply.message);
   if (reply instanceof Resp3Scalar) return reply.inResp2;
+  if (reply instanceof ProtocolReply) return luaOfReply(reply.in(protocol), protocol);
   return (protocol === 2 ? luaOfResp2 : luaOfResp3)(reply as DependsOnProtocol);
 }
 

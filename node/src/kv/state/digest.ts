@@ -11,6 +11,7 @@ import {
   NullArray,
   OK,
   PairsReply,
+  ProtocolReply,
   Resp3Scalar,
   SetReply,
   Status,
@@ -39,6 +40,7 @@ const KIND = {
   nullArray: 13,
   keyed: 14,
   resp3Scalar: 15,
+  byProtocol: 16,
 } as const;
 
 /** The digest's two 32-bit integers. */
@@ -120,6 +122,7 @@ export class Digest {
     else if (reply instanceof SetReply) this.#mixElements(KIND.set, reply.elements);
     else if (reply instanceof NullArray) this.mix(KIND.nullArray);
     else if (reply instanceof Resp3Scalar) this.#mixText(KIND.resp3Scalar, reply.signed);
+    else if (reply instanceof ProtocolReply) this.#mixElements(KIND.byProtocol, [reply.resp2, reply.resp3]);
     else this.#mixElements(KIND.array, reply);
   }
 

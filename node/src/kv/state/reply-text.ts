@@ -6,7 +6,8 @@
  *     status +length:text · error -length:text
  *     array *count: elements · set ~count: elements · map %count: fields and values ·
  *     pairs &count: both of each ·
- *     keyed !count: keys and what belongs to them · no array @ · scalar of RESP3 =length:text
+ *     keyed !count: keys and what belongs to them · no array @ · scalar of RESP3 =length:text ·
+ *     by protocol |2: the reply in RESP2 and in RESP3
  */
 import assert from 'node:assert/strict';
 import {
@@ -18,6 +19,7 @@ import {
   NullArray,
   OK,
   PairsReply,
+  ProtocolReply,
   Resp3Scalar,
   SetReply,
   Status,
@@ -89,6 +91,7 @@ class Writer {
     else if (reply instanceof SetReply) this.#elements('~', reply.elements);
     else if (reply instanceof NullArray) this.#add('@');
     else if (reply instanceof Resp3Scalar) this.#string('=', reply.signed);
+    else if (reply instanceof ProtocolReply) this.#elements('|', [reply.resp2, reply.resp3]);
     else this.#elements('*', reply);
   }
 
@@ -183,6 +186,8 @@ class Reader {
         return new KeyedReply(this.#pairs());
       case '=':
         return new Resp3Scalar(this.#string());
+      case '|':
+        return new ProtocolReply(...(this.#elements() as [Reply, Reply]));
       case '@':
         return NULL_ARRAY;
       default:

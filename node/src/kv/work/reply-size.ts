@@ -12,6 +12,7 @@ import {
   limitError,
   MapReply,
   PairsReply,
+  ProtocolReply,
   type Reply,
   SetReply,
 } from '../../../lib/redis/reply.ts';
@@ -75,6 +76,7 @@ export function textBytes(reply: Reply): number {
     return bytes;
   }
   if (reply instanceof SetReply) return textBytes(reply.elements);
+  if (reply instanceof ProtocolReply) return textBytes(reply.resp3);
   const hasEntries = reply instanceof MapReply || reply instanceof PairsReply || reply instanceof KeyedReply;
   return hasEntries ? textBytes(reply.entries) : 0;
 }

@@ -5,6 +5,7 @@ import {
   KeyedReply,
   MapReply,
   PairsReply,
+  ProtocolReply,
   type Reply,
   SetReply,
 } from '../../../lib/redis/reply.ts';
@@ -15,6 +16,7 @@ import { HEAP_BYTES, refuseMemory } from './budgets.ts';
 import {
   elementsOf,
   isLazy,
+  LazyByProtocol,
   LazyList,
   type LazyPart,
   type LazyReply,
@@ -51,6 +53,8 @@ class WholeBuilder {
     if (!this.#fits()) return null;
     if (reply instanceof LazyText) return [...reply.pieces].join('');
     if (reply instanceof LazyList) return this.#buildList(reply);
+    if (reply instanceof LazyByProtocol)
+      return new ProtocolReply(this.build(reply.in(2)), this.build(reply.in(3)));
     return new KeyedReply(reply.entries.map(([key, list]) => [key, this.build(list)]));
   }
 

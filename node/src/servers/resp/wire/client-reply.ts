@@ -7,6 +7,7 @@ import {
   MapReply,
   OK,
   PairsReply,
+  ProtocolReply,
   type Reply,
   Resp3Scalar,
   SetReply,
@@ -122,6 +123,8 @@ function memoryOfObject(reply: ClientReply): number {
   if (reply instanceof Status || reply instanceof Verbatim) return reply.text.length;
   if (reply instanceof ErrorReply) return reply.message.length;
   if (reply instanceof Confirmations) return memoryOf(reply.pushes);
+  // Both forms share their strings.
+  if (reply instanceof ProtocolReply) return memoryOf(reply.resp3);
   if (reply instanceof RawReply) return STREAMED_BYTES_MAX;
   return reply instanceof Resp3Scalar ? reply.signed.length : 0;
 }

@@ -15,6 +15,7 @@ import {
   NullArray,
   OK,
   PairsReply,
+  ProtocolReply,
   Resp3Scalar,
   SetReply,
   Status,
@@ -69,6 +70,7 @@ function appendReply(text: string, reply: Reply, protocol: Protocol): string {
   if (reply instanceof Double) return text + encodeDouble(reply, protocol);
   if (reply instanceof NullArray) return text + (protocol === 3 ? '_\r\n' : '*-1\r\n');
   if (reply instanceof Resp3Scalar) return text + encodeScalar(reply, protocol);
+  if (reply instanceof ProtocolReply) return appendReply(text, reply.in(protocol), protocol);
   const elements = membersOf(reply);
   let joined = text + encodeHeader(reply, elements.length, protocol);
   if (!hasFlatPairs(reply, protocol)) return appendElements(joined, elements, protocol);

@@ -6,13 +6,14 @@ import assert from 'node:assert/strict';
 import {
   elementsOf,
   isLazy,
+  LazyByProtocol,
   LazyKeyed,
   LazyList,
   type LazyPart,
   type LazyReply,
   LazyText,
 } from '../../../kv/keyspace/lazy-reply.ts';
-import { KeyedReply, type Reply } from '../../../../lib/redis/reply.ts';
+import { KeyedReply, ProtocolReply, type Reply } from '../../../../lib/redis/reply.ts';
 import {
   type Aggregate,
   type ClientReply,
@@ -48,6 +49,8 @@ class PieceEncoder {
     else if (reply instanceof LazyText) yield* this.#bulk(reply.length, reply.pieces);
     else if (reply instanceof LazyList) yield* this.#list(reply);
     else if (reply instanceof LazyKeyed) yield* this.#aggregate(NO_KEYS, reply.entries);
+    else if (reply instanceof ProtocolReply || reply instanceof LazyByProtocol)
+      yield* this.encode(reply.in(this.#protocol));
     else if (isAggregate(reply)) yield* this.#aggregate(reply, membersOf(reply));
     else if (reply instanceof RawReply) yield* reply.rawPieces;
     else this.text += encodeReply(reply, this.#protocol);
@@ -108,7 +111,8 @@ const SHORT_ARRAY_LENGTH = 8;
 
 function isShort(element: Reply | LazyReply, depth = 2): boolean {
   if (typeof element === 'string') return element.length < PIECE_BYTES;
-  if (!Array.isArray(element)) return !isLazy(element) && !isAggregate(element);
+  if (!Array.isArray(element))
+    return !isLazy(element) && !isAggregate(element) && !(element instanceof ProtocolReply);
   const elements = element as LazyPart;
   return (
     depth > 0 && elements.length <= SHORT_ARRAY_LENGTH && elements.every((each) => isShort(each, depth - 1))
