@@ -104,6 +104,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/collections/',
     'node:zlib',
   ],
+  'node/src/kv/search': [
+    ...KV_COMMAND_IMPORTS,
+    'node/src/kv/json/',
+    'node/src/kv/lua/math/',
+    'node/src/kv/lua/shared-strings.ts',
+    'porter2',
+  ],
   'node/src/kv/state': [
     ...KV_BASICS,
     'node/lib/sharding/gateway-settings.ts',
@@ -133,6 +140,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // files.
   'node/src/kv/commands': [
     ...KV_COMMAND_IMPORTS,
+    'node/src/kv/search/',
     'node/src/kv/commands/internal/exec.ts',
     'node/src/kv/commands/pubsub/publish.ts',
     'node/src/kv/commands/scripting/scripts.ts',
@@ -176,6 +184,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/kv/commands/internal': [
     ...KV_STORE_COMMAND_IMPORTS,
     'node/src/kv/metering/',
+    'node/src/kv/search/',
     'node/src/kv/commands/support/',
   ],
   // The commands that change users or run on their behalf. They come after the catalog of client commands.
@@ -206,6 +215,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/sharding/ownership.ts',
     'node/src/kv/sharding/',
     'node/src/kv/rules/current.ts',
+    'node/src/kv/search/storage/search-index.ts',
     ...KV_BASICS,
     'type node/src/kv/eviction/',
     'node/src/kv/keyspace/',

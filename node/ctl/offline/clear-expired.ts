@@ -68,6 +68,7 @@ export function withoutKeys(content: ViewContent, keys: ReadonlySet<string>): Vi
       return image;
     },
     entriesOf: (root) => source.entriesOf(root),
+    searchIndexes: source.searchIndexes,
   });
   return {
     ...content,

@@ -32,6 +32,7 @@ export function withRevisions(view: ViewContent, { certain, next }: Revisions): 
       return { ...image, createRevision: moved(image.createRevision), modifyRevision: next };
     },
     entriesOf: (root) => source.entriesOf(root),
+    searchIndexes: source.searchIndexes,
   });
   return {
     ...revised(view),

@@ -5,7 +5,7 @@ export const DATABASE_MUTANTS: readonly Mutant[] = [
   {
     name: 'snapshot of database 0 only',
     file: 'src/kv/database/store-view.ts',
-    replace: 'storage.records.size > 0 || storage.replacedAt > 0',
+    replace: '!storage.records.isEmpty || storage.replacedAt > 0',
     by: 'storage.records.size === 0 && storage.replacedAt > 0',
     why: 'acknowledged writes of other databases are lost at a restart',
   },

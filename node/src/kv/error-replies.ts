@@ -75,3 +75,15 @@ export function unknownSubcommand(name: string, given: string): ErrorReply {
 export function configSetFailed(name: string, rule: string): ErrorReply {
   return new ErrorReply(`ERR CONFIG SET failed (possibly related to argument '${quotable(name)}') - ${rule}`);
 }
+
+/** A limit that a write exceeds only when its result is indexed. It rolls back even a single command. */
+export class IndexingRefusal extends ErrorReply {
+  constructor(message: string) {
+    super(message, message);
+  }
+}
+
+/** A replica repeats a linearizable search with this outcome for a while, before the client sees it. */
+export const INDEX_IS_BUILDING = new ErrorReply(
+  'ERR the index is still being built, and a search never returns a partial result: try again when FT.INFO shows indexing 0',
+);

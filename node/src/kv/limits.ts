@@ -142,6 +142,9 @@ export const STEPS_PER_WORK = 500;
 /** Copying this many bytes of a value counts as one unit of work. */
 export const COPIED_BYTES = 8192;
 
+/** The typical size of a page of elements. */
+export const COPIED_PAGE_BYTES = 2048;
+
 /** Hashing or parsing this many bytes, one at a time, counts as one unit of work. */
 export const SCANNED_BYTES = 1024;
 

@@ -13,6 +13,10 @@ import type { SessionImage } from './state/sessions.ts';
 import type { UploadImage } from './state/uploads.ts';
 import type { WaitImage } from './state/waits.ts';
 import type { Store } from './store.ts';
+import { INDEX_SEQUENCES } from './keyspace/index-storage.ts';
+
+/** In a snapshot, the sequences of a search index are numbered from here, and its name stands for a key. */
+export const FIRST_INDEX_SEQUENCE = 0x40;
 
 /** Where a piece of a long element belongs. */
 interface PiecePlace {
@@ -83,7 +87,7 @@ export class StoreRestorer {
   /** Appends elements to one of the sequences of a collection. Each entry is prefixed with its length. */
   restoreElements(key: string, sequence: number, entries: string): void {
     assert(!this.isWithinElement, 'snapshot-is-whole: a long element has all its pieces');
-    this.extend(key, sequence, (restored) => restored.append(entries));
+    this.#append(key, sequence, (restored) => restored.append(entries));
   }
 
   /**
@@ -96,7 +100,7 @@ export class StoreRestorer {
       this.#nextPiece ?? { ...place, offset: 0 },
       'snapshot-is-whole: the pieces of a long element follow each other',
     );
-    this.extend(key, sequence, (restored) => restored.appendPiece(entryBytes, offset, piece));
+    this.#append(key, sequence, (restored) => restored.appendPiece(entryBytes, offset, piece));
     const end = offset + piece.length;
     this.#nextPiece = end < entryBytes ? { ...place, offset: end } : undefined;
   }
@@ -104,6 +108,28 @@ export class StoreRestorer {
   /** Whether pieces of an element are missing. */
   get isWithinElement(): boolean {
     return this.#nextPiece !== undefined;
+  }
+
+  #append(key: string, sequence: number, append: (restored: Sequence) => void): void {
+    if (sequence < FIRST_INDEX_SEQUENCE) this.extend(key, sequence, append);
+    else this.#extendIndex(key, sequence - FIRST_INDEX_SEQUENCE, append);
+  }
+
+  /** An index has no record, so its first entries create it. */
+  #extendIndex(name: string, sequence: number, append: (restored: Sequence) => void): void {
+    const storage = this.#storage;
+    const index = storage.records.searchIndexes.find((each) => each.name === name) ?? {
+      name,
+      identity: {},
+      roots: Array.from({ length: INDEX_SEQUENCES }, () => storage.sequence().root),
+      bytes: 0,
+    };
+    const root = index.roots[sequence];
+    assert(root !== undefined, 'snapshot-is-whole: the entries of an index belong to one of its sequences');
+    const restored = storage.sequence(root);
+    append(restored);
+    const bytes = index.bytes + restored.bytesBetween(root.length, restored.length);
+    storage.records.putSearchIndex({ ...index, roots: index.roots.with(sequence, restored.root), bytes });
   }
 
   /** Opens one of the sequences of a collection for `append`, and saves it. */

@@ -185,3 +185,6 @@ export const QUERY_MS_MAX = 1_000;
  */
 export const SHORT_BACKLOG_MS = 0.5;
 export const SHORT_BACKLOG_SLOTS = 16;
+
+/** A search waits this long for the build of its index, which is enough for 100,000 typical documents. */
+export const INDEX_WAIT_MS_MAX = 30_000;

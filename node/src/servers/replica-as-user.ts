@@ -63,9 +63,13 @@ export class ReplicaAsUser implements RequestTarget {
   }
 
   #withLogin(code: number, args: readonly string[]): QueuedCommand {
-    if (!usersOf(this.#replica).needsChecks(this.#login)) return { code, args };
     const { access } = knownCommand(code);
-    if (access === 'read' && !runsScript(codeInDatabase(code, args))) return { code, args };
+    const innerCode = codeInDatabase(code, args);
+    // Only the store knows the keys of a search, and the user may be restricted before the search runs.
+    if (access !== 'read' || knownCommand(innerCode).group !== 'search') {
+      if (!usersOf(this.#replica).needsChecks(this.#login)) return { code, args };
+      if (access === 'read' && !runsScript(innerCode)) return { code, args };
+    }
     return {
       code: access === 'read' ? INTERNAL.readAsUser : INTERNAL.asUser,
       args: encodeAsUser(this.#login, code, args),

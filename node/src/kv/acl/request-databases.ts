@@ -11,7 +11,8 @@ export function databasesOf(name: string, args: readonly string[], database: num
   const target = targetDatabaseOf(name, args);
   if (target !== undefined) return [database, target];
   const usesKeys =
-    categoriesOf(fullName(name, args)).includes('keyspace') || keysOfCommand(name, args).length > 0;
+    categoriesOf(fullName(name, args)).some((category) => category === 'keyspace' || category === 'search') ||
+    keysOfCommand(name, args).length > 0;
   return usesKeys ? [database] : [];
 }
 

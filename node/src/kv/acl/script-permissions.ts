@@ -7,7 +7,7 @@ import type { Command, Permissions } from '../declaration/command.ts';
 import { ErrorReply, type Reply, Status } from '../../../lib/redis/reply.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { clientCommandName } from './catalog.ts';
-import { type Denial, denialText } from './denial.ts';
+import { type Denial, denialError, denialText } from './denial.ts';
 import { usersOf } from './users.ts';
 import type { Login } from '../wrappers/as-user-command.ts';
 
@@ -40,6 +40,20 @@ export class ScriptPermissions implements Permissions {
 
   mayCall(target: Command, args: readonly string[], database: number): boolean {
     return this.#denialOf(target, args, database) === undefined;
+  }
+
+  refusePrefixes(
+    name: string,
+    prefixes: readonly string[],
+    access: 'read' | 'write',
+    database: number,
+  ): ErrorReply | undefined {
+    const users = usersOf(this.#state);
+    if (!users.needsChecks(this.#login)) return undefined;
+    const writesPrefix = access === 'write';
+    const requests = prefixes.map((prefix) => ({ name, args: [], prefix, writesPrefix, database }));
+    const denial = users.denialOf(this.#login, requests);
+    return denial && denialError(this.#login.user, denial);
   }
 
   withDenials(reply: Reply): Reply {

@@ -21,6 +21,8 @@ export interface Request {
   readonly args: readonly string[];
   /** The request also reads all keys with this prefix, as listings and watches of the HTTP API do. */
   readonly prefix?: string;
+  /** The request writes those keys too. */
+  readonly writesPrefix?: boolean;
   /** The selected database. The default is 0. */
   readonly database?: number;
 }
@@ -76,10 +78,10 @@ export class Selector {
         return { reason: 'channel', object: channel, passed };
       passed += 1;
     }
-    if (prefix !== undefined && !this.#readsAllWith(prefix))
+    if (prefix !== undefined && !this.#allowsAllWith(prefix, request.writesPrefix))
       return { reason: 'key', object: `${prefix}*`, passed };
     const option = optionWithKeyPattern(name, args);
-    return option === undefined || this.#readsAllWith('')
+    return option === undefined || this.#allowsAllWith('')
       ? undefined
       : { reason: 'option', object: option, passed };
   }
@@ -106,8 +108,11 @@ export class Selector {
     return false;
   }
 
-  #readsAllWith(prefix: string): boolean {
-    return this.#keys.some(({ glob, access }) => access !== 'W' && glob.endsWithStar && glob.matches(prefix));
+  #allowsAllWith(prefix: string, writes = false): boolean {
+    return this.#keys.some(
+      ({ glob, access }) =>
+        (writes ? access === 'RW' : access !== 'W') && glob.endsWithStar && glob.matches(prefix),
+    );
   }
 
   #allowsCommand(name: string, full: string, args: readonly string[]): boolean {

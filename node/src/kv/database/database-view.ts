@@ -12,6 +12,7 @@ import type { OrderReader } from '../heap/id-order.ts';
 import { imageOf, type RecordImage } from '../heap/key-record.ts';
 import { UNMETERED } from '../metering/element-meter.ts';
 import type { Records } from './records.ts';
+import type { StoredIndex } from '../keyspace/index-storage.ts';
 
 /**
  * Copies are kept in many small maps, because one large map blocks the event loop whenever it doubles (0.1 s
@@ -32,7 +33,7 @@ export interface DatabaseHeader {
 }
 
 /** The records and elements of a database, as a snapshot writer reads them. */
-export type RecordSource = Pick<DatabaseView, 'next' | 'entriesOf'>;
+export type RecordSource = Pick<DatabaseView, 'next' | 'entriesOf' | 'searchIndexes'>;
 
 export type DatabaseContent = RecordSource & Pick<DatabaseView, 'header'>;
 
@@ -47,6 +48,7 @@ export class DatabaseView {
   readonly header: DatabaseHeader;
   /** The store's revision when the view was opened. */
   readonly revision: number;
+  readonly searchIndexes: readonly StoredIndex[];
   readonly #storage: ViewedStorage;
   readonly #records: Records;
   readonly #reader: OrderReader;
@@ -64,6 +66,7 @@ export class DatabaseView {
     const { index, records, replacedAt } = storage;
     this.header = { index, keys: records.size, replacedAt };
     this.revision = revision;
+    this.searchIndexes = records.searchIndexes;
     this.#storage = storage;
     this.#records = records;
     this.#reader = records.openKeyOrder('');

@@ -29,6 +29,7 @@ import { LongStringRecord } from './strings/long-string-record.ts';
 import { StoredStrings } from './strings/stored-strings.ts';
 import { storedValueOf } from './strings/string-pieces.ts';
 import { NO_STRING, pinStrings } from './strings/pinned-strings.ts';
+import type { IndexStorage } from '../keyspace/index-storage.ts';
 
 /** The work of a flush does not depend on the number of keys. */
 const FLUSH_WORK = 20;
@@ -68,6 +69,10 @@ export class Database implements Keyspace {
     this.#scripts = shared.scripts;
     this.#storage = storage;
     this.#writer = writer;
+  }
+
+  get indexes(): IndexStorage {
+    return this.#writer.indexes;
   }
 
   get rules(): Rules {
@@ -268,7 +273,7 @@ export class Database implements Keyspace {
 
   clear(): void {
     if (this.#effects.recordsKeys) this.#effects.add({ kind: 'cleared' });
-    if (this.size === 0) return;
+    if (this.#storage.records.isEmpty) return;
     this.#work.charge(FLUSH_WORK);
     this.#writer.clear();
   }

@@ -71,6 +71,11 @@ export class Databases implements DatabaseDirectory {
     return this.#totals.keys;
   }
 
+  /** Whether any database has a search index. */
+  get hasIndexes(): boolean {
+    return this.#totals.searchIndexes > 0;
+  }
+
   /** The sum of `DatabaseStorage.usedBytes`. */
   get usedBytes(): number {
     return dataBytes(this.#totals.keys, this.#totals.contentBytes, this.#owner.state.rules);
@@ -134,7 +139,7 @@ export class Databases implements DatabaseDirectory {
   swap(firstIndex: number, secondIndex: number): void {
     const first = this.open(firstIndex);
     const second = this.open(secondIndex);
-    if (first === second || first.keyspace.size + second.keyspace.size === 0) return;
+    if (first === second || (first.storage.records.isEmpty && second.storage.records.isEmpty)) return;
     const { state, work, effects, changes } = this.#owner;
     work.charge(SWAP_WORK + state.waits.size / WAITS_PER_WORK + this.count / DATABASES_PER_WORK);
     const revision = state.takeRevision();
@@ -152,7 +157,7 @@ export class Databases implements DatabaseDirectory {
     // Clients that cache keys are told of a flush even if there was nothing to delete.
     this.keyspaceOf(0).clear();
     for (const { storage } of this.#all) {
-      if (storage.records.size === 0) continue;
+      if (storage.records.isEmpty) continue;
       // The command itself accounts for one database.
       if (this.#journal !== undefined) this.#journal.overheadBytes += FLUSH_OVERHEAD_BYTES;
       this.keyspaceOf(storage.index).clear();

@@ -1,11 +1,12 @@
 /**
  * Changes the records of a database. Every change passes through here, so that it takes a revision, leaves
- * copies for open views and for a rollback, and is reported to watchers, subscribers and blocked clients.
+ * copies for open views and for a rollback, updates search indexes, and is reported to watchers, subscribers
+ * and blocked clients.
  */
 import type { Contents } from '../pages/collection-value.ts';
 import { expiriesIn, hashExpiries } from '../collections/named/hash-expiries.ts';
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
-import { type StoredType, type ValueType, valueTypeOf } from '../heap/value-type.ts';
+import { isDocumentType, type StoredType, type ValueType, valueTypeOf } from '../heap/value-type.ts';
 import type { StringPatch } from '../keyspace/keyspace.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -21,12 +22,15 @@ import type { DatabaseView } from './database-view.ts';
 import type { DeletionHistory } from './deletion-history.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { type PiecesPlace, piecesPlace, storedValueOf } from './strings/string-pieces.ts';
-import type { RecordChange } from './rollback/database-undo.ts';
+import type { IndexUpdater, KeyChange } from '../keyspace/index-storage.ts';
+import { StoredIndexes } from './stored-indexes.ts';
 
 /** `detached` means that the elements of the collection are gone already, or belong to another key now. */
 type Removal = RemovalReason | 'detached';
 
 export class RecordWriter {
+  readonly indexes: StoredIndexes;
+  readonly #updateIndexes: IndexUpdater;
   readonly #state: ClusterState;
   readonly #work: WorkMeter;
   readonly #effects: Effects;
@@ -35,11 +39,10 @@ export class RecordWriter {
   readonly #storage: DatabaseStorage;
   readonly #units: AtomicUnits;
 
-  constructor(
-    { state, work, effects, changes, deletions }: SharedParts,
-    storage: DatabaseStorage,
-    units: AtomicUnits,
-  ) {
+  constructor(shared: SharedParts, storage: DatabaseStorage, units: AtomicUnits) {
+    const { state, work, effects, changes, deletions } = shared;
+    this.indexes = new StoredIndexes(shared, storage, units);
+    this.#updateIndexes = shared.updateIndexes;
     this.#state = state;
     this.#work = work;
     this.#effects = effects;
@@ -83,6 +86,7 @@ export class RecordWriter {
     if (this.#effects.recordsKeys) this.#effects.add({ kind: 'created', database, key, type });
     const reported = text ?? this.#reported(stored, value);
     this.#changes.sink?.put(key, reported, undefined, revision, revision, 1, expiresAtMs, type, database);
+    this.#index(type, key, state.createSequence, 'value');
   }
 
   /** Replaces the value of a record. The caller is responsible for the elements of the old value. */
@@ -100,6 +104,8 @@ export class RecordWriter {
     if (record.expiresAtMs !== expiresAtMs || record.type === 'hash' || type === 'hash') {
       records.setExpiry(record.id, expiresAtMs, hashExpiries(type, value)?.firstMs ?? 0);
     }
+    if (isDocumentType(type)) this.#index(type, record.key, record.createSequence, 'value');
+    else this.#index(record.type, record.key, record.createSequence, 'removal');
   }
 
   /** Changes the value of a collection, which keeps its type and its expiry time. */
@@ -113,6 +119,7 @@ export class RecordWriter {
       if (firstMs !== expiriesIn(before)?.firstMs) records.setExpiry(id, expiresAtMs, firstMs ?? 0);
     }
     this.#reportChange(record, type, '', undefined, expiresAtMs);
+    this.#index(type, record.key, record.createSequence, 'value');
   }
 
   /** The string must not be in pieces. */
@@ -147,6 +154,7 @@ export class RecordWriter {
     this.#touch(record, 'expiry');
     records.setExpiry(record.id, expiresAtMs, fieldsFromMs);
     this.#reportChange(record, record.type, value ?? '', value, expiresAtMs);
+    this.#index(record.type, record.key, record.createSequence, 'expiry');
   }
 
   remove(record: KeyRecord, removal: Removal): void {
@@ -172,6 +180,13 @@ export class RecordWriter {
     if (type === 'stream') state.waits.noteChange(database, key);
     sink?.removed(key, previous, revision, reason, type, database);
     storage.records.remove(record.id, key);
+    this.#index(type, key, record.createSequence, 'removal');
+  }
+
+  /** Must be the last part of a change, because it may end the command, which is then rolled back. */
+  #index(type: StoredType, key: string, createSequence: number, change: KeyChange): void {
+    if (this.#storage.records.searchIndexes.length > 0 && isDocumentType(type))
+      this.#updateIndexes(this.indexes, key, createSequence, change);
   }
 
   /** Deletes every key in one step. */
@@ -201,7 +216,7 @@ export class RecordWriter {
   }
 
   /** Must be called before a record changes. */
-  #touch(record: KeyRecord, change: RecordChange): void {
+  #touch(record: KeyRecord, change: KeyChange): void {
     const { id } = record;
     const { records, openViews } = this.#storage;
     this.#keepForUndo(record, change);
@@ -211,7 +226,7 @@ export class RecordWriter {
     records.heap.touch(id, this.#state.takeRevision());
   }
 
-  #keepForUndo(record: KeyRecord, change: RecordChange): void {
+  #keepForUndo(record: KeyRecord, change: KeyChange): void {
     const { journal, records } = this.#storage;
     const copiedBytes = journal?.keepRecord(records, record, change) ?? 0;
     // Only scripts pay for the copy. Other commands count the same work inside a transaction as outside.

@@ -14,7 +14,7 @@ import { hashExpiries } from '../collections/named/hash-expiries.ts';
 import { PageHistory } from '../pages/page-history.ts';
 import { childPages } from '../pages/page-layout.ts';
 import { Pages } from '../pages/pages.ts';
-import { Sequence } from '../pages/sequence.ts';
+import { Sequence, type SequenceRoot } from '../pages/sequence.ts';
 import { RecentContents } from '../collections/recent-contents.ts';
 import { ExpiryHeap } from '../heap/expiry-heap.ts';
 import { IdOrder, type OrderReader } from '../heap/id-order.ts';
@@ -29,6 +29,8 @@ import { LongStringRecord } from './strings/long-string-record.ts';
 import { type PiecesPlace, StringPieces } from './strings/string-pieces.ts';
 import { StringVersions } from './strings/string-versions.ts';
 import { PREFETCH_KEYS_MIN, RECORD_BYTES } from '../limits.ts';
+import type { StoredIndex } from '../keyspace/index-storage.ts';
+import { indexMemory } from './index-memory.ts';
 
 /** Each change frees this many ids that were kept for closed readers, which takes a few microseconds. */
 const RECLAIMED_PER_CHANGE = 4;
@@ -37,14 +39,18 @@ const RECLAIMED_PER_CHANGE = 4;
 export class RecordTotals {
   keys = 0;
   contentBytes = 0;
+  searchIndexes = 0;
 }
 
 export class Records {
   readonly heap = new RecordHeap();
   readonly pageHistory = new PageHistory(this.heap);
+  /** Opens a sequence for reading. */
+  readonly readSequence = (root?: SequenceRoot): Sequence =>
+    new Sequence(this.#readPages, refuseChange, root);
   /** Opens a string in pieces for reading. */
   readonly readPieces = ({ root, length }: PiecesPlace): StringPieces =>
-    new StringPieces(new Sequence(this.#readPages, refuseChange, root), length);
+    new StringPieces(this.readSequence(root), length);
   readonly stringVersions = new StringVersions(this.readPieces);
   /** The records in key order. */
   readonly byKey = new IdOrder<string>(new KeyPlaces(this.heap), (id) => this.#free(id));
@@ -68,6 +74,7 @@ export class Records {
    */
   readonly #fieldExpiry = new ExpiryHeap(this.heap);
   #slotCounts: SlotCounts | undefined;
+  #searchIndexes: readonly StoredIndex[] = [];
   #contentBytes = 0;
   #totals = new RecordTotals();
   /** The highest creation sequence number so far, and its value when the newest reader was opened. */
@@ -92,6 +99,32 @@ export class Records {
 
   get size(): number {
     return this.#index.size;
+  }
+
+  /** Whether there is neither a key nor a search index. */
+  get isEmpty(): boolean {
+    return this.size === 0 && this.#searchIndexes.length === 0;
+  }
+
+  /** They are ordered by name. A change replaces the list. */
+  get searchIndexes(): readonly StoredIndex[] {
+    return this.#searchIndexes;
+  }
+
+  /** The caller accounts for the change of their size. */
+  setSearchIndexes(indexes: readonly StoredIndex[]): void {
+    this.#totals.searchIndexes += indexes.length - this.#searchIndexes.length;
+    this.#searchIndexes = indexes;
+  }
+
+  /** Adds a search index, or replaces and returns the one with the same name. */
+  putSearchIndex(index: StoredIndex): StoredIndex | undefined {
+    const all = this.#searchIndexes;
+    const position = all.findLastIndex(({ name }) => name < index.name) + 1;
+    const before = all[position]?.name === index.name ? all[position] : undefined;
+    this.setSearchIndexes(all.toSpliced(position, before === undefined ? 0 : 1, index));
+    this.#grow(indexMemory(index) - (before === undefined ? 0 : indexMemory(before)));
+    return before;
   }
 
   get sizeByType(): Record<ValueType, number> {
@@ -123,7 +156,7 @@ export class Records {
     return this.#expiry.meanExpiryMs;
   }
 
-  /** The bytes of all keys and values, elements of collections included. */
+  /** The bytes of all keys and values, including the elements of collections and search indexes. */
   get contentBytes(): number {
     return this.#contentBytes;
   }
@@ -160,7 +193,9 @@ export class Records {
   countIn(totals: RecordTotals): void {
     this.#totals.keys -= this.size;
     this.#totals.contentBytes -= this.#contentBytes;
+    this.#totals.searchIndexes -= this.#searchIndexes.length;
     this.#totals = totals;
+    totals.searchIndexes += this.#searchIndexes.length;
     totals.keys += this.size;
     totals.contentBytes += this.#contentBytes;
   }

@@ -3,6 +3,7 @@ import type { WorkMeter } from '../metering/work-meter.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
 import type { Effects } from './changes/effects.ts';
 import type { DeletionHistory } from './deletion-history.ts';
+import type { IndexUpdater } from '../keyspace/index-storage.ts';
 
 /** The parts of a store that a database uses but does not own. */
 export interface SharedParts {
@@ -11,6 +12,7 @@ export interface SharedParts {
   readonly effects: Effects;
   readonly changes: ChangeFeed;
   readonly deletions: DeletionHistory;
+  readonly updateIndexes: IndexUpdater;
   /** `isReading` means that the outermost command is a read, which only this replica executes. */
   readonly scripts: { readonly isReading: boolean };
   /** An argument of the current command whose bytes are faster to copy than its text. */

@@ -15,6 +15,7 @@ import type { WaitImage } from '../state/waits.ts';
 import { type DatabaseContent, DatabaseView, type RecordSource } from './database-view.ts';
 import type { Databases } from './databases.ts';
 import type { DeletionsImage } from './deletion-history.ts';
+import type { StoredIndex } from '../keyspace/index-storage.ts';
 
 /** The counters and other scalar parts of the state. */
 export interface StoreHeader {
@@ -55,6 +56,7 @@ export class StoreView implements ViewContent {
   readonly uploads: Iterable<UploadImage>;
   readonly gateways: Iterable<GatewayItem>;
   readonly otherDatabases: readonly DatabaseView[];
+  readonly searchIndexes: readonly StoredIndex[];
   readonly #first: DatabaseView;
   #onClose: (() => void) | undefined;
 
@@ -67,8 +69,9 @@ export class StoreView implements ViewContent {
     this.uploads = images.uploads;
     this.gateways = images.gateways;
     this.#first = new DatabaseView(databases.open(0).storage, header.revision);
+    this.searchIndexes = this.#first.searchIndexes;
     this.otherDatabases = databases.all
-      .filter(({ storage }) => storage.index > 0 && (storage.records.size > 0 || storage.replacedAt > 0))
+      .filter(({ storage }) => storage.index > 0 && (!storage.records.isEmpty || storage.replacedAt > 0))
       .map(({ storage }) => new DatabaseView(storage, header.revision));
     this.#onClose = onClose;
   }

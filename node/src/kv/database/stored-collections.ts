@@ -4,16 +4,13 @@ import type { Sequence, SequenceRoot } from '../pages/sequence.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import type { CollectionStorage } from '../keyspace/keyspace.ts';
-import { COPIED_BYTES } from '../limits.ts';
+import { COPIED_BYTES, COPIED_PAGE_BYTES } from '../limits.ts';
 import type { Waits } from '../state/waits.ts';
 import { ElementMeter } from '../metering/element-meter.ts';
 import type { WorkMeter } from '../metering/work-meter.ts';
 import type { RecordWriter } from './record-writer.ts';
 import type { SharedParts } from './shared-parts.ts';
 import type { DatabaseStorage } from './storage.ts';
-
-/** The typical size of a page of elements. */
-const COPIED_PAGE_BYTES = 2048;
 
 export class StoredCollections implements CollectionStorage {
   readonly meter: ElementMeter;

@@ -25,12 +25,19 @@ export interface Context {
   spelling?: string;
 }
 
-/** Checks the calls of a script, which the server cannot check in advance from the arguments. */
+/** Checks what the server cannot know from the arguments: the calls of a script, and the keys of an index. */
 export interface Permissions {
   /** Returns the error if this user's script may not call the command. `args` exclude the command name. */
   refuseCall(target: Command, args: readonly string[], database: number): ErrorReply | undefined;
   /** Makes the same check as `refuseCall`, but adds no entry to `ACL LOG`. */
   mayCall(target: Command, args: readonly string[], database: number): boolean;
+  /** Returns the error unless the command with this lower-case name may use all keys with these prefixes. */
+  refusePrefixes(
+    name: string,
+    prefixes: readonly string[],
+    access: 'read' | 'write',
+    database: number,
+  ): ErrorReply | undefined;
 }
 
 export interface Subcommand {

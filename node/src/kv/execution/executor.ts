@@ -25,6 +25,8 @@ import { PausedRead, PausedWrite } from './paused-command.ts';
 import { knownCommand } from './registry.ts';
 import { textBytes } from '../work/reply-size.ts';
 import { sessionFor, SessionRequest, UNKEPT_READ } from './session-request.ts';
+import { ScriptPermissions } from '../acl/script-permissions.ts';
+import { writesIndexedKey } from './indexed-writes.ts';
 
 interface ExecutorScope extends StoreScope {
   readonly storage: DatabaseStorage;
@@ -79,6 +81,7 @@ export class Executor implements NestedExecutor {
     if (refusal !== undefined && tag === undefined) return refusal;
     const isRead = command.access === 'read' && tag === undefined;
     scripts.isReading = isRead;
+    if (isRead && code === INTERNAL.readAsUser) return this.#performAsUser(command, args, context, true);
     if (isRead) return this.#perform(command, args, context, true);
     if (code === INTERNAL.runUpload) {
       const uploaded = state.uploads.take(args[0] as string, decodeUploaded);
@@ -173,6 +176,9 @@ export class Executor implements NestedExecutor {
   #perform(command: Command, args: readonly string[], context: Context, mayPause: boolean): Begun {
     if (namesDatabase(command.code)) return this.#performInDatabase(args, context, mayPause);
     const store = this.#store;
+    const { databases } = store;
+    if (databases.hasIndexes && databases.journal === undefined && writesIndexedKey(databases, command, args))
+      return this.#performReversibly(command, args, context);
     // `command` and `storeCommand` guarantee that the function accepts the scope that they name.
     const scope = (command.scope === 'keyspace' ? store.keyspace : store) as never;
     if (store.rules.chargesBytes && !isWrapper(command.code)) store.work.charge(argumentWork(args));
@@ -200,6 +206,10 @@ export class Executor implements NestedExecutor {
       this.#noteExecuted(command, args, error.reply, undefined, context.spelling);
       return error.reply;
     }
+  }
+
+  #performReversibly(command: Command, args: readonly string[], context: Context): Reply {
+    return this.#store.units.runReversibly(() => this.#perform(command, args, context, false) as Reply);
   }
 
   /** A transaction is checked as a whole before it starts, and a script also at each of its calls. */
@@ -232,17 +242,22 @@ export class Executor implements NestedExecutor {
   }
 
   /**
-   * Only scripts need their user after admission. Other commands are unwrapped, so that long ones can pause.
+   * Only scripts and search commands need their user after admission. A command that runs no script is
+   * unwrapped, so that a long one can pause.
    */
   #performAsUser(outer: Command, outerArgs: readonly string[], context: Context, mayPause: boolean): Begun {
-    const { code, args } = decodeAsUser(outerArgs);
+    const request = decodeAsUser(outerArgs);
+    const { code, args } = request;
     const innerCode = codeInDatabase(code, args);
     if (runsScript(innerCode) || innerCode === INTERNAL.exec || innerCode === INTERNAL.once)
       return this.#perform(outer, outerArgs, context, false);
     const command = knownCommand(code);
-    return (
-      refuseArguments(command, args, this.#store.rules) ?? this.#perform(command, args, context, mayPause)
-    );
+    const { rules, state } = this.#store;
+    const inner =
+      knownCommand(innerCode).group === 'search'
+        ? { ...context, permissions: new ScriptPermissions(state, request) }
+        : context;
+    return refuseArguments(command, args, rules) ?? this.#perform(command, args, inner, mayPause);
   }
 
   /** A new collection counts against the memory budget only as far as there is no room for it. */

@@ -15,3 +15,8 @@ export type StoredType = (typeof STORED_TYPES)[number];
 export function valueTypeOf(type: StoredType): ValueType {
   return type === 'pieces' ? 'string' : type;
 }
+
+/** Whether search indexes can cover keys of this type. */
+export function isDocumentType(type: StoredType): type is 'hash' | 'json' {
+  return type === 'hash' || type === 'json';
+}

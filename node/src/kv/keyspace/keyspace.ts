@@ -12,6 +12,7 @@ import type { ValueType } from '../heap/value-type.ts';
 import type { ElementMeter } from '../metering/element-meter.ts';
 import type { ChannelMessage } from './channel-message.ts';
 import type { Ceiling, DataRules } from './data-rules.ts';
+import type { IndexStorage } from './index-storage.ts';
 
 export type Rules = DataRules<Keyspace>;
 
@@ -25,6 +26,7 @@ export interface Keyspace {
   readonly databases: DatabaseDirectory;
   readonly strings: StringStorage;
   readonly collections: CollectionStorage;
+  readonly indexes: IndexStorage;
   readonly effects: EffectSink;
   readonly atomicUnit: AtomicUnitLimits;
 
@@ -90,7 +92,7 @@ export interface Keyspace {
   /** Moves a value and its expiry time to `target`, which is overwritten. */
   rename(record: KeyRecord, target: string): void;
   remove(record: KeyRecord): void;
-  /** Deletes every key. This is not a change if there is none. */
+  /** Deletes every key and every search index. This is not a change if there is none. */
   clear(): void;
 }
 

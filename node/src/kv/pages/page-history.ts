@@ -3,10 +3,12 @@
  * is open, a page is copied before its first change after the newest moment. That copy also serves all
  * earlier moments without their own, so the cost of a change does not depend on how many are open.
  */
-import { KEPT_PAGE_BYTES_MAX } from '../limits.ts';
+import { KEPT_PAGE_BYTES_MAX, RECORD_BYTES } from '../limits.ts';
 import type { RecordHeap } from '../heap/record-heap.ts';
+import { isDocumentType } from '../heap/value-type.ts';
 
 const NONE = -1;
+const MAP_ENTRY_BYTES = 48;
 
 /** A read in steps. */
 export interface MomentReader {
@@ -47,6 +49,8 @@ export class PageHistory {
   #bytesMax = KEPT_PAGE_BYTES_MAX;
   /** The records of keys that are kept like pages, each with the number of reads that need it. */
   readonly #pins = new Map<number, number>();
+  /** See `pinDocuments`. */
+  readonly #documentPins: Map<number, number>[] = [];
   readonly #readers = new Set<MomentReader>();
 
   constructor(heap: RecordHeap) {
@@ -82,7 +86,11 @@ export class PageHistory {
 
   /** Counts a deleted record towards the limit, if it has to stay for a reader of the key order. */
   noteDeleted(bytes: number): void {
-    if (this.keyReaders === 0 || this.#open.length === 0) return;
+    if (this.keyReaders > 0) this.#countKeptElsewhere(bytes);
+  }
+
+  #countKeptElsewhere(bytes: number): void {
+    if (this.#open.length === 0) return;
     if (this.#last?.id === NONE && this.#last.moment === this.#newest) {
       this.#last.bytes += bytes;
       this.#bytes += bytes;
@@ -138,9 +146,34 @@ export class PageHistory {
     else this.#pins.delete(id);
   }
 
+  /**
+   * Makes the moments keep the records of all hashes and JSON documents, until the result is called. A key
+   * may lose its id, so `changedIds` receives the id of each one that changes, by creation sequence number.
+   */
+  pinDocuments(changedIds: Map<number, number>): () => void {
+    this.#documentPins.push(changedIds);
+    return () => void this.#documentPins.splice(this.#documentPins.indexOf(changedIds), 1);
+  }
+
   /** Must be called before the record of a key is changed or removed. */
   keepIfPinned(id: number): void {
     if (this.#pins.size > 0 && this.#pins.has(id)) this.keep(id);
+    if (this.#documentPins.length > 0) this.#keepDocument(id);
+  }
+
+  #keepDocument(id: number): void {
+    const heap = this.#heap;
+    if (!isDocumentType(heap.typeOf(id)) || heap.modifyRevisionOf(id) > this.#revision) return;
+    const createSequence = heap.createSequenceOf(id);
+    let entries = 0;
+    for (const changedIds of this.#documentPins) {
+      if (changedIds.has(createSequence)) continue;
+      changedIds.set(createSequence, id);
+      entries += 1;
+    }
+    if (entries === 0) return;
+    this.keep(id);
+    this.#countKeptElsewhere(RECORD_BYTES + entries * MAP_ENTRY_BYTES);
   }
 
   /** Frees a page as soon as no open moment needs it. Until then it serves as its own copy. */

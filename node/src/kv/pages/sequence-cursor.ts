@@ -128,6 +128,14 @@ export class SequenceCursor {
     return skipped === length ? '' : bytes.latin1Slice(start + skipped, start + length);
   }
 
+  /** Passes the current entry to `read` without copying it. `read` must not change any page. */
+  readInPlace<Result>(read: (page: DataView, start: number, end: number) => Result): Result {
+    const length = this.entryBytes;
+    const page = this.#pages.locateWords(this.#page);
+    const start = this.#pages.start + this.#offset + lengthBytes(length);
+    return read(page, start, start + length);
+  }
+
   /** Returns the next `count` entries of the leaf, with their length prefixes. */
   text(count: number): string {
     const bytes = this.#pages.locate(this.#page);

@@ -27,6 +27,8 @@ export const INTERNAL = {
   evict: 227,
   /** A step of replication to a standby cluster: see `replication/step-command.ts`. */
   replicate: 228,
+  /** The leader proposes this command until all search indexes are complete. */
+  buildIndex: 229,
   /** Large requests, which travel in pieces: see `state/uploads.ts`. */
   beginUpload: 230,
   uploadPiece: 231,

@@ -31,7 +31,7 @@ export function enforceOwnership({ state, databases, work }: Store, shared: Shar
 export function clearOtherDatabases({ state, databases }: Store): void {
   state.beginChange();
   for (const { storage, writer } of databases.all)
-    if (storage.index !== 0 && storage.records.size > 0) writer.clear();
+    if (storage.index !== 0 && !storage.records.isEmpty) writer.clear();
   state.digest.mixInteger(state.revision);
 }
 

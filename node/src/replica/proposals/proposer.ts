@@ -39,6 +39,7 @@ import type { Clock } from '../clock.ts';
 import type { PendingBundle, PendingWrites } from '../bundles/pending-writes.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 import type { TraceHook } from '../apply/apply-loop.ts';
+import { IndexBuildProposer } from './index-build-proposer.ts';
 
 export interface ProposerOptions extends ProposalOptions {
   readonly time: TimeKeeper;
@@ -129,6 +130,7 @@ export class Proposer {
       options.memoryAgreement,
       new EvictionProposer(applier),
       new SweepProposer(applier),
+      new IndexBuildProposer(applier),
     ];
     this.#subscriberCounts = new SubscriberCountProposer(options.subscriptions);
     this.#eagerBytes = options.batchEagerBytes ?? BATCH_EAGER_BYTES;

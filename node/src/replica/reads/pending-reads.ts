@@ -14,6 +14,8 @@ import { PREFETCHED_READS, prefetchKeys } from './prefetch-keys.ts';
 import { ReadGuard } from '../apply/read-guard.ts';
 import { Failure, streamRead, type Outcome, type ReplySink } from '../replica-api.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
+import { INDEX_IS_BUILDING } from '../../kv/error-replies.ts';
+import { INDEX_WAIT_MS_MAX } from '../limits.ts';
 
 interface Read {
   readonly code: number;
@@ -23,6 +25,8 @@ interface Read {
   readonly sink: ReplySink;
   readonly token: number;
   readonly arrivedAtMs: number;
+  /** The time until which a search waits for its index. */
+  readonly waitsUntilMs?: number;
 }
 
 interface ReadRound {
@@ -188,11 +192,23 @@ export class PendingReads {
     const work = store.work.total;
     this.onExecuted?.(read.code, read.args, work - workBefore);
     if (reply instanceof PausedRead) return this.#settle(read, streamRead(reply, read.sink, read.token));
+    if (reply === INDEX_IS_BUILDING && this.#awaitIndex(read)) return;
     if (work >= this.#endMsUntilWork) {
       this.#endMs = this.clock?.nowMs();
       this.#endMsUntilWork = work + SHARED_TIME_WORK;
     }
     this.#settle(read, reply, this.#endMs);
+  }
+
+  /** Repeats a search after the next tick, outside of the window. Returns false if it has waited too long. */
+  #awaitIndex(read: Read): boolean {
+    if (this.clock === undefined) return false;
+    const nowMs = this.clock.nowMs();
+    const { waitsUntilMs = nowMs + INDEX_WAIT_MS_MAX } = read;
+    if (nowMs >= waitsUntilMs) return false;
+    this.#cost -= read.cost;
+    this.#awaitingRetry.push({ ...read, cost: 0, arrivedAtMs: nowMs, waitsUntilMs });
+    return true;
   }
 
   /**

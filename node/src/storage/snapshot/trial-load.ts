@@ -177,6 +177,7 @@ class Part extends StoreRestorer {
       uploads: this.#uploads,
       gateways: this.#gateways,
       otherDatabases: [],
+      searchIndexes: [],
       next: () => {
         const image = view.next();
         const value =

@@ -13,9 +13,11 @@ import { ManyMembers } from '../sorted/sorted-members.ts';
 /** The overhead of an element: its length prefixes and its share of the page. */
 const ELEMENT_BYTES = 8;
 
+type ElementSource = Pick<CollectionRecord, 'places' | 'sequence'>;
+
 export class LargeElements {
   isChanged = false;
-  readonly #record: CollectionRecord;
+  readonly #record: ElementSource;
   readonly #atMs: number;
   readonly #entries: NamedEntries;
   /** The size of the entries, as counted in the data size. */
@@ -27,7 +29,7 @@ export class LargeElements {
   #expiredPositions: readonly number[] | undefined;
 
   /** A record without sequences has no elements. Those that have expired at `atMs` are absent. */
-  constructor(record: CollectionRecord, atMs: number) {
+  constructor(record: ElementSource, atMs: number) {
     this.#record = record;
     this.#atMs = atMs;
     const { places } = record;

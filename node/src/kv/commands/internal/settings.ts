@@ -123,7 +123,7 @@ function apply(store: StoreScope, changes: Changes, managed: readonly string[]):
 /** No client could reach the keys of a database above the new number, or delete them. */
 function refuseFewerDatabases({ databases }: StoreScope, value: string | undefined): ErrorReply | undefined {
   if (value === undefined) return undefined;
-  const highest = databases.all.findLast(({ keyspace }) => keyspace.size > 0)?.keyspace.database ?? 0;
+  const highest = databases.all.findLast(({ storage }) => !storage.records.isEmpty)?.keyspace.database ?? 0;
   const count = value === UNSET ? DATABASES_DEFAULT : Number(value);
   // The rest of a transaction could still write to its database.
   const selected = databases.selected.keyspace.database;

@@ -1,7 +1,7 @@
 /** Runs transactions and scripts so that they take effect either completely or not at all. */
 import assert from 'node:assert/strict';
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
-import { OUT_OF_MEMORY, OVER_CEILING } from '../../error-replies.ts';
+import { IndexingRefusal, OUT_OF_MEMORY, OVER_CEILING } from '../../error-replies.ts';
 import type { Ceiling } from '../../keyspace/data-rules.ts';
 import type { AtomicUnitLimits } from '../../keyspace/keyspace.ts';
 import { agreedScriptMemory } from '../../state/script-memory.ts';
@@ -211,9 +211,12 @@ export class AtomicUnits implements AtomicUnitLimits {
     }
   }
 
-  /** Runs a single command so that `rollBack` can undo it. The limits of a transaction do not apply. */
+  /**
+   * Runs a single command so that `rollBack` or an `IndexingRefusal` can undo it. The limits of a transaction
+   * do not apply. While it runs, `WorkMeter.counted` is the work of the command alone.
+   */
   runReversibly(command: () => Reply): Reply {
-    return this.#withJournal(command, isUndefined);
+    return this.#shared.work.countSeparately(() => this.#withJournal(command, isIndexingRefusal));
   }
 
   /** Leaves the next transaction, script or reversible command undecided until `commit` or `rollBack`. */
@@ -297,6 +300,10 @@ export class AtomicUnits implements AtomicUnitLimits {
 
 function isFailure(result: Reply): boolean {
   return result instanceof ErrorReply;
+}
+
+function isIndexingRefusal(result: Reply): boolean {
+  return result instanceof IndexingRefusal;
 }
 
 function isUndefined(result: unknown): boolean {

@@ -6,13 +6,12 @@ import { type KeyRecord, withValue } from '../../heap/key-record.ts';
 import type { StoredType } from '../../heap/value-type.ts';
 import type { Records } from '../records.ts';
 import { textOf, type ValueCopies, type ValueCopy } from './value-copies.ts';
-
-export type RecordChange = 'value' | 'expiry' | 'removal';
+import type { KeyChange, StoredIndex } from '../../keyspace/index-storage.ts';
 
 interface KeptRecord {
   readonly head: KeyRecord<StoredType>;
   /** Unless the value was overwritten, the current record or the retained one still holds it. */
-  readonly change: RecordChange;
+  readonly change: KeyChange;
   readonly overwritten: ValueCopy | Contents;
 }
 
@@ -44,6 +43,7 @@ export class DatabaseUndo {
   /** The records at the start. A flush replaces them with new ones, which a rollback drops as a whole. */
   readonly records: Records;
   readonly #contentBytes: number;
+  readonly #searchIndexes: readonly StoredIndex[];
   readonly #expiredKeys: number;
   readonly #copies: ValueCopies;
   /** The keys that were created and the previous states of records, in the order of the changes. */
@@ -60,6 +60,7 @@ export class DatabaseUndo {
     this.#storage = storage;
     this.records = storage.records;
     this.#contentBytes = storage.records.contentBytes;
+    this.#searchIndexes = storage.records.searchIndexes;
     this.#expiredKeys = storage.expiredKeys;
     this.#copies = copies;
   }
@@ -97,6 +98,7 @@ export class DatabaseUndo {
       heap.splice(page, position, insertedBytes, typeof removed === 'number' ? wordText(removed) : removed);
       heap.touch(page, edit.revision);
     }
+    records.setSearchIndexes(this.#searchIndexes);
     records.addElementBytes(this.#contentBytes - records.contentBytes);
     storage.replaceRecords(records);
     storage.expiredKeys = this.#expiredKeys;
@@ -107,7 +109,7 @@ export class DatabaseUndo {
   }
 
   /** Keeps a record unless it is kept already, and returns the size of the old value that this adds. */
-  keepRecord(record: KeyRecord, change: RecordChange, isFirstChange: boolean): number {
+  keepRecord(record: KeyRecord, change: KeyChange, isFirstChange: boolean): number {
     const { id, key } = record;
     const lacksValue = change !== 'expiry' && this.#withoutValue?.delete(id) === true;
     if (!isFirstChange && !lacksValue) return 0;

@@ -6,8 +6,10 @@
 /** Further entries go into a `Map`. */
 const LISTED_MAX = 8;
 
+type Key = number | object;
+
 interface Entry {
-  readonly key: number;
+  readonly key: Key;
   value: number;
   readonly next: Entry | undefined;
 }
@@ -15,13 +17,13 @@ interface Entry {
 export class SmallMap {
   #first: Entry | undefined;
   #listed = 0;
-  #others: Map<number, number> | undefined;
+  #others: Map<Key, number> | undefined;
 
-  get(key: number): number | undefined {
+  get(key: Key): number | undefined {
     return this.#find(key)?.value ?? this.#others?.get(key);
   }
 
-  set(key: number, value: number): void {
+  set(key: Key, value: number): void {
     const entry = this.#find(key);
     if (entry !== undefined) entry.value = value;
     else if (this.#listed === LISTED_MAX) (this.#others ??= new Map()).set(key, value);
@@ -31,7 +33,7 @@ export class SmallMap {
     }
   }
 
-  #find(key: number): Entry | undefined {
+  #find(key: Key): Entry | undefined {
     let entry = this.#first;
     while (entry !== undefined && entry.key !== key) entry = entry.next;
     return entry;

@@ -13,9 +13,10 @@ import type { StringPatch } from '../../keyspace/keyspace.ts';
 import type { Records } from '../records.ts';
 import type { LongStringRecord } from '../strings/long-string-record.ts';
 import { PIECE_BYTES } from '../strings/string-pieces.ts';
-import { DatabaseUndo, type RecordChange, type RestoredStorage } from './database-undo.ts';
+import { DatabaseUndo, type RestoredStorage } from './database-undo.ts';
 import { SmallMap } from './small-map.ts';
 import { ValueCopies } from './value-copies.ts';
+import type { KeyChange } from '../../keyspace/index-storage.ts';
 
 /** The memory that a created key takes in the journal and among the deferred changes, without its name. */
 const CREATED_BYTES = 80;
@@ -39,7 +40,7 @@ export class UndoJournal implements PageJournal {
   /** The pieces that count as copied, by the creation sequence number of their key. */
   #pieces: Map<number, Set<number>> | undefined;
   /**
-   * The bytes of each changed collection that do not count as copied yet, by its creation sequence number.
+   * The bytes of each changed collection or search index that do not count as copied yet.
    */
   #uncopied: SmallMap | undefined;
   readonly #copies = new ValueCopies();
@@ -114,17 +115,21 @@ export class UndoJournal implements PageJournal {
    * had before its first change. `keepBytes` makes the copies, but pages differ between replicas.
    */
   countPages({ createRevision, createSequence }: KeyRecord, sizeBytes: number, bytes: number): void {
-    if (createRevision > this.#revision) return;
-    const uncopiedBytes = this.#uncopied?.get(createSequence) ?? sizeBytes;
+    if (createRevision <= this.#revision) this.countPagesOf(createSequence, sizeBytes, bytes);
+  }
+
+  /** Like `countPages`. `owner` is the creation sequence number of a key, or the identity of a search index. */
+  countPagesOf(owner: number | object, sizeBytes: number, bytes: number): void {
+    const uncopiedBytes = this.#uncopied?.get(owner) ?? sizeBytes;
     const copiedBytes = Math.min(uncopiedBytes, bytes);
-    (this.#uncopied ??= new SmallMap()).set(createSequence, uncopiedBytes - copiedBytes);
+    (this.#uncopied ??= new SmallMap()).set(owner, uncopiedBytes - copiedBytes);
     this.keptBytes += copiedBytes;
   }
 
   /**
    * Must be called before a record changes or is deleted. Returns the number of bytes that count as copied.
    */
-  keepRecord(records: Records, record: KeyRecord, change: RecordChange): number {
+  keepRecord(records: Records, record: KeyRecord, change: KeyChange): number {
     const { heap } = records;
     const { id } = record;
     // The listener gets the values before and after the change.

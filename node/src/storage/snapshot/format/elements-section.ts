@@ -11,13 +11,16 @@
  * number has the highest bit set, and in the place of the entries they hold:
  *
  *     length of the entry 4 · offset of the piece 4 · piece
+ *
+ * Since version 6, the sequences of search indexes follow those of the collections. The name of the index
+ * takes the place of the key, and the sequences are numbered from `FIRST_INDEX_SEQUENCE`.
  */
 import { Corruption } from '../../../../lib/errors.ts';
 import { integerText } from '../../../kv/pages/collection-value.ts';
 import { endIn, withLength } from '../../../kv/pages/entry-text.ts';
 import type { SequenceRoot } from '../../../kv/pages/sequence.ts';
 import { SINCE, VERSION } from '../../../paxos/cluster-version.ts';
-import type { StoreRestorer } from '../../../kv/store-restorer.ts';
+import { FIRST_INDEX_SEQUENCE, type StoreRestorer } from '../../../kv/store-restorer.ts';
 import type { RecordSource } from '../../../kv/database/database-view.ts';
 import { readUint32, writeUint32 } from '../../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
@@ -82,6 +85,10 @@ export class ElementsWriter implements SectionWriter {
   *#all(): Generator<Item, undefined> {
     for (const { key, roots } of this.#collections) {
       for (const [sequence, root] of roots.entries()) yield* this.#itemsOf(key, sequence, root);
+    }
+    for (const { name, roots } of this.#view.searchIndexes) {
+      for (const [sequence, root] of roots.entries())
+        yield* this.#itemsOf(name, FIRST_INDEX_SEQUENCE + sequence, root);
     }
     return undefined;
   }

@@ -1,0 +1,136 @@
+/**
+ * Prepares the conditions of a query. Postings only select candidates. Whether a document matches is always
+ * decided from its row.
+ */
+import { scoreBytes, scoreIn } from '../../collections/sorted/score-bytes.ts';
+import { COST, type Steps } from '../../work/long-work.ts';
+import type { Condition, RadiusCondition, RangeCondition, TagCondition } from '../language/request.ts';
+import { postingsFrom, postingsOf } from '../storage/entries.ts';
+import { Distances } from './distances.ts';
+import { fewestOf, type Matcher, matchesPattern, type Postings, postingsIn, unionOf } from './matcher.ts';
+import type { Scorer } from './scorer.ts';
+import { type SearchContext, SEEK_COST } from './search-context.ts';
+import { matchPhrase, matchWord } from './text-conditions.ts';
+
+export function* prepare(context: SearchContext, scorer: Scorer, condition: Condition): Steps<Matcher> {
+  context.spend(COST.lookup);
+  if (context.endsStep()) yield;
+  switch (condition.kind) {
+    case 'all':
+      return { postings: undefined, isSlow: false, test: () => 1 };
+    case 'and':
+    case 'or': {
+      const parts: Matcher[] = [];
+      for (const part of condition.parts) parts.push(yield* prepare(context, scorer, part));
+      return (condition.kind === 'and' ? matchEvery : matchSome)(context, parts);
+    }
+    case 'not':
+    case 'optional': {
+      const part = yield* prepare(context, scorer, condition.part);
+      const test: Matcher['test'] =
+        condition.kind === 'not'
+          ? (candidate) => (part.test(candidate) === undefined ? 0 : undefined)
+          : (candidate) => part.test(candidate) ?? 0;
+      return { postings: undefined, isSlow: part.isSlow, test };
+    }
+    case 'tag':
+      return yield* matchTag(context, condition);
+    case 'range':
+      return matchRange(context, condition);
+    case 'word':
+      return yield* matchWord(context, scorer, condition);
+    case 'phrase':
+      return yield* matchPhrase(context, scorer, condition);
+    case 'radius':
+      return matchRadius(context, condition);
+  }
+}
+
+function matchEvery({ spend }: SearchContext, parts: readonly Matcher[]): Matcher {
+  const ordered = parts.toSorted((one, other) => Number(one.isSlow) - Number(other.isSlow));
+  return {
+    postings: fewestOf(parts.map(({ postings }) => postings)),
+    isSlow: parts.some(({ isSlow }) => isSlow),
+    test(candidate) {
+      spend(parts.length * PART_COST);
+      let sum = 0;
+      for (const part of ordered) {
+        const score = part.test(candidate);
+        if (score === undefined) return undefined;
+        sum += score;
+      }
+      return sum;
+    },
+  };
+}
+
+function matchSome({ spend }: SearchContext, parts: readonly Matcher[]): Matcher {
+  return {
+    postings: unionOf(parts.map(({ postings }) => postings)),
+    isSlow: parts.some(({ isSlow }) => isSlow),
+    test(candidate) {
+      spend(parts.length * PART_COST);
+      let sum: number | undefined;
+      for (const part of parts) {
+        const score = part.test(candidate);
+        if (score !== undefined) sum = (sum ?? 0) + score;
+      }
+      return sum;
+    },
+  };
+}
+
+/** The cost of calling a part, apart from the values that it reads. */
+const PART_COST = 1 / 8;
+
+function* matchTag(context: SearchContext, { field, patterns }: TagCondition): Steps<Matcher> {
+  const found: Postings[] = [];
+  for (const { text, place } of patterns) {
+    const isWhole = place === 'whole';
+    const beginning = isWhole ? postingsOf(field, text) : postingsFrom(field, place === 'prefix' ? text : '');
+    found.push(postingsIn(context.index.postings.spanOf(beginning), isWhole));
+    context.spend(2 * SEEK_COST);
+    if (context.endsStep()) yield;
+  }
+  const tags = new Set(patterns.filter(({ place }) => place === 'whole').map(({ text }) => text));
+  const partial = patterns.filter(({ place }) => place !== 'whole');
+  const matches = (tag: string): boolean =>
+    tags.has(tag) || partial.some((each) => matchesPattern(each, tag));
+  return {
+    postings: unionOf(found),
+    isSlow: false,
+    test: ({ row }) => (context.valuesOf(row, field, 1 + partial.length).some(matches) ? 0 : undefined),
+  };
+}
+
+function matchRange(context: SearchContext, condition: RangeCondition): Matcher {
+  const { field, min, max, excludesMin, excludesMax } = condition;
+  const { postings } = context.index;
+  const lowest = postings.spanOf(postingsOf(field, scoreBytes(min)));
+  const highest = postings.spanOf(postingsOf(field, scoreBytes(max)));
+  context.spend(4 * SEEK_COST);
+  const span = { from: excludesMin ? lowest.to : lowest.from, to: excludesMax ? highest.from : highest.to };
+  const matches = (bytes: string): boolean => {
+    const value = scoreIn(bytes);
+    return (excludesMin ? value > min : value >= min) && (excludesMax ? value < max : value <= max);
+  };
+  return {
+    postings: postingsIn(span, min === max),
+    isSlow: false,
+    test: ({ row }) => (context.valuesOf(row, field).some(matches) ? 0 : undefined),
+  };
+}
+
+function matchRadius(context: SearchContext, condition: RadiusCondition): Matcher {
+  const distances = new Distances(context, condition);
+  return {
+    postings: undefined,
+    isSlow: true,
+    test(candidate) {
+      const distance = distances.to(candidate.row);
+      if (distance === undefined || !(distance <= condition.radius)) return undefined;
+      distances.show(candidate, distance);
+      return 0;
+    },
+  };
+}

@@ -1,0 +1,87 @@
+/**
+ * Measures the exact distances from the vector of a query. It reads the pages in place, and sums doubles in a
+ * fixed order, so that all replicas get the same digits.
+ */
+import assert from 'node:assert/strict';
+import type { VectorField } from '../language/definition.ts';
+import type { VectorTarget } from '../language/request.ts';
+import { vectorHead } from '../storage/entries.ts';
+import type { Row } from '../storage/row.ts';
+import type { Candidate } from './matcher.ts';
+import { type SearchContext, SEEK_COST } from './search-context.ts';
+
+const COMPONENT_COST = 1 / 128;
+
+export class Distances {
+  readonly #context: SearchContext;
+  readonly #target: VectorTarget;
+  readonly #field: VectorField;
+  readonly #query: Float64Array;
+  readonly #querySquares: number;
+
+  constructor(context: SearchContext, target: VectorTarget) {
+    const field = context.index.schema.fields[target.field] as VectorField;
+    context.hold(field.dimensions * Float64Array.BYTES_PER_ELEMENT);
+    context.spend(8 * field.dimensions * COMPONENT_COST);
+    const bytes = Buffer.from(target.vector, 'latin1');
+    this.#context = context;
+    this.#target = target;
+    this.#field = field;
+    this.#query = new Float64Array(field.dimensions).map((_, index) =>
+      field.componentBytes === 4 ? bytes.readFloatLE(4 * index) : bytes.readDoubleLE(8 * index),
+    );
+    this.#querySquares = this.#query.reduce((sum, component) => sum + component * component, 0);
+  }
+
+  /**
+   * Returns the distance to the nearest vector of a document, or undefined if it has none. The cosine
+   * distance of a zero vector is NaN.
+   */
+  to(row: Row): number | undefined {
+    const { field, vector } = this.#target;
+    if (row.cellText(field) === '') return undefined;
+    const head = vectorHead(row.document, field);
+    const cursor = this.#context.index.vectors.find(head);
+    assert(cursor.isFound, 'IndexMatchesData: an index has the entries that its rows list');
+    return cursor.readInPlace((page, start, end) => {
+      this.#context.spend(SEEK_COST + ((end - start) / this.#field.componentBytes) * COMPONENT_COST);
+      let nearest = Number.NaN;
+      for (let at = start + head.length; at < end; at += vector.length) {
+        const distance = this.#measure(page, at);
+        if (distance < nearest || Number.isNaN(nearest)) nearest = distance;
+      }
+      return nearest;
+    });
+  }
+
+  /** Adds a distance to the reply, if the query has given it a name. */
+  show(candidate: Candidate, distance: number): void {
+    if (this.#target.name !== undefined) (candidate.distances ??= []).push([this.#target.name, distance]);
+  }
+
+  #measure(page: DataView, start: number): number {
+    const { metric, componentBytes } = this.#field;
+    const query = this.#query;
+    if (metric === 'L2') return squaredDistance(query, page, start, componentBytes);
+    let product = 0;
+    let squares = 0;
+    for (let index = 0, at = start; index < query.length; index += 1, at += componentBytes) {
+      const component = componentBytes === 4 ? page.getFloat32(at, true) : page.getFloat64(at, true);
+      product += component * (query[index] as number);
+      squares += component * component;
+    }
+    if (metric === 'IP') return 1 - product;
+    // Rounding can leave the range of the cosine.
+    return Math.min(2, Math.max(0, 1 - product / Math.sqrt(squares * this.#querySquares)));
+  }
+}
+
+function squaredDistance(query: Float64Array, page: DataView, start: number, componentBytes: number): number {
+  let sum = 0;
+  for (let index = 0, at = start; index < query.length; index += 1, at += componentBytes) {
+    const component = componentBytes === 4 ? page.getFloat32(at, true) : page.getFloat64(at, true);
+    const difference = component - (query[index] as number);
+    sum += difference * difference;
+  }
+  return sum;
+}

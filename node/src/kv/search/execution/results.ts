@@ -1,0 +1,103 @@
+/** Reads the fields that a search returns for a document. */
+import { doubleText } from '../../../../lib/redis/double.ts';
+import { type JsonPath, parsePath } from '../../json/path.ts';
+import { stringOf } from '../../json/values.ts';
+import { detached } from '../../lua/shared-strings.ts';
+import { textOf } from '../../pages/long-entry.ts';
+import { HEAP_BYTES } from '../../work/budgets.ts';
+import { COST } from '../../work/long-work.ts';
+import type { ReturnedField } from '../language/request.ts';
+import type { Document } from '../storage/document.ts';
+import { documentId } from '../storage/entries.ts';
+import { requireRow } from './candidates.ts';
+import type { Hit } from './ranking.ts';
+import { type SearchContext, SEEK_COST } from './search-context.ts';
+
+export interface Result {
+  readonly key: string;
+  /** Undefined without `WITHSCORES`. */
+  readonly score: number | undefined;
+  /** Undefined if only keys are returned. */
+  readonly fields: readonly (readonly [name: string, value: string])[] | undefined;
+  /** An estimate of its memory. */
+  readonly bytes: number;
+}
+
+interface Column extends ReturnedField {
+  readonly hashField: string;
+  readonly path: JsonPath | undefined;
+}
+
+export class ResultReader {
+  readonly #context: SearchContext;
+  readonly #columns: readonly Column[];
+
+  constructor(context: SearchContext) {
+    const { returned, sortBy } = context.request;
+    const { fields, paths, keyType } = context.index.schema;
+    this.#context = context;
+    // A whole document comes after the field by which it was sorted.
+    const named = returned ?? (sortBy === undefined ? [] : [{ source: sortBy.name, name: sortBy.name }]);
+    this.#columns = named.map(({ source, name }) => {
+      const position = fields.findIndex((field) => field.name === source);
+      const isPath = keyType === 'json' && source.startsWith('$');
+      const path = paths[position] ?? (isPath ? parsePath(source) : undefined);
+      return { source, name, hashField: fields[position]?.source ?? source, path };
+    });
+  }
+
+  read(hit: Hit): Result {
+    const context = this.#context;
+    const { returned, withScores } = context.request;
+    const row = requireRow(context, documentId(hit.createSequence));
+    context.spend(SEEK_COST + row.text.length * COST.byte);
+    const key = detached(row.key);
+    const score = withScores ? hit.score : undefined;
+    let bytes = HEAP_BYTES.record + key.length;
+    if (returned?.length === 0) return { key, score, fields: undefined, bytes };
+    const fields = new Map<string, string>();
+    for (const [name, value] of this.#fieldsOf(hit, context.documentOf(row))) {
+      context.spend(COST.lookup + (value?.length ?? 0) * COST.byte);
+      if (value === undefined || fields.has(name)) continue;
+      bytes += HEAP_BYTES.pair + name.length + value.length;
+      context.requireMemory(bytes);
+      fields.set(name, value);
+    }
+    return { key, score, fields: [...fields], bytes };
+  }
+
+  *#fieldsOf(
+    { distances = [] }: Hit,
+    document: Document | undefined,
+  ): Generator<[string, string | undefined]> {
+    const isWhole = this.#context.request.returned === undefined;
+    if (isWhole) for (const [name, distance] of distances) yield [name, distanceText(distance)];
+    for (const column of this.#columns) {
+      const distance = distances.find(([name]) => name === column.source)?.[1];
+      yield [
+        column.name,
+        distance === undefined ? document && valueOf(document, column) : distanceText(distance),
+      ];
+    }
+    if (!isWhole || document === undefined) return;
+    this.#context.requireMemory(document.bytes);
+    if (document.isJson) yield ['$', document.text];
+    else for (const { name, payload } of document.hash.all()) yield [name, payload];
+  }
+}
+
+function distanceText(distance: number): string {
+  return Number.isNaN(distance) ? 'nan' : doubleText(distance);
+}
+
+/** The result is a copy, because a substring would keep the whole document in memory. */
+function valueOf(document: Document, { hashField, path }: Column): string | undefined {
+  if (!document.isJson) {
+    const value = document.hash.get(hashField);
+    return value === undefined ? undefined : detached(textOf(value));
+  }
+  const [json] = path === undefined ? [] : document.select(path);
+  if (json === undefined || json === 'null') return undefined;
+  if (json === 'true' || json === 'false') return json === 'true' ? '1' : '0';
+  return detached(json.startsWith('"') ? stringOf(json) : json);
+}

@@ -1,0 +1,139 @@
+/** Prepares the conditions on the words of text fields. */
+import { textOf } from '../../pages/long-entry.ts';
+import { HEAP_BYTES } from '../../work/budgets.ts';
+import { COST, type Steps } from '../../work/long-work.ts';
+import type { TextField } from '../language/definition.ts';
+import type { PhraseCondition, WordCondition } from '../language/request.ts';
+import { stemOf, wordsOf } from '../language/words.ts';
+import { postingsFrom, postingsOf, termsOf, wordOfTerm } from '../storage/entries.ts';
+import { fieldValues, PARSED_BYTE_COST } from '../storage/field-values.ts';
+import type { Row } from '../storage/row.ts';
+import {
+  fewestOf,
+  type Matcher,
+  matchesPattern,
+  type Postings,
+  postingsIn,
+  SPANS_MAX,
+  unionOf,
+} from './matcher.ts';
+import type { Scorer } from './scorer.ts';
+import { type SearchContext, SEEK_COST } from './search-context.ts';
+
+/** What a word of the query matches in one field. */
+interface FieldMatch {
+  readonly field: number;
+  readonly postings: Postings | undefined;
+  readonly matches: (word: string) => boolean;
+}
+
+export function* matchWord(context: SearchContext, scorer: Scorer, condition: WordCondition): Steps<Matcher> {
+  const parts: FieldMatch[] = [];
+  for (const field of condition.fields) {
+    parts.push(yield* matchInField(context, condition, field));
+    if (context.endsStep()) yield;
+  }
+  const postings = unionOf(parts.map((part) => part.postings));
+  const score = scorer.forTerm(postings?.count ?? Infinity);
+  return {
+    postings,
+    isSlow: false,
+    test({ row }) {
+      let frequency: number | undefined;
+      for (const { field, matches } of parts) {
+        const words = context.valuesOf(row, field);
+        for (let index = 0; index < words.length; index += 1) {
+          if (!matches(words[index] as string)) continue;
+          const { weight } = context.index.schema.fields[field] as TextField;
+          frequency = (frequency ?? 0) + weight * (row.cell(field)?.frequencies.charCodeAt(index) ?? 0);
+        }
+      }
+      return frequency === undefined ? undefined : score(frequency, row);
+    },
+  };
+}
+
+function* matchInField(context: SearchContext, condition: WordCondition, field: number): Steps<FieldMatch> {
+  const { pattern } = condition;
+  const { schema, terms, postings } = context.index;
+  const matches = (word: string): boolean => matchesPattern(pattern, word);
+  const postingsAt = (beginning: string, areDistinct: boolean): Postings => {
+    context.spend(2 * SEEK_COST);
+    context.hold(HEAP_BYTES.record);
+    return postingsIn(postings.spanOf(beginning), areDistinct);
+  };
+  if (pattern.place === 'prefix')
+    return { field, matches, postings: postingsAt(postingsFrom(field, pattern.text), false) };
+  if (pattern.place === 'whole') {
+    let words = [pattern.text];
+    if (condition.isStemmed && (schema.fields[field] as TextField).isStemmed) {
+      context.spend(2 * SEEK_COST);
+      context.hold(HEAP_BYTES.record);
+      words = Array.from(terms.within(terms.spanOf(termsOf(field, stemOf(pattern.text)))), wordOfTerm);
+    }
+    const found = words.map((word) => postingsAt(postingsOf(field, word), true));
+    return { field, matches: (word) => words.includes(word), postings: unionOf(found) };
+  }
+  const found: Postings[] = [];
+  context.hold(HEAP_BYTES.record);
+  for (const term of terms.within(terms.spanOf(termsOf(field)))) {
+    const word = wordOfTerm(term);
+    context.spend(COST.read + term.length * COST.hashedByte);
+    if (matches(word) && found.push(postingsAt(postingsOf(field, word), true)) > SPANS_MAX) break;
+    if (context.endsStep()) yield;
+  }
+  return { field, matches, postings: unionOf(found) };
+}
+
+/** The index has no positions, so a document with all the words is read to check their order. */
+export function* matchPhrase(
+  context: SearchContext,
+  scorer: Scorer,
+  { fields, words }: PhraseCondition,
+): Steps<Matcher> {
+  const parts: Matcher[] = [];
+  for (const text of words) {
+    const pattern = { text, place: 'whole' } as const;
+    parts.push(yield* matchWord(context, scorer, { kind: 'word', fields, pattern, isStemmed: false }));
+  }
+  return {
+    postings: fewestOf(parts.map(({ postings }) => postings)),
+    isSlow: words.length > 1,
+    test(candidate) {
+      let sum = 0;
+      for (const part of parts) {
+        const score = part.test(candidate);
+        if (score === undefined) return undefined;
+        sum += score;
+      }
+      return words.length === 1 || hasPhrase(context, candidate.row, fields, words) ? sum : undefined;
+    },
+  };
+}
+
+function hasPhrase(
+  context: SearchContext,
+  row: Row,
+  fields: readonly number[],
+  phrase: readonly string[],
+): boolean {
+  const { schema } = context.index;
+  const document = context.documentOf(row);
+  if (document === undefined) return false;
+  for (const field of fields) {
+    if (!row.valuesOf(field).includes(phrase[0] as string)) continue;
+    for (const value of fieldValues(schema, document, field)) {
+      if (value === undefined) continue;
+      context.spend(value.length * PARSED_BYTE_COST);
+      // Each number is the length of a beginning of the phrase that ends at the current word.
+      let begun: number[] = [];
+      for (const word of wordsOf(textOf(value), schema.ignoredWords)) {
+        if (begun.length === 0 && word !== phrase[0]) continue;
+        context.spend(COST.read + begun.length * PARSED_BYTE_COST);
+        begun = [...begun, 0].filter((length) => phrase[length] === word).map((length) => length + 1);
+        if (begun[0] === phrase.length) return true;
+      }
+    }
+  }
+  return false;
+}

@@ -1,0 +1,130 @@
+/**
+ * A row holds the indexed values of one document, for matching, sorting, scoring and removing its postings.
+ *
+ *     row     document 6 · expiry time 6 · first expiry time of a field 6 · words 4 · outcome 1 · key · cells
+ *     cell    sort text · frequencies, one byte for each word · distinct values
+ *
+ * Everything after the outcome has its length in front. There is a cell for each field of the schema, and it
+ * is empty if the document lacks the field. The sort text is empty if it equals the first value.
+ */
+import { integerAt, integerText } from '../../pages/collection-value.ts';
+import { EntryReader, textsIn, withLength } from '../../pages/entry-text.ts';
+import { createSequenceIn, DOCUMENT_BYTES } from './entries.ts';
+
+const TIME_BYTES = 6;
+const WORDS_BYTES = 4;
+const FIELDS_DUE_AT = DOCUMENT_BYTES + TIME_BYTES;
+const WORDS_AT = FIELDS_DUE_AT + TIME_BYTES;
+const OUTCOME_AT = WORDS_AT + WORDS_BYTES;
+const KEY_AT = OUTCOME_AT + 1;
+/** Later expiry times are thousands of years away, and are stored as this one. */
+const TIME_MS_MAX = 2 ** 48 - 1;
+
+/** A sort text of this length may be incomplete, so a search reads it from the document. */
+export const SORT_TEXT_BYTES_MAX = 64;
+/** Further repetitions of a word in one field do not raise its score. */
+export const FREQUENCY_MAX = 255;
+
+const OUTCOMES = ['indexed', 'wrongType', 'tooLarge'] as const;
+
+export type Outcome = (typeof OUTCOMES)[number];
+
+export interface Cell {
+  readonly sortText: string;
+  readonly frequencies: string;
+  readonly values: readonly string[];
+}
+
+export interface RowFields {
+  readonly document: string;
+  readonly key: string;
+  readonly expiresAtMs: number;
+  readonly fieldsDueMs: number;
+  readonly words: number;
+  readonly outcome: Outcome;
+  readonly cells: readonly (Cell | undefined)[];
+}
+
+/** Decodes only the parts that are asked for. */
+export class Row {
+  readonly text: string;
+  #parts: readonly string[] | undefined;
+  #cells: (Cell | undefined)[] | undefined;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+
+  static of({ document, key, expiresAtMs, fieldsDueMs, words, outcome, cells }: RowFields): Row {
+    let text = document + timeText(expiresAtMs) + timeText(fieldsDueMs) + integerText(words, WORDS_BYTES);
+    text += String.fromCharCode(OUTCOMES.indexOf(outcome)) + withLength(key);
+    for (const cell of cells) text += withLength(cell === undefined ? '' : encodeCell(cell));
+    return new Row(text);
+  }
+
+  get document(): string {
+    return this.text.slice(0, DOCUMENT_BYTES);
+  }
+
+  get createSequence(): number {
+    return createSequenceIn(this.text);
+  }
+
+  get expiresAtMs(): number {
+    return integerAt(this.text, DOCUMENT_BYTES, TIME_BYTES);
+  }
+
+  /** From this time on, the row may hold the values of hash fields that have expired. It is 0 for never. */
+  get fieldsDueMs(): number {
+    return integerAt(this.text, FIELDS_DUE_AT, TIME_BYTES);
+  }
+
+  /** The number of words in all text fields, with repetitions. */
+  get words(): number {
+    return integerAt(this.text, WORDS_AT, WORDS_BYTES);
+  }
+
+  get outcome(): Outcome {
+    return OUTCOMES[this.text.charCodeAt(OUTCOME_AT)] as Outcome;
+  }
+
+  get key(): string {
+    return new EntryReader(this.text, KEY_AT).next();
+  }
+
+  /** Returns the encoded cell, which is empty if the document lacks the field. */
+  cellText(field: number): string {
+    return (this.#parts ??= textsIn(this.text, KEY_AT))[1 + field] ?? '';
+  }
+
+  cell(field: number): Cell | undefined {
+    return ((this.#cells ??= [])[field] ??= decodeCell(this.cellText(field)));
+  }
+
+  valuesOf(field: number): readonly string[] {
+    return this.cell(field)?.values ?? [];
+  }
+
+  withExpiry(expiresAtMs: number): Row {
+    return new Row(this.document + timeText(expiresAtMs) + this.text.slice(FIELDS_DUE_AT));
+  }
+}
+
+function timeText(timeMs: number): string {
+  return integerText(Math.min(timeMs, TIME_MS_MAX), TIME_BYTES);
+}
+
+function encodeCell({ sortText, frequencies, values }: Cell): string {
+  let text = withLength(sortText === values[0] ? '' : sortText) + withLength(frequencies);
+  for (const value of values) text += withLength(value);
+  return text;
+}
+
+function decodeCell(text: string): Cell | undefined {
+  if (text === '') return undefined;
+  const reader = new EntryReader(text);
+  const sortText = reader.next();
+  const frequencies = reader.next();
+  const values = textsIn(reader.rest());
+  return { sortText: sortText || (values[0] ?? ''), frequencies, values };
+}
