@@ -63,13 +63,12 @@ export class ReplicaAsUser implements RequestTarget {
   }
 
   #withLogin(code: number, args: readonly string[]): QueuedCommand {
+    if (!usersOf(this.#replica).needsChecks(this.#login)) return { code, args };
     const { access } = knownCommand(code);
     const innerCode = codeInDatabase(code, args);
-    // Only the store knows the keys of a search, and the user may be restricted before the search runs.
-    if (access !== 'read' || knownCommand(innerCode).group !== 'search') {
-      if (!usersOf(this.#replica).needsChecks(this.#login)) return { code, args };
-      if (access === 'read' && !runsScript(innerCode)) return { code, args };
-    }
+    // Only the store knows the keys that a script or a search reads.
+    if (access === 'read' && !runsScript(innerCode) && knownCommand(innerCode).group !== 'search')
+      return { code, args };
     return {
       code: access === 'read' ? INTERNAL.readAsUser : INTERNAL.asUser,
       args: encodeAsUser(this.#login, code, args),

@@ -1,6 +1,6 @@
 /**
- * Checks the calls of a user's scripts. Denials are attached to the reply, so that the replica that received
- * the request can add them to its `ACL LOG`.
+ * Checks the calls of a user's scripts, and the prefixes of search indexes. Denied calls are attached to the
+ * reply, so that the replica that received the request can add them to its `ACL LOG`.
  */
 import { spendSteps } from '../lua/budget.ts';
 import type { Command, Permissions } from '../declaration/command.ts';
@@ -48,11 +48,9 @@ export class ScriptPermissions implements Permissions {
     access: 'read' | 'write',
     database: number,
   ): ErrorReply | undefined {
-    const users = usersOf(this.#state);
-    if (!users.needsChecks(this.#login)) return undefined;
     const writesPrefix = access === 'write';
     const requests = prefixes.map((prefix) => ({ name, args: [], prefix, writesPrefix, database }));
-    const denial = users.denialOf(this.#login, requests);
+    const denial = usersOf(this.#state).denialOf(this.#login, requests);
     return denial && denialError(this.#login.user, denial);
   }
 

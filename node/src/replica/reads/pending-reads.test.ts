@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { Store } from '../../kv/store.ts';
+import { Caller } from '../../kv/testing/caller.ts';
 import { Failure, type ReplySink } from '../replica-api.ts';
 import { PendingReads } from './pending-reads.ts';
 import { Outcomes } from '../testing/outcomes.ts';
@@ -178,4 +179,22 @@ test('short reads share a reading of the clock, but a long one and a new run get
     queue.run(1, store, CONTEXT);
   }
   assert.deepEqual(times, [1, 1, 2, 2, 3]);
+});
+
+test('a search waits for its index for 30 s, without a share of the window', () => {
+  const caller = new Caller();
+  for (let index = 0; index < 300; index += 1) caller.call(`HSET k${index} n 1`);
+  caller.call('FT.CREATE idx SCHEMA n NUMERIC');
+  const queue = new PendingReads(100);
+  const sink = new Outcomes();
+  queue.add(commandByName('FT.SEARCH')?.code ?? 0, ['idx', '*'], sink, 1, 0);
+  for (const nowMs of [0, 29_999, 30_000]) {
+    assert.deepEqual(sink.take(), []);
+    queue.clock = { nowMs: () => nowMs };
+    queue.retry();
+    queue.finishRound({ id: queue.startRound(nowMs), index: 1 }, nowMs);
+    queue.run(1, caller.store, CONTEXT);
+    assert.equal(queue.cost, 0);
+  }
+  assert.match(String(sink.take()), /still being built/);
 });
