@@ -16,6 +16,7 @@ const KV_COMMAND_IMPORTS = [
   'node/src/kv/keyspace/',
   'node/src/kv/work/',
   'node/src/kv/collections/',
+  'node/src/kv/json/',
   'node/src/kv/dump/',
   'node/src/kv/declaration/',
 ];
@@ -93,8 +94,17 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/keyspace/',
     'node/src/kv/work/',
   ],
+  'node/src/kv/json': [
+    ...KV_BASICS,
+    'node/src/kv/pages/',
+    'type node/src/kv/keyspace/',
+    'node/src/kv/work/',
+    'node/src/kv/collections/collection-record.ts',
+    'node/src/kv/lua/math/power.ts',
+  ],
   'node/src/kv/dump': [
     ...KV_BASICS,
+    'node/src/kv/json/',
     'node/src/kv/heap/key-record.ts',
     'node/src/kv/heap/value-type.ts',
     'node/src/kv/metering/',

@@ -19,12 +19,13 @@ const CLASS_OF_TYPE: Readonly<Record<ValueType, string>> = {
   hash: 'h',
   zset: 'z',
   stream: 't',
+  json: 'd',
 };
 const GENERIC: ReadonlySet<string> = new Set(
   'del expire persist rename_from rename_to move_from move_to copy_to restore'.split(' '),
 );
 /** Events that remove a key without `del`. */
-const MOVES_KEY: ReadonlySet<string> = new Set(['rename_from', 'move_from']);
+const REPLACES_DEL: ReadonlySet<string> = new Set(['rename_from', 'move_from', 'json.del']);
 
 /**
  * Events that remove elements. They are followed by `del` if the key becomes empty. Any other command that
@@ -51,7 +52,7 @@ export function messagesOf(effects: readonly Effect[], classes: string): Channel
     for (const [name, key, database = selected] of events) {
       const change = changes.get(qualifiedKey(database, key));
       if (change === undefined) continue;
-      const isDeleted = change.kind === 'removed' && !MOVES_KEY.has(name);
+      const isDeleted = change.kind === 'removed' && !REPLACES_DEL.has(name);
       if (!isDeleted || TAKES_ELEMENTS.test(name))
         notify(GENERIC.has(name) ? 'g' : CLASS_OF_TYPE[change.type], name, change);
       if (isDeleted && changes.delete(qualifiedKey(database, key))) notify('g', 'del', change);

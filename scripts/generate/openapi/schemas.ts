@@ -80,7 +80,7 @@ export const SCHEMAS: Properties = {
         object({ ...bytes('group'), ...bytes('consumer'), deliveredAtMs: DEADLINE, deliveries: INTEGER }),
       ),
     },
-    'list: value. set: member. zset: member, score. hash: field, value, expiresAtMs. stream: id, fields, pending',
+    'list: value. set: member. zset: member, score. hash: field, value, expiresAtMs. stream: id, fields, pending. json: value',
   ),
   Stream: object({
     lastId: TEXT,

@@ -25,11 +25,15 @@ export function* skipKeyMetadata(): Decoder<never> {
   }
 }
 
-/** Nine characters of six bits each, then a version. */
 export function readModuleName(cursor: ByteCursor): string {
-  const id = Buffer.alloc(8);
-  id.writeBigUInt64BE(BigInt(readUnsigned(cursor)));
-  return id.toString('base64url').slice(0, 9);
+  return moduleNameOf(BigInt(readUnsigned(cursor)));
+}
+
+/** An id has nine characters of six bits each, then a version. */
+export function moduleNameOf(id: bigint): string {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigUInt64BE(id);
+  return bytes.toString('base64url').slice(0, 9);
 }
 
 /** Items begin with their kind: 1 and 2 integers, 3 float, 4 double, 5 string, 0 the end. */

@@ -16,6 +16,11 @@ import { FIELD_EXPIRY_COMMANDS } from './hash/field-expiries.ts';
 import { HASH_COMMANDS } from './hash/hashes.ts';
 import { HYPERLOGLOG_COMMANDS } from './hyperloglog/hyperloglog.ts';
 import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from './internal/exec.ts';
+import { JSON_ARRAY_COMMANDS } from './json/arrays.ts';
+import { JSON_READ_COMMANDS } from './json/reads.ts';
+import { JSON_SCALAR_COMMANDS } from './json/scalars.ts';
+import { JSON_STRUCTURE_COMMANDS } from './json/structure.ts';
+import { JSON_WRITE_COMMANDS } from './json/writes.ts';
 import { BLOCKING_LIST_COMMANDS } from './list/blocking-lists.ts';
 import { LIST_COMMANDS } from './list/lists.ts';
 import { LIST_POP_COMMANDS } from './list/pops.ts';
@@ -91,6 +96,11 @@ export const COMMANDS: readonly Command[] = [
   ...PENDING_ENTRY_COMMANDS,
   ...CLAIM_COMMANDS,
   ...STREAM_DELETION_COMMANDS,
+  ...JSON_WRITE_COMMANDS,
+  ...JSON_READ_COMMANDS,
+  ...JSON_SCALAR_COMMANDS,
+  ...JSON_ARRAY_COMMANDS,
+  ...JSON_STRUCTURE_COMMANDS,
   STOP_ON_ERROR,
   ROLLBACK_ON_ERROR,
 ];

@@ -16,7 +16,7 @@ import { storedCollection } from './stored-value.ts';
 export function dumpAsRdb(keyspace: Keyspace, record: KeyRecord, target: RdbTarget): LongWork {
   const value = sourceOf(keyspace, record);
   const places = record.type === 'string' ? undefined : elementPlaces(record.value);
-  const lengths = places?.roots.map(({ length }) => length) ?? [value.type === 'string' ? 0 : value.length];
+  const lengths = places?.roots.map(({ length }) => length) ?? ['text' in value ? 0 : value.length];
   const bytes = places?.bytes ?? record.valueBytes;
   // The checksum processes one byte at a time.
   const cost = Math.max(...lengths) * COST.lookup + bytes * COST.hashedByte;

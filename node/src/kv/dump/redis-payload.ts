@@ -113,7 +113,7 @@ export class RedisPayload {
 
   *#decode(): Generator<Decoded> {
     const cursor = new ByteCursor(this.#bytes.subarray(0, -PAYLOAD_FOOTER_BYTES));
-    const decoder = decodeRows();
+    const decoder = decodeRows(this.#keyspace.rules.restoredTypes);
     try {
       for (let step = decoder.next(); step.done !== true;) {
         const { value } = step;

@@ -3,13 +3,14 @@ import { idText, parseId } from '../collections/stream/stream-id.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import { Allocation, type Decoder, isRead, read } from '../../../lib/redis/rdb/decoder.ts';
 import { damaged, decodeString, readByte } from '../../../lib/redis/rdb/encodings.ts';
+import { decodeDocument, MODULE_ENCODING } from '../../../lib/redis/rdb/json-module.ts';
 import { KEY_METADATA, skipKeyMetadata } from '../../../lib/redis/rdb/module-data.ts';
 import { decodeEntries, decodeStream, type RdbGroup, type RdbStream } from '../../../lib/redis/rdb/stream.ts';
 import { ENCODINGS, STRING_ENCODING } from '../../../lib/redis/rdb/value-encodings.ts';
 import type { Row } from './row-format.ts';
 
-/** Yields the name of the type, and then the rows. */
-export function* decodeRows(): Decoder<ValueType | Row> {
+/** Yields the name of the type, and then the rows. `types` are those that the cluster knows. */
+export function* decodeRows(types: readonly ValueType[]): Decoder<ValueType | Row> {
   let code = yield* read(readByte);
   if (code === KEY_METADATA) {
     yield* skipKeyMetadata();
@@ -18,6 +19,11 @@ export function* decodeRows(): Decoder<ValueType | Row> {
   if (code === STRING_ENCODING) {
     yield 'string';
     yield [yield* decodeString()];
+    return;
+  }
+  if (code === MODULE_ENCODING && types.includes('json')) {
+    yield 'json';
+    yield [yield* decodeDocument()];
     return;
   }
   const encoding = ENCODINGS[code];

@@ -5,6 +5,7 @@
  */
 import { type Integer, parseInteger } from '../../../lib/redis/integer.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { Steps } from '../work/long-work.ts';
 
 export type Row = readonly string[];
 
@@ -13,6 +14,8 @@ export interface RowFormat {
   read(keyspace: Keyspace, key: string): Iterable<Row>;
   /** Returns a function that is called with each row in order, and reports whether the row is valid. */
   checker(): (row: Row) => boolean;
+  /** Converts the only row of a type before it is added, and refuses the command if that is impossible. */
+  convert?(keyspace: Keyspace, row: Row): Steps<Row>;
   /** Builds a value from valid rows. Saving it replaces the key's value. */
   builder(keyspace: Keyspace, key: string): { add(row: Row): void; save(): void };
 }
@@ -21,4 +24,13 @@ export interface RowFormat {
 export function isCount(text: string | undefined, max: Integer = Number.POSITIVE_INFINITY): boolean {
   const count = parseInteger(text ?? '');
   return count !== undefined && count >= 0 && count <= max;
+}
+
+/** The checker of a type that has one row with one text. */
+export function oneTextChecker(): (row: Row) => boolean {
+  let rows = 0;
+  return (row) => {
+    rows += 1;
+    return rows === 1 && row.length === 1;
+  };
 }

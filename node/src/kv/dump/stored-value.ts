@@ -22,6 +22,7 @@ import { SCORE_BYTES, scoreIn } from '../collections/sorted/score-bytes.ts';
 import { ManyMembers } from '../collections/sorted/sorted-members.ts';
 import { isPast } from '../heap/key-record.ts';
 import type { CollectionType } from '../heap/value-type.ts';
+import { lazyDocumentText } from '../json/stored-document.ts';
 import { UNMETERED } from '../metering/element-meter.ts';
 import { countedIn, prefixedAt, rangeOf } from './entry-ranges.ts';
 import { largeStream, packedStream } from './stored-stream.ts';
@@ -35,6 +36,7 @@ export function storedCollection(
   open: OpenSequence,
   atMs: number,
 ): SourceValue {
+  if (type === 'json') return { type, text: lazyDocumentText(contents, open) };
   if (typeof contents === 'string') return packedCollection(type, contents, atMs);
   const [entries, second, third] = contents.roots.map((root) => open(root)) as [
     Sequence,

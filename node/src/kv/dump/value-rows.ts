@@ -14,19 +14,14 @@ import { SortedSet } from '../collections/sorted-set.ts';
 import { doubleText, parseDouble } from '../../../lib/redis/double.ts';
 import { isPast } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
-import { isCount, type Row, type RowFormat } from './row-format.ts';
+import { DOCUMENT_ROWS } from './document-rows.ts';
+import { isCount, oneTextChecker, type Row, type RowFormat } from './row-format.ts';
 import { STREAM_ROWS } from './stream-rows.ts';
 
 export const ROW_FORMATS: Readonly<Record<ValueType, RowFormat>> = {
   string: {
     read: (keyspace, key) => [[keyspace.getString(key) ?? '']],
-    checker() {
-      let rows = 0;
-      return (row) => {
-        rows += 1;
-        return rows === 1 && isSingle(row);
-      };
-    },
+    checker: oneTextChecker,
     builder(keyspace, key) {
       let value = '';
       return {
@@ -94,6 +89,7 @@ export const ROW_FORMATS: Readonly<Record<ValueType, RowFormat>> = {
     },
   },
   stream: STREAM_ROWS,
+  json: DOCUMENT_ROWS,
 };
 
 function isSingle(row: Row): boolean {

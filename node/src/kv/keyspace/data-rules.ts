@@ -132,6 +132,8 @@ export interface DataRules<Keyspace> {
   readonly restoredElementBytes: (type: KeyRecord['type']) => number;
   /** Whether an RDB payload is refused if only the search for duplicates exceeds the memory budget. */
   readonly requiresDuplicateSearch: boolean;
+  /** The types that `RESTORE` accepts. */
+  readonly restoredTypes: readonly KeyRecord['type'][];
   readonly dumpRowsMax: number;
   readonly dumpTooLarge: ErrorReply;
   /** Whether `RESTORE` reads this as a payload of Redis or Valkey. */

@@ -147,7 +147,7 @@ function placesMemory(type: StoredType, places: ElementPlaces): number {
   // A string counts its length, however it is stored.
   if (type === 'pieces') return bytes - encodedBytes(places);
   // These types insert at any position, so each page keeps spare capacity.
-  if (type !== 'list' && type !== 'stream') return bytes + Math.floor(bytes / 5);
+  if (type !== 'list' && type !== 'stream' && type !== 'json') return bytes + Math.floor(bytes / 5);
   // Full pages use less than the fixed overhead per element.
   return bytes + Math.floor(bytes / 11) - (roots[0] as SequenceRoot).length * FULL_PAGE_SAVING_BYTES;
 }

@@ -28,6 +28,7 @@ import {
 import { keysCounted } from '../declaration/command.ts';
 import { DUMP_FORMAT_SETTING, rdbTargetOf } from '../dump/dump-format.ts';
 import { hasRedisVersion, restoredElementBytes } from '../dump/redis-payload.ts';
+import { VALUE_TYPES } from '../heap/value-type.ts';
 import { DISK_FULL, LONG_STRING_TOO_LONG, LONGER_THAN_IN_REDIS } from '../error-replies.ts';
 import {
   COMMAND_KEYS_MAX,
@@ -124,6 +125,7 @@ export const CURRENT_RULES: StoreRules = {
 
   // DUMP and RESTORE. Only the size of a payload is limited, and a row takes at least one byte.
   dumpRowsMax: LONG_STRING_BYTES_MAX,
+  restoredTypes: VALUE_TYPES,
   dumpTooLarge: DUMP_TOO_LARGE,
   dumpTarget: (keyspace) => rdbTargetOf(keyspace.setting(DUMP_FORMAT_SETTING)),
   restoredElementBytes,

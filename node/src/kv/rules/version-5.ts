@@ -10,6 +10,7 @@ export const REDIS_72_FIELDS = { REDIS_VERSION: '7.2.0', REDIS_VERSION_NUM: 0x07
 export const VERSION_5: Partial<StoreRules> = {
   gatewayFairShare: 1,
   keepsUndividedRefusals: true,
+  restoredTypes: ['string', 'list', 'set', 'zset', 'hash', 'stream'],
 
   // Scripts see Redis 7.2, whose `XREAD` has no `+`.
   scriptGlobals: createScriptGlobals((fields) => serverVariables({ ...fields, ...REDIS_72_FIELDS })),

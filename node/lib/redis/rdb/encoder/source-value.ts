@@ -4,6 +4,7 @@ import type { Text } from './pieces.ts';
 
 export type SourceValue =
   | { readonly type: 'string'; readonly text: Text }
+  | { readonly type: 'json'; readonly text: Text }
   | ({ readonly type: 'list' | 'set' } & Counted<Text>)
   | ({ readonly type: 'zset' } & Counted<SourceMember>)
   | SourceHash

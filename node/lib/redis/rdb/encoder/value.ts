@@ -4,6 +4,7 @@
  * of this folder may change only with the cluster version. So may the number of pieces, which `DUMP` is
  * charged for.
  */
+import { END_ITEM, JSON_MODULE_ID, MODULE_ENCODING, STRING_ITEM } from '../json-module.ts';
 import { LIBRARY_OPCODE } from '../libraries.ts';
 import { DIALECTS, RDB_VERSION, type RdbTarget, type ServerFamily } from '../versions.ts';
 import { encodeLength, encodeString, littleEndian, type Pieces } from './pieces.ts';
@@ -54,6 +55,13 @@ export function* encodeValue(value: SourceValue, target: RdbTarget, key?: string
     yield* encodeHash(value, family);
     return version;
   }
+  if (value.type === 'json') {
+    yield* encodeHead(MODULE_ENCODING, key);
+    yield encodeLength(JSON_MODULE_ID) + encodeLength(STRING_ITEM);
+    yield* encodeString(value.text);
+    yield encodeLength(END_ITEM);
+    return RDB_VERSION.redis5;
+  }
   yield* encodeHead(PLAIN_CODES[value.type], key);
   yield* value.type === 'string' ? encodeString(value.text) : encodeCollection(value);
   return RDB_VERSION.oldest;
@@ -73,7 +81,7 @@ export function* encodeLibraries(codes: readonly string[]): Pieces<number> {
   return RDB_VERSION.redis7;
 }
 
-function* encodeCollection(value: Exclude<SourceValue, { type: 'string' | 'stream' }>): Pieces {
+function* encodeCollection(value: Exclude<SourceValue, { type: 'string' | 'stream' | 'json' }>): Pieces {
   if (value.type === 'hash') return yield* encodeHash(value, undefined);
   yield encodeLength(value.length);
   if (value.type === 'zset') {

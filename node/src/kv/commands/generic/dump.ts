@@ -20,7 +20,7 @@ import { invalidExpireTime } from '../../error-replies.ts';
 import { LONG_STRING_BYTES_MAX } from '../../limits.ts';
 import { COST, inBatches, LongWork, type Steps } from '../../work/long-work.ts';
 import { isPast } from '../../heap/key-record.ts';
-import { VALUE_TYPES, type ValueType } from '../../heap/value-type.ts';
+import type { ValueType } from '../../heap/value-type.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { EXPIRY_KINDS, expiryMs } from '../support/expiry-time.ts';
 
@@ -145,7 +145,7 @@ function restore(keyspace: Keyspace, args: Arguments<3>, { nowMs }: Context): Re
   }
   if (expiresAtMs === undefined) return invalidExpireTime('restore');
   const [name, count] = checkedTexts(content);
-  const type = VALUE_TYPES.find((each) => each === name);
+  const type = keyspace.rules.restoredTypes.find((each) => each === name);
   if (type === undefined || count === '0' || !isCount(count, keyspace.rules.dumpRowsMax))
     return BAD_FORMAT.reply;
   const rows = Number(count);
@@ -186,9 +186,11 @@ function* build(
     if (replaced !== undefined) keyspace.remove(replaced);
     return OK;
   }
-  const builder = ROW_FORMATS[type].builder(keyspace, key);
+  const format = ROW_FORMATS[type];
+  const builder = format.builder(keyspace, key);
   for (const batch of batches) {
-    for (const row of batch) builder.add(row);
+    for (const row of batch)
+      builder.add(format.convert === undefined ? row : yield* format.convert(keyspace, row));
     yield;
   }
   builder.save();

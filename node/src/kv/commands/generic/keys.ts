@@ -9,6 +9,7 @@ import { NO_SUCH_KEY } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { nextRandom } from '../../declaration/next-random.ts';
 import { COPY_COMMANDS } from './copies.ts';
+import { typeName } from './type-name.ts';
 
 export const KEY_COMMANDS: readonly Command[] = [
   command({
@@ -70,7 +71,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RO')],
     run(keyspace, [key]) {
       const record = keyspace.find(key);
-      return record === undefined ? TYPE_NONE : new Status(record.type);
+      return record === undefined ? TYPE_NONE : new Status(typeName(record.type));
     },
   }),
   command({

@@ -13,6 +13,7 @@ import {
   TOO_MANY_STEPS,
 } from '../support/scan-options.ts';
 import { keysAtOnce, keysInSteps } from './key-walk.ts';
+import { typeName } from './type-name.ts';
 
 export const SCAN_COMMANDS: readonly Command[] = [
   command({
@@ -61,7 +62,8 @@ function scan(keyspace: Keyspace, args: readonly string[]): Reply {
   let last = 0;
   for (const record of records) {
     last = record.createSequence;
-    if ((type !== undefined && type !== record.type) || keyspace.isExpired(record)) continue;
+    if ((type !== undefined && type !== typeName(record.type).toLowerCase()) || keyspace.isExpired(record))
+      continue;
     const { key } = record;
     if (isForeign(key)) continue;
     const isMatch = glob === undefined || matchesInTime(keyspace, glob, key);

@@ -9,6 +9,7 @@ import { Stream } from '../../collections/stream/stream.ts';
 import { type Command } from '../../declaration/command.ts';
 import { doubleText } from '../../../../lib/redis/double.ts';
 import { type Integer, integerOf } from '../../../../lib/redis/integer.ts';
+import { StoredDocument } from '../../json/stored-document.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { COPIED_BYTES, JSON_TEXT_BYTES_MAX } from '../../limits.ts';
 import { RefusedCommand } from '../../refused-command.ts';
@@ -46,7 +47,7 @@ const GROUP_LOOKUPS_MAX = 10_000;
 
 /**
  * A row is [value] for a list, [member] for a set, [member, score] for a sorted set, [field, value, expiry
- * time or 0] for a hash, and [id, field, value, ...] for a stream.
+ * time or 0] for a hash, and [id, field, value, ...] for a stream. A JSON document has the one row [text].
  */
 export type ElementRow = readonly string[];
 
@@ -133,6 +134,10 @@ const FILL: Readonly<Record<ValueType, Fill>> = {
     return fillByScan(page, hash, cursor, (field, value) => [field, value, String(hash.expiryOf(field))]);
   },
   stream: fillByIds,
+  json(page, keyspace, key, cursor) {
+    const { text = '' } = new StoredDocument(keyspace, key);
+    return fillByPosition(page, 1, cursor, () => [text.slice(0, text.length)]);
+  },
 };
 
 /** The cursor is a number or a stream id, and 0 for the first page. Returns nil if the key is absent. */

@@ -16,6 +16,7 @@ const NAMES: Readonly<Record<ValueType, string>> = {
   zset: 'a sorted set',
   hash: 'a hash',
   stream: 'a stream',
+  json: 'a JSON document',
 };
 
 /** The problem for reading a collection as a plain value, or a string as elements. */

@@ -1,0 +1,7 @@
+import { JSON_TYPE_NAME } from '../../../../lib/redis/rdb/json-module.ts';
+import type { ValueType } from '../../heap/value-type.ts';
+
+/** Returns the name by which `TYPE` and `SCAN` know a type. */
+export function typeName(type: ValueType): string {
+  return type === 'json' ? JSON_TYPE_NAME : type;
+}

@@ -1,0 +1,19 @@
+/** Converts between canonical text and what it stands for. */
+import { Effort, PREPAID, withoutPauses } from './effort.ts';
+import { Children, rootOf, textOf } from './nodes.ts';
+
+/** Returns the bytes of a string. Canonical text escapes only ASCII, so `JSON.parse` keeps other bytes. */
+export function stringOf(text: string): string {
+  return text.includes('\\') ? (JSON.parse(text) as string) : text.slice(1, -1);
+}
+
+/** The inverse of `stringOf`, for valid UTF-8. */
+export function quoted(bytes: string): string {
+  return JSON.stringify(bytes);
+}
+
+/** Returns the text of each element of an array. */
+export function* elementsOf(text: string): Iterable<string> {
+  const elements = new Children(rootOf(text), new Effort(PREPAID));
+  while (elements.next() ?? withoutPauses(elements.resume())) yield textOf(elements.node);
+}
