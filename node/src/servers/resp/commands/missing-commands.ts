@@ -1,7 +1,16 @@
-/** Explains why PaxosKV lacks some common administrative commands of Redis, and what to use instead. */
+/** Explains why PaxosKV lacks some common commands of Redis, and what to use instead. */
 
 export const NO_REPLICATION_STREAM =
   'PaxosKV sends no replication stream, so a Redis replica cannot follow it; to copy the data once, use redis-cli --rdb';
+
+const MISSING_SEARCH_COMMANDS = (
+  'add aggregate aliasadd aliasdel aliaslist aliasupdate alter config cursor del dictadd dictdel dictdump ' +
+  'drop explain explaincli get hybrid mget profile spellcheck sugadd sugdel sugget suglen synadd syndump ' +
+  'synupdate tagvals'
+).split(' ');
+
+const SEARCH_ADVICE =
+  'PaxosKV does not support it; its search commands are FT.CREATE, FT.SEARCH, FT.INFO, FT._LIST and FT.DROPINDEX';
 
 /**
  * By name in lower case. The errors still begin like those for any unknown command, which clients look for.
@@ -12,4 +21,5 @@ export const MISSING_COMMANDS: ReadonlyMap<string, string> = new Map([
     'PaxosKV cannot move a key to another server atomically; to copy keys, use paxosctl export --format resp | redis-cli --pipe',
   ],
   ['psync', NO_REPLICATION_STREAM],
+  ...MISSING_SEARCH_COMMANDS.map((name) => [`ft.${name}`, SEARCH_ADVICE] as const),
 ]);

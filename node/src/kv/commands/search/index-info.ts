@@ -1,0 +1,81 @@
+/** Builds the reply of `FT.INFO`. It may enter the digest, so it holds only replicated state. */
+import { Double, mapOf, ProtocolReply, type Reply } from '../../../../lib/redis/reply.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { SORTING_FLAGS } from '../../search/language/create-arguments.ts';
+import type { Field, VectorField } from '../../search/language/definition.ts';
+import type { SearchIndex } from '../../search/storage/search-index.ts';
+
+const MEBIBYTE = 1024 * 1024;
+
+/** Redis reports these even if the definition omits them. */
+const HNSW_DEFAULTS = { M: 16, ef_construction: 200 };
+
+export function indexInfo(keyspace: Keyspace, index: SearchIndex): Reply {
+  const { stored, schema, statistics, progress } = index;
+  // The number of keys under the prefixes is not known, so the share is a lower bound.
+  const share = progress && progress.visitedKeys / Math.max(keyspace.size, progress.visitedKeys + 1);
+  const inProtocol = (protocol: 2 | 3): Reply =>
+    mapOf({
+      index_name: stored.name,
+      index_options: [],
+      index_definition: mapOf({
+        key_type: schema.keyType.toUpperCase(),
+        prefixes: schema.prefixes,
+        default_score: new Double(schema.score),
+      }),
+      attributes: schema.fields.map((field) => attributeOf(field, protocol)),
+      num_docs: index.documents,
+      num_terms: index.terms.length,
+      num_records: index.postings.length + index.vectors.length,
+      total_index_memory_sz_mb: new Double(stored.bytes / MEBIBYTE),
+      hash_indexing_failures: statistics.failures,
+      indexing: Number(progress !== undefined),
+      percent_indexed: new Double(share ?? 1),
+      stopwords_list: schema.stopWords ?? undefined,
+      'Index Errors': mapOf({
+        'indexing failures': statistics.failures,
+        'last indexing error': statistics.lastFailure?.reason ?? 'N/A',
+        'last indexing error key': statistics.lastFailure?.key ?? 'N/A',
+        'background indexing status': (progress && keyspace.indexes.growthRefusal?.message) ?? 'OK',
+      }),
+    });
+  return new ProtocolReply(inProtocol(2), inProtocol(3));
+}
+
+function attributeOf(field: Field, protocol: 2 | 3): Reply {
+  const properties = {
+    identifier: field.source,
+    attribute: field.name,
+    type: field.type,
+    ...optionsOf(field),
+  };
+  const flags = [
+    ...(field.type === 'TAG' && field.isCaseSensitive ? ['CASESENSITIVE'] : []),
+    ...SORTING_FLAGS[field.sorting],
+    ...(field.type === 'TEXT' && !field.isStemmed ? ['NOSTEM'] : []),
+  ];
+  return protocol === 2 ? [...Object.entries(properties).flat(), ...flags] : mapOf({ ...properties, flags });
+}
+
+function optionsOf(field: Field): Record<string, Reply> {
+  if (field.type === 'TAG') return { SEPARATOR: field.separator };
+  if (field.type === 'TEXT') return { WEIGHT: new Double(field.weight) };
+  return field.type === 'VECTOR' ? vectorOptionsOf(field) : {};
+}
+
+function vectorOptionsOf(field: VectorField): Record<string, Reply> {
+  const options: Record<string, Reply> = {
+    algorithm: field.algorithm,
+    data_type: `FLOAT${8 * field.componentBytes}`,
+    dim: field.dimensions,
+    distance_metric: field.metric,
+    ...(field.algorithm === 'HNSW' ? HNSW_DEFAULTS : {}),
+  };
+  for (const [name, text] of field.parameters) {
+    const value = Number(text);
+    options[name === 'M' ? name : name.toLowerCase()] = Number.isSafeInteger(value)
+      ? value
+      : new Double(value);
+  }
+  return options;
+}

@@ -1,0 +1,164 @@
+/**
+ * Parses a query. The dialects differ in how tightly the operators bind, here from the tightest:
+ *
+ *     dialect 1    a run of plain words,  |,  @field:,  intersection,  -,  ~
+ *     dialect 2    @field: and - and ~,  intersection,  |
+ */
+import { foldCase } from './case-folding.ts';
+import { QUERY_DEPTH_MAX } from './limits.ts';
+import { canMatch, NOTHING, QueryReader, type QuerySettings } from './query-reader.ts';
+import type { Token } from './query-tokens.ts';
+import { refuseUnsupported, requireAtMost } from './refusals.ts';
+import type { Condition, SearchRequest } from './request.ts';
+import { readComparison, readRange, readTags } from './value-clauses.ts';
+import { readNearest, readRadius, refuseAttribute, withAttributes } from './vector-clauses.ts';
+import { unescaped, wordsOf } from './words.ts';
+
+export interface Query extends Pick<SearchRequest, 'condition' | 'nearest'> {
+  readonly distanceNames: ReadonlySet<string>;
+}
+
+/** Undefined stands for a part that has only stop words, and that the enclosing operator leaves out. */
+type Part = Condition | undefined;
+
+/** The text fields that an enclosing `@field:` has chosen. */
+type Scope = readonly number[] | undefined;
+
+/** The tokens that end an intersection, and in dialect 1 also those that end the operand of `~` or `-`. */
+const ENDS: readonly Token['kind'][] = ['end', ')', '|', '=>'];
+const OPERAND_ENDS = { '~': [...ENDS, '~'], '-': [...ENDS, '~', '-'] } as const;
+
+export function parseQuery(query: string, settings: QuerySettings): Query {
+  const reader = new QueryReader(query, settings);
+  const condition = reader.isAt('end') ? undefined : new ConditionParser(reader).expression(undefined);
+  let nearest: Query['nearest'];
+  if (reader.accept('=>')) {
+    reader.expect('[');
+    nearest = readNearest(reader);
+  }
+  if (!reader.isAt('end')) reader.refuse('the end of the query');
+  return { condition: condition ?? NOTHING, nearest, distanceNames: reader.distanceNames };
+}
+
+class ConditionParser {
+  readonly #reader: QueryReader;
+  readonly #isDialect1: boolean;
+  #depth = 0;
+
+  constructor(reader: QueryReader) {
+    this.#reader = reader;
+    this.#isDialect1 = reader.settings.dialect === 1;
+  }
+
+  expression(scope: Scope): Part {
+    return this.#isDialect1 ? this.#intersection(scope, ENDS) : this.#union(scope);
+  }
+
+  #union(scope: Scope): Part {
+    const parts: Part[] = [];
+    do parts.push(this.#isDialect1 ? this.#operand(scope) : this.#intersection(scope, ENDS));
+    while (this.#reader.accept('|'));
+    return combine('or', parts);
+  }
+
+  #intersection(scope: Scope, ends: readonly Token['kind'][]): Part {
+    const parts: Part[] = [];
+    do parts.push(this.#factor(scope));
+    while (!ends.includes(this.#reader.peek().kind));
+    return combine('and', parts);
+  }
+
+  #factor(scope: Scope): Part {
+    return this.#isDialect1 ? this.#union(scope) : this.#operand(scope);
+  }
+
+  #operand(scope: Scope): Part {
+    const reader = this.#reader;
+    requireAtMost(++this.#depth, QUERY_DEPTH_MAX, 'levels of nesting', reader.peek().offset);
+    const part = reader.isAtTerm() ? this.#terms(scope) : this.#operation(reader.take(), scope);
+    this.#depth -= 1;
+    if (!reader.accept('attributes')) return part;
+    if (part?.kind === 'radius') return withAttributes(reader, part);
+    return refuseAttribute(reader.expect('parameter', 'an attribute'));
+  }
+
+  #operation(token: Token, scope: Scope): Part {
+    const reader = this.#reader;
+    const { kind } = token;
+    if (kind === '(') {
+      const part = this.expression(scope);
+      reader.expect(')');
+      return part;
+    }
+    reader.countConditions(1, token);
+    if (kind === '-' || kind === '~') {
+      const part = this.#isDialect1 ? this.#intersection(scope, OPERAND_ENDS[kind]) : this.#operand(scope);
+      return part && { kind: kind === '-' ? 'not' : 'optional', part };
+    }
+    if (kind === 'field' && (scope === undefined || this.#isDialect1)) return this.#field(token, scope);
+    if (kind === '*' && scope === undefined) return { kind: 'all' };
+    if (kind === '%') refuseUnsupported('fuzzy words (%word%)', token.offset);
+    return reader.refuse(scope === undefined ? 'a condition' : 'a word or a phrase', token);
+  }
+
+  #field(name: Token, scope: Scope): Part {
+    const reader = this.#reader;
+    if (reader.isAt('comparison')) return readComparison(reader, name);
+    const names = [name];
+    while (reader.accept('|')) names.push(reader.expect('word', 'the name of a field'));
+    reader.expect(':', "':' after the name of the field");
+    if (names.length === 1 && reader.accept('{')) return readTags(reader, name);
+    if (names.length === 1 && reader.accept('['))
+      return reader.acceptKeyword('VECTOR_RANGE') ? readRadius(reader, name) : readRange(reader, name);
+    const allowed = scope ?? reader.settings.textFields;
+    const named = new Set(names.flatMap((each) => reader.fieldOf(each, 'TEXT') ?? []));
+    return this.#factor([...named].filter((field) => allowed.includes(field)));
+  }
+
+  #terms(scope: Scope): Part {
+    const reader = this.#reader;
+    const { textFields, stopWords } = reader.settings;
+    const fields = scope ?? textFields;
+    const isPlain = reader.isAtValue();
+    const first = this.#term(fields);
+    if (!this.#isDialect1 || !isPlain || first === undefined) return first;
+    // A run needs two words before it can contain a stop word.
+    if (stopWords.has(foldCase(reader.peek().text))) return first;
+    const parts: Part[] = [first];
+    while (reader.isAtValue()) parts.push(this.#term(fields));
+    return combine('and', parts);
+  }
+
+  #term(fields: readonly number[]): Part {
+    const reader = this.#reader;
+    const { stopWords, isStemmed } = reader.settings;
+    const token = reader.take();
+    const { kind, place } = token;
+    if (kind === 'quoted' && place === 'whole') return this.#phrase(token, fields);
+    const pattern = { text: foldCase(unescaped(reader.textOf(token))), place };
+    if (kind === 'word' && place === 'whole') {
+      if (pattern.text === 'ismissing' && reader.isAt('('))
+        refuseUnsupported('ismissing() and INDEXMISSING', token.offset);
+      if (stopWords.has(pattern.text)) return undefined;
+    }
+    reader.countConditions(Math.max(1, fields.length), token);
+    // The byte 0 ends a word in the index, so a parameter with it could select the entries of another word.
+    const isPossible = canMatch(pattern) && !pattern.text.includes('\0');
+    return isPossible ? { kind: 'word', fields, pattern, isStemmed } : NOTHING;
+  }
+
+  /** A phrase without words is not left out, because that would widen a query for an exact value. */
+  #phrase(token: Token, fields: readonly number[]): Condition {
+    const words: string[] = [];
+    for (const word of wordsOf(token.text, this.#reader.settings.stopWords)) {
+      this.#reader.countConditions(Math.max(1, fields.length), token);
+      words.push(word);
+    }
+    return words.length === 0 ? NOTHING : { kind: 'phrase', fields, words };
+  }
+}
+
+function combine(kind: 'and' | 'or', given: readonly Part[]): Part {
+  const parts = given.filter((part) => part !== undefined);
+  return parts.length > 1 ? { kind, parts } : parts[0];
+}

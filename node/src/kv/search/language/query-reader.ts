@@ -1,0 +1,117 @@
+/** What the parts of the query parser share: the tokens, the parameters, the schema and the limits. */
+import { asKeyword } from '../../declaration/keyword.ts';
+import { quotable } from '../../error-replies.ts';
+import { COST } from '../../work/long-work.ts';
+import type { Field, IndexDefinition } from './definition.ts';
+import { CONDITIONS_MAX, QUERY_BYTES_MAX } from './limits.ts';
+import { numberIn } from './option-values.ts';
+import { type Dialect, QueryTokens, type Token } from './query-tokens.ts';
+import { refuseSyntax, requireAtMost } from './refusals.ts';
+import type { Condition, Pattern } from './request.ts';
+import { unescaped } from './words.ts';
+
+export interface QuerySettings {
+  readonly fields: readonly Field[];
+  readonly dialect: Dialect;
+  readonly parameters: ReadonlyMap<string, string>;
+  readonly stopWords: ReadonlySet<string>;
+  readonly isStemmed: boolean;
+  /** The positions of the fields in which words are searched. */
+  readonly textFields: readonly number[];
+  /** Takes a cost in the units of `COST`. */
+  readonly spend: (cost: number) => void;
+}
+
+export const NOTHING: Condition = { kind: 'or', parts: [] };
+
+/** As in Redis, a shorter prefix, suffix or infix matches nothing. */
+const AFFIX_BYTES_MIN = 2;
+
+/** The cost of one byte of a query or a definition, which may be a token of its own. */
+export const SYNTAX_BYTE_COST = 1 / 4;
+
+const positionsByName = new WeakMap<IndexDefinition['fields'], ReadonlyMap<string, number>>();
+
+export function positionOf(fields: IndexDefinition['fields'], name: string): number | undefined {
+  let positions = positionsByName.get(fields);
+  if (positions === undefined)
+    positionsByName.set(
+      fields,
+      (positions = new Map(fields.map((field, position) => [field.name, position]))),
+    );
+  return positions.get(name);
+}
+
+export function canMatch({ text, place }: Pattern): boolean {
+  return text.length >= (place === 'whole' ? 1 : AFFIX_BYTES_MIN);
+}
+
+export class QueryReader extends QueryTokens {
+  readonly settings: QuerySettings;
+  readonly distanceNames = new Set<string>();
+  #bytes: number;
+  #conditions = 0;
+
+  constructor(query: string, settings: QuerySettings) {
+    requireAtMost(query.length, QUERY_BYTES_MAX, 'bytes in the query');
+    settings.spend(query.length * SYNTAX_BYTE_COST);
+    super(query, settings.dialect);
+    this.settings = settings;
+    this.#bytes = query.length;
+  }
+
+  countConditions(count: number, { offset }: Token): void {
+    this.#conditions += count;
+    requireAtMost(this.#conditions, CONDITIONS_MAX, 'conditions', offset);
+    this.settings.spend(count * COST.read);
+  }
+
+  /** Returns the position of the named field, unless the schema has no such field of this type. */
+  fieldOf({ text }: Token, type: Field['type']): number | undefined {
+    const { fields } = this.settings;
+    const position = positionOf(fields, unescaped(text));
+    return position !== undefined && fields[position]?.type === type ? position : undefined;
+  }
+
+  isAtTerm(): boolean {
+    return this.isAt('word') || this.isAt('quoted') || this.isAt('parameter');
+  }
+
+  /** Whether a word or a parameter without asterisks follows. */
+  isAtValue(): boolean {
+    return (this.isAt('word') || this.isAt('parameter')) && this.peek().place === 'whole';
+  }
+
+  acceptKeyword(keyword: string): boolean {
+    return this.isAtValue() && asKeyword(this.peek().text) === keyword && this.accept('word');
+  }
+
+  /** Returns the text of a token, or the value of the parameter that it names. */
+  textOf(token: Token): string {
+    const { kind, text, offset } = token;
+    if (kind !== 'parameter') return text;
+    this.requireDialect2('a parameter', token);
+    const value =
+      this.settings.parameters.get(text) ??
+      refuseSyntax(offset, `PARAMS has no parameter '${quotable(text)}'`);
+    this.#bytes += value.length;
+    requireAtMost(this.#bytes, QUERY_BYTES_MAX, 'bytes after substituting the parameter', offset);
+    this.settings.spend(value.length * COST.hashedByte);
+    return value;
+  }
+
+  value(expected: string): string {
+    return this.isAtValue() ? this.textOf(this.take()) : this.refuse(expected);
+  }
+
+  number(expected = 'a number', isValid: (number: number) => boolean = () => true): number {
+    const sign = this.accept('-') ? -1 : 1;
+    const token = this.peek();
+    const number = numberIn(this.value(expected));
+    return number !== undefined && isValid(sign * number) ? sign * number : this.refuse(expected, token);
+  }
+
+  requireDialect2(feature: string, { offset }: Token): void {
+    if (this.settings.dialect === 1) refuseSyntax(offset, `${feature} needs the option DIALECT 2`);
+  }
+}
