@@ -42,7 +42,7 @@ export async function measureJobRates(
   return all;
 }
 
-async function leaderPort(system: System): Promise<number> {
+export async function leaderPort(system: System): Promise<number> {
   return (await system.redisPorts?.())?.[(await system.leader?.()) ?? 0] ?? 0;
 }
 

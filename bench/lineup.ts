@@ -11,13 +11,14 @@ import { otherCheckout, paxoskv, paxoskvWithFewKeys } from './systems/paxoskv.ts
 import { redis } from './systems/redis.ts';
 import { valkey, valkeyAlone } from './systems/valkey.ts';
 
-export type Purpose = 'loads' | 'restart' | 'queue' | 'start' | 'idle';
+export type Purpose = 'loads' | 'restart' | 'queue' | 'slices' | 'start' | 'idle';
 
 const PEER_SYSTEMS: Readonly<Record<Purpose, Partial<Record<Peer, readonly (() => System)[]>>>> = {
   loads: { etcd: [etcd], valkey: [valkey], redis: [redis] },
   // The servers compete for the cores while they load their data, so both systems must have three.
   restart: { valkey: [valkey] },
   queue: { valkey: [valkey, valkeyAlone] },
+  slices: {},
   start: {},
   idle: { etcd: [etcd] },
 };

@@ -29,6 +29,7 @@ import { describePipelines, type PipelineFigures, PipelinesBenchmark } from './s
 import { StandbyBenchmark } from './standby/benchmark.ts';
 import { describeStandby, type StandbyFigures } from './standby/figures.ts';
 import { describeStarts, measureStarts, type StartCosts } from './start-cost.ts';
+import { measureInSlices } from './time-slices.ts';
 import { ZonesBenchmark } from './zones/benchmark.ts';
 import { describeZones, type ZoneFigures } from './zones/figures.ts';
 
@@ -67,9 +68,17 @@ try {
     progress(`${dataFolder} is on tmpfs, where a sync costs nothing, so the results will be unrealistic.`);
   }
   for (const queue of options.queues) await QUEUE_PROGRAMS[queue].prepare(progress);
-  await report(await measureAll());
+  await (options.slices ? compareInSlices() : report(await measureAll()));
 } finally {
   await stopAll();
+}
+
+async function compareInSlices(): Promise<void> {
+  const ratios = await lineup.with('slices', options.keys, (systems) =>
+    measureInSlices(systems, options, progress),
+  );
+  console.log(`\n${describeResults(new Map(), ratios, new Map())}\n`);
+  if (options.json) console.log(JSON.stringify({ ratios }));
 }
 
 async function measureAll(): Promise<Figures> {

@@ -71,13 +71,8 @@ export async function measure(
       }
     }
   };
-  // Loads with other value sizes come later, because reads would otherwise return their values. Those in
-  // another database come last, because they add keys.
-  for (const some of [
-    runs.filter(({ load }) => !load.valueBytes && !load.database),
-    runs.filter(({ load }) => load.valueBytes && !load.database),
-    runs.filter(({ load }) => load.database),
-  ]) {
+  for (const group of inSafeOrder(loads)) {
+    const some = runs.filter(({ load }) => group.includes(load));
     await forEach(some, async (run) => {
       const { system, load } = run;
       if (load.warmUpOperations === undefined) {
@@ -109,6 +104,18 @@ export async function measure(
   );
 }
 
+/**
+ * Loads with other value sizes come later, because reads would otherwise return their values. Those in
+ * another database come last, because they add keys.
+ */
+export function inSafeOrder(loads: readonly Load[]): Load[][] {
+  return [
+    loads.filter((load) => !load.valueBytes && !load.database),
+    loads.filter((load) => load.valueBytes && !load.database),
+    loads.filter((load) => load.database),
+  ];
+}
+
 async function runRound(
   { system, load, rate }: Run,
   seconds: number,
@@ -124,7 +131,7 @@ async function runRound(
 }
 
 /** Returns a rough estimate of the operations per second. */
-async function warmUp(system: System, load: Load, keys: number): Promise<number> {
+export async function warmUp(system: System, load: Load, keys: number): Promise<number> {
   if (load.command?.setup !== undefined) {
     const { words, timesPerKey } = load.command.setup;
     await system.run(

@@ -45,6 +45,8 @@ export interface BenchOptions {
   readonly jobs: number;
   /** The absolute path of another checkout of PaxosKV. */
   readonly against: string | undefined;
+  /** Compares only the throughput with that checkout, in alternating time slices. */
+  readonly slices: boolean;
   /** Also measures a cluster whose clients connect through a gateway. */
   readonly gateway: boolean;
   readonly peers: readonly Peer[];
@@ -153,6 +155,7 @@ const SPECS: readonly OptionSpec[] = [
     value: 'DIR',
     help: 'also measure another checkout of PaxosKV, in which npm ci has run',
   },
+  { name: 'slices', help: 'compare only the throughput of loads and queues with --against, in time slices' },
   { name: 'gateway', help: 'also measure PaxosKV through a gateway' },
   {
     name: 'peers',
@@ -217,6 +220,13 @@ export function parseBenchOptions(
   const jobs = line.integer('jobs', 1, JOBS_MAX);
   const isShort = (record || line.has('quick')) && !line.has('seconds');
   const runSeconds = isShort ? SHORT_RUN_SECONDS : secondsOf(line.text('seconds'));
+  const slices = line.has('slices');
+  if (slices && (!line.has('against') || record || line.has('gateway')))
+    throw new InvalidInput(
+      '--slices',
+      argv.join(' '),
+      'needs --against, and excludes --record and --gateway',
+    );
   return Object.freeze({
     loads: loadsOf(names),
     outages: OUTAGES.filter((outage) => names.includes(outage)),
@@ -225,6 +235,7 @@ export function parseBenchOptions(
     queues: QUEUES.filter((queue) => names.includes(queue)),
     jobs,
     against: checkoutOf(line.text('against'), environment),
+    slices,
     gateway: line.has('gateway'),
     peers: peersOf(line.text('peers') ?? ''),
     record,
