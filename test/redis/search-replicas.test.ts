@@ -12,6 +12,7 @@ test('search on three replicas', async (suite) => {
   const { redisPort } = cluster.address((leader + 1) % 3);
   const { connection } = await PushClient.open(suite, redisPort);
   const ask = async (line: string, client = connection) => (await client.ask(...line.split(' '))) ?? '';
+  await ask('HELLO 2');
   await ask('SELECT 2');
   await connection.pipeline(
     Array.from({ length: DOCUMENTS }, (_, index) => ['JSON.SET', `doc:${index}`, '$', `{"n":${index}}`]),
@@ -30,6 +31,7 @@ test('search on three replicas', async (suite) => {
     await ask('ACL SETUSER partial on nopass +@all ~doc:1*');
     await ask('ACL SETUSER reader on nopass +@search +select %R~doc:*');
     const { connection: user } = await PushClient.open(t, redisPort);
+    await ask('HELLO 2', user);
     await ask('SELECT 2', user);
     await ask('AUTH partial any', user);
     for (const line of ['FT.SEARCH idx *', 'FT.INFO idx', 'FT.DROPINDEX idx', create('own')])

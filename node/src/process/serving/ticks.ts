@@ -1,6 +1,5 @@
 /** The timer that drives a running replica. */
 import { BusyMeter } from '../../../lib/gateway-protocol/busy-meter.ts';
-import { REAL_LOOP } from '../../flow/event-loop.ts';
 import type { AssembledReplica } from '../../replica/assemble.ts';
 import type { Setup } from '../setup/setup.ts';
 
@@ -28,7 +27,7 @@ export function startTicks(
     liveness.noteTick();
     memory.guard.review();
     loop.tick();
-    busy.read(nowMs, REAL_LOOP.idleMs());
+    busy.read(nowMs, performance.nodeTiming.idleTime);
     // The memory guard needs frequent ticks whenever memory may grow quickly or is short.
     if (busy.share > IDLE_BUSY_SHARE_MAX || memory.guard.isHigh) pace.noteActivity();
   };

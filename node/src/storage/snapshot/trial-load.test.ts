@@ -144,6 +144,7 @@ function bytesWith(changes: Partial<ViewContent>): Buffer {
     ...parts,
     otherDatabases: [],
     next: () => view.next(),
+    searchIndexes: [],
     entriesOf: (root) => view.entriesOf(root),
     ...changes,
   });

@@ -101,7 +101,7 @@ test('an index without keys is swapped, saved and flushed with its database', ()
 test('a write that is too large for an index changes nothing, also in a script', () => {
   const caller = callerAfter(CREATE, 'HSET a:1 colour red note old');
   caller.words('HSET', 'c:1', 'note', TOO_MANY_WORDS);
-  const { usedBytes } = caller.store.quota;
+  const { usedBytes } = caller.store.databases;
   const rule = /a:1 is too large for the index idx: it has more than 65536/;
   assert.match(errorOf(caller, 'HSET a:1 colour blue note', TOO_MANY_WORDS), rule);
   const script = "redis.call('HSET','a:2','colour','red');redis.pcall('RENAME','c:1','a:1')";
@@ -109,7 +109,7 @@ test('a write that is too large for an index changes nothing, also in a script',
   assert.deepEqual(caller.call('HMGET a:1 colour note'), ['red', 'old']);
   assert.deepEqual(foundKeys(caller, '@colour:{red}'), ['a:1']);
   assert.equal(caller.call('EXISTS c:1'), 1);
-  assert.equal(caller.store.quota.usedBytes, usedBytes);
+  assert.equal(caller.store.databases.usedBytes, usedBytes);
 });
 
 test('a build continues from a snapshot, and includes the writes between its steps', () => {
