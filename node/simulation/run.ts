@@ -24,7 +24,8 @@ import { beginRun, within } from './run-context.ts';
 import { WatchChecker } from './checkers/watch-checker.ts';
 import { Watchers, type WatchCounts } from './clients/watchers.ts';
 import { isRolledBack } from './checkers/whole-or-nothing.ts';
-import { Client, drawWorkloadOptions, readingOnly, type WorkloadOptions } from './clients/workload.ts';
+import { Client, drawWorkloadOptions, readingOnly, withDocuments, type WorkloadOptions } from './clients/workload.ts';
+import type { SearchCounts } from './model/naive-indexes.ts';
 import { Violation } from './violation.ts';
 
 /**
@@ -32,6 +33,9 @@ import { Violation } from './violation.ts';
  * reply, and so could not detect a stale read.
  */
 const LEASE_READERS = 3;
+
+/** The fraction of the runs without a data quota that use documents. No index fits the simulated quotas. */
+const DOCUMENT_RUNS_SHARE = 0.35;
 
 /** When the faults end, in virtual time. The workload continues a little longer. */
 const CALM_MS = 30_000;
@@ -91,6 +95,9 @@ export interface RunResult {
   readonly sessionsGone: number;
   readonly checked: number;
   readonly evictions: number;
+  readonly searches: SearchCounts;
+  /** Replicas that started, or installed a snapshot, and then had a search index. */
+  readonly indexesRecovered: number;
   readonly watched: WatchCounts;
   /** Pub/sub messages, counted once for each subscriber. */
   readonly deliveries: number;
@@ -167,6 +174,8 @@ export function runSeed(
     sessionsGone: history.sessionsGone,
     checked: checker.checked,
     evictions: checker.eviction?.evictions ?? 0,
+    searches: checker.searches,
+    indexesRecovered: cluster.indexesRecovered,
     watched: watchers.counts,
     deliveries: listeners.deliveries,
     slots: cluster.chosen.last,
@@ -216,7 +225,10 @@ function startClients(
   endMs: number,
   { workload }: Variation,
 ): void {
-  const options = drawWorkloadOptions(random.fork('workload'), endMs, ANSWERS_MIN);
+  const drawn = drawWorkloadOptions(random.fork('workload'), endMs, ANSWERS_MIN);
+  history.hasDocuments =
+    cluster.options.dataQuotaBytes === undefined && random.fork('documents').chance(DOCUMENT_RUNS_SHARE);
+  const options = history.hasDocuments ? withDocuments(drawn) : drawn;
   const readers = cluster.options.lease ? LEASE_READERS : 0;
   for (let number = 1; number <= options.clients + readers; number += 1) {
     const own = random.fork(`client ${number}`);

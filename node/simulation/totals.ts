@@ -37,6 +37,8 @@ export class Totals {
       'stale read': result.stale,
       'transaction rolled back': result.rolledBack,
       'key evicted': result.evictions,
+      ...result.searches,
+      'index recovered': result.indexesRecovered,
       'reply repeated': result.replayed,
       'session missing': result.sessionsGone,
       slot: result.slots,

@@ -10,6 +10,7 @@ import { BALLOT_NONE, type Slot } from '../../src/paxos/ballot.ts';
 import { NOOP } from '../../src/paxos/entry.ts';
 import { Applier } from '../../src/replica/apply/applier.ts';
 import type { NaiveStore } from '../model/naive-store.ts';
+import { IndexObserver } from './index-observer.ts';
 import { Violation } from '../violation.ts';
 
 /** A leader that is behind in applying may offer outdated candidates, but not for long. */
@@ -26,6 +27,8 @@ export class EvictionChecker {
   #futileOffers = 0;
   readonly #model: NaiveStore;
   readonly #applier: Applier;
+  /** Defined in runs with documents. */
+  readonly indexes: IndexObserver | undefined;
   /** By revision. */
   readonly #evicted = new Map<number, Eviction>();
   /** The revision before each write of the current slot, by its position. */
@@ -34,10 +37,12 @@ export class EvictionChecker {
   constructor(
     model: NaiveStore,
     limits: { readonly sessionLimits?: SessionLimits; readonly expireKeysMax?: number },
+    hasDocuments: boolean,
   ) {
     this.#model = model;
     const { sessionLimits, expireKeysMax } = limits;
     this.#applier = new Applier(0, () => undefined, { sessionLimits, expireKeysMax });
+    this.indexes = hasDocuments ? new IndexObserver(this.#applier.store) : undefined;
     this.#applier.store.changes.setListener(evictionListener(this.#evicted));
     this.#applier.gate = {
       admits: ({ position }, { state }) => this.#revisions.set(position, state.revision).size > 0,
@@ -54,6 +59,7 @@ export class EvictionChecker {
       ballot: BALLOT_NONE,
       value: bytes === undefined ? NOOP : { kind: 'commands', bytes },
     });
+    this.indexes?.observe();
   }
 
   /**
@@ -63,6 +69,7 @@ export class EvictionChecker {
   afterCommand(position: number, code: number, afterEach: () => void): void {
     const model = this.#model;
     if (!this.#revisions.has(position)) return;
+    this.indexes?.inform(model);
     const next = this.#revisions.entries().find(([later]) => later > position);
     const endRevision = next?.[1] ?? this.#applier.store.state.revision;
     while (model.revision < endRevision) {
@@ -74,6 +81,7 @@ export class EvictionChecker {
         throw new Violation(
           `Replies: revision ${model.revision + 1} is neither a write, an expiry nor an eviction`,
         );
+      this.indexes?.inform(model);
       // A replica may also pause after the last eviction of a slot, before that slot counts as applied.
       afterEach();
     }

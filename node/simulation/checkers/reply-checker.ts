@@ -17,6 +17,7 @@ import { isSameReply, replyText } from '../model/same-reply.ts';
 import { Violation } from '../violation.ts';
 import type { History, Operation } from '../clients/history.ts';
 import { type NaiveChange, NaiveStore } from '../model/naive-store.ts';
+import type { SearchCounts } from '../model/naive-indexes.ts';
 import { checkWholeOrNothing } from './whole-or-nothing.ts';
 
 interface Command {
@@ -34,7 +35,7 @@ export class ReplyChecker {
   readonly #chosen: ChosenLog;
   readonly #store: NaiveStore;
   readonly #limits: Limits;
-  /** Defined in runs whose clients have changed a setting of eviction. */
+  /** Defined in runs whose clients have changed a setting of eviction, or have used documents. */
   readonly eviction: EvictionChecker | undefined;
   /**
    * Keyed by process and request number. Requests that were rejected before their number was final are kept
@@ -60,7 +61,8 @@ export class ReplyChecker {
     this.#limits = limits;
     this.#store = new NaiveStore(limits.sessionLimits);
     this.#chosen = chosen;
-    this.eviction = hasEvictionSettings(history) ? new EvictionChecker(this.#store, limits) : undefined;
+    if (history.hasDocuments || hasEvictionSettings(history))
+      this.eviction = new EvictionChecker(this.#store, limits, history.hasDocuments);
     for (const operation of history.operations) {
       if (operation.path === 'log') this.#noteRequest(operation);
       else if (operation.outcome !== undefined && !(operation.outcome instanceof Failure)) {
@@ -93,6 +95,8 @@ export class ReplyChecker {
     }
     this.#requireExplained();
     this.eviction?.checkEnd();
+    const [building] = this.#store.buildingDatabases;
+    if (building !== undefined) throw new Violation(`Liveness: an index of database ${building} stays unfinished`);
     for (const [request, operation] of this.#byRequest) this.#checkFate(request, operation);
   }
 
@@ -100,6 +104,11 @@ export class ReplyChecker {
   get changes(): readonly NaiveChange[] {
     return this.#store.changes;
   }
+
+  /** Available after the check. */
+  get searches(): SearchCounts {
+ return this.#store.searches;
+}
 
   /** Available after the check. */
   revisionAt(slot: Slot): number {
@@ -119,7 +128,10 @@ export class ReplyChecker {
     this.#store.scripts.beginBatch();
     this.#store.uploads.beginBatch(this.#stampMs);
     if (batch.header.expire)
-      this.#store.expireDue(this.#stampMs, this.#limits.expireKeysMax, () => this.#explainReads());
+      this.#store.expireDue(this.#stampMs, this.#limits.expireKeysMax, () => {
+this.eviction?.indexes?.inform(this.#store);
+this.#explainReads();
+});
     let position = 0;
     while (batch.nextBundle()) {
       for (let request = batch.firstRequest; batch.nextCommand(); request += 1) {
@@ -202,8 +214,9 @@ function difference(slot: Slot, operation: Operation, reply: unknown): Violation
   if (isSameReply(operation.outcome, reply)) return undefined;
   const seen = replyText(operation.outcome);
   const expected = replyText(reply);
+  const invariant = (seen + expected).includes('total_results') ? 'IndexMatchesData' : 'Replies';
   return new Violation(
-    `Replies: ${describe(operation)} at slot ${slot} returned ${seen}, but the naive store returned ${expected}`,
+    `${invariant}: ${describe(operation)} at slot ${slot} returned ${seen}, but the naive store returned ${expected}`,
   );
 }
 

@@ -12,14 +12,16 @@ const SETTERS = [
 
 /** None, or room for a few keys. */
 const QUOTAS = ['0', '0', '500', '1200'];
+/** An empty search index takes about 5,000 bytes, and a long document adds as much again. */
+const QUOTAS_WITH_INDEXES = ['0', '12000', '15000', '18000'];
 
-export function drawEvictionSetting(random: Random, databases: readonly number[]): Call {
+export function drawEvictionSetting(random: Random, databases: readonly number[], hasIndexes: boolean): Call {
   const database = `db${random.pick(databases)}`;
   const policy = random.chance(0.25) ? 'noeviction' : random.pick(EVICTION_POLICIES);
   const setting = random.pick([
     ['maxmemory-policy', policy],
     [`${database}-maxmemory-policy`, policy],
-    [`${database}-maxmemory`, random.pick(QUOTAS)],
+    [`${database}-maxmemory`, random.pick(hasIndexes ? QUOTAS_WITH_INDEXES : QUOTAS)],
   ]);
   const { code, mode } = random.pick(SETTERS);
   return { code, args: [mode, ...setting] };

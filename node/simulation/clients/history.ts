@@ -36,6 +36,8 @@ export class History {
   sessionsGone = 0;
   /** An upload that waits for memory asks repeatedly, and has no open operation in between. */
   uploadsInFlight = 0;
+  /** Whether the clients use JSON documents and search indexes. */
+  hasDocuments = false;
 
   get acknowledged(): Slot {
     return this.#acknowledged;

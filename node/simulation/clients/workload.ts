@@ -21,6 +21,7 @@ import { uploadCall, type UploadConnection } from './uploaded-call.ts';
 import { withoutDatabase } from '../../src/kv/wrappers/in-database.ts';
 import { drawEvictionSetting } from './eviction-calls.ts';
 import { DatabaseCalls } from './database-calls.ts';
+import { DocumentCalls } from './document-calls.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import {
   drawCollectionRead,
@@ -50,6 +51,8 @@ export interface WorkloadOptions {
   readonly largeShare: number;
   /** Share of a client's turns in which it sends one write in pieces. */
   readonly uploadShare: number;
+  /** The fraction of calls that use documents and search indexes, once the cluster version allows it. */
+  readonly documentShare: number;
   /** Clients stop sending after this time, provided that enough operations have completed. */
   readonly endMs: number;
   readonly answersMin: number;
@@ -68,9 +71,16 @@ export function drawWorkloadOptions(random: Random, endMs: number, answersMin: n
     uploadShare: random.pick([0, 0, 0.1, 0.3]),
     databases: random.fork('databases').pick([[0], [0, 1], [0, 1, 15]]),
     settingShare: random.fork('eviction').pick([0, 0.04]),
+    documentShare: 0,
     endMs,
     answersMin,
   };
+}
+
+/** The same workload with documents. Their writes are slower, so its clients send fewer requests. */
+export function withDocuments(options: WorkloadOptions): WorkloadOptions {
+  const thinkMeanMs = Math.max(options.thinkMeanMs, 25 * options.clients);
+  return { ...options, documentShare: 0.7, databases: options.databases.slice(0, 2), thinkMeanMs };
 }
 
 /** The same workload for a client that only reads, and therefore never waits for a write. */
@@ -113,6 +123,8 @@ const LEAVE_SHARE_FAILED = 0.3;
 /** Longer than a segment of the log, in some runs. */
 const LARGE_VALUE_CHARS_MAX = 10_000;
 
+const DOCUMENT_CALLS = { ttlsMs: [1, 30, 300, 1_500], longBuildShare: 0.015 };
+
 export class Client implements ReplySink {
   readonly #number: number;
   readonly #random: Random;
@@ -140,6 +152,7 @@ export class Client implements ReplySink {
   #values = 0;
   readonly #session: SessionClient;
   readonly #databases: DatabaseCalls;
+  readonly #documents: DocumentCalls;
   /** The result of the last read of revisions, which a transaction can use as its watched keys. */
   #watched: { key: string; revision: number; database: number; storeRevision: number } | undefined;
 
@@ -161,6 +174,7 @@ export class Client implements ReplySink {
     this.#requestCounts = requestCounts;
     this.#session = new SessionClient(random.fork('session'));
     this.#databases = new DatabaseCalls(random.fork('databases'), options.databases);
+    this.#documents = new DocumentCalls(random.fork('documents'), number, { ...DOCUMENT_CALLS, databases: options.databases });
   }
 
   start(): void {
@@ -344,7 +358,15 @@ export class Client implements ReplySink {
     return this.#databases.inSelected(this.#drawPlainRead(byTheLog));
   }
 
+  #drawsDocument(): boolean {
+    const { documentShare } = this.#options;
+    // A stale read needs the version of the store, which may be behind that of the core.
+    const version = this.#machine?.replica?.applier.store.state.agreedVersion ?? 0;
+    return documentShare > 0 && version >= SINCE.documents && this.#random.chance(documentShare);
+  }
+
   #drawPlainRead(byTheLog: boolean): Call {
+    if (this.#drawsDocument()) return this.#documents.drawRead();
     const key = this.#key();
     if (this.#random.chance(0.15)) return drawCollectionRead(this.#random, key);
     const kind = this.#random.integer(0, byTheLog ? 6 : 5);
@@ -358,16 +380,17 @@ export class Client implements ReplySink {
   }
 
   #drawChange(): Call {
-    const { settingShare, databases } = this.#options;
+    const { settingShare, databases, documentShare } = this.#options;
     const hasEviction = (this.#machine?.replica?.core.configurations.version ?? 0) >= SINCE.evictionSettings;
     if (settingShare > 0 && hasEviction && this.#random.chance(settingShare))
-      return drawEvictionSetting(this.#random, databases);
+      return drawEvictionSetting(this.#random, databases, documentShare > 0);
     if (this.#random.chance(0.08)) return { code: CODES.publish, args: [CHANNEL, this.#value()] };
     if (!this.#random.chance(this.#options.sessionShare)) return this.#drawWrite();
     return this.#session.draw(() => (this.#random.chance(0.1) ? this.#drawRead(false) : this.#drawWrite()));
   }
 
   #drawWrite(): Call {
+    if (this.#drawsDocument()) return this.#databases.inSelected(this.#documents.drawWrite());
     const key = this.#key();
     return this.#databases.inSelected(this.#databases.drawWrite(key) ?? this.#drawPlainWrite(key));
   }

@@ -70,6 +70,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   readonly #snapshotSizes: SnapshotSizes[] = [];
   snapshotsTaken = 0;
   snapshotsInstalled = 0;
+  indexesRecovered = 0;
   readonly #appliedBy = new Map<number, Slot>();
   /** Called when a replica has recovered, before its first step. */
   onStart: ((machine: Machine, cluster: Cluster) => void) | undefined;
@@ -238,6 +239,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     const { id, replica } = machine;
     assert(id !== undefined && replica !== undefined);
     this.onStart?.(machine, this);
+    this.#countIndexes(machine);
     const status = replica.clients.status();
     this.#trace.event(`replica ${machine.place} runs, applied ${status.applied}`);
     this.#appliedBy.set(machine.place, status.applied);
@@ -365,6 +367,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
           return this.#trace.event(`${machine.place} has a snapshot of slot ${event.slot}`);
         case 'snapshotInstalled':
           this.snapshotsInstalled += 1;
+          this.#countIndexes(machine);
           this.#trace.event(`${machine.place} has installed a snapshot of slot ${event.slot}`);
           return this.#noteState(machine, event.slot);
         case 'retired':
@@ -375,6 +378,10 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
           return undefined;
       }
     };
+  }
+
+  #countIndexes({ replica }: Machine): void {
+    if (replica?.applier.store.databases.hasIndexes === true) this.indexesRecovered += 1;
   }
 
   nameOf(id: ReplicaId): string {

@@ -31,6 +31,9 @@ const EVENTS = [
   'upload answered',
   'blocking pop refused',
   'promotion lost writes',
+  'search (standby)',
+  'search after a handover',
+  'search continued after writes',
 ];
 
 test('runs with standbys reach every step and fault', () => {

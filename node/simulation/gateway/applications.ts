@@ -5,6 +5,7 @@ import type { GatewayFleet } from './gateway-fleet.ts';
 import type { SimulatedGateway } from './gateway-process.ts';
 import { LAST_MESSAGE, Ledger } from './ledger.ts';
 import { announcing, CHANNEL, DATABASES, fixed, PASSWORD, Program, QUEUE, USERS } from './program.ts';
+import { SearchProgram } from './search-program.ts';
 import type { GatewayWorld } from './world.ts';
 
 /** Pipelines are cut anywhere, so that transactions stay open between them. */
@@ -29,6 +30,7 @@ export class Applications {
   readonly #fleet: GatewayFleet;
   #needsPassword = false;
   #endMs = 0;
+  readonly #searchPrograms = new Map<Program, SearchProgram>();
 
   constructor(random: Random, world: GatewayWorld, fleet: GatewayFleet) {
     this.#random = random;
@@ -94,6 +96,8 @@ export class Applications {
     connection.mayFindDiskFull = true;
     const program = new Program(connection, this.#random, this.#world, this.ledger);
     this.#programs.push(program);
+    if (this.#searchPrograms.size < (this.#world.options.searchingConnections ?? 0) && this.#random.chance(0.3))
+      this.#searchPrograms.set(program, new SearchProgram(connection.name, this.#random, this.#world));
     const drawn: Request[] = [];
     const step = (): void => this.#step(connection, program, drawn);
     let isReplaced = false;
@@ -115,7 +119,7 @@ export class Applications {
     if (wire.isClosed || connection.isLeaving) return;
     if (drawn.length === 0 && random.chance(LEAVING_SHARE)) return this.#leave(connection, program);
     const length = random.pick(PIPELINE_LENGTHS);
-    while (drawn.length < length) drawn.push(...program.draw());
+    while (drawn.length < length) drawn.push(...(this.#searchPrograms.get(program) ?? program).draw());
     const pipeline = drawn.splice(0, length);
     connection.send(pipeline);
     if (random.chance(IMPATIENT_SHARE)) this.#limitWait(connection, pipeline.at(-1) as Request);

@@ -30,6 +30,8 @@ export interface GatewayRunOptions {
   /** Each connection has a set of keys for each of these prefixes. */
   readonly keyPrefixes: readonly string[];
   readonly popTimeoutsSeconds: readonly number[];
+  /** The number of connections that use a search index instead of the other commands. The default is 0. */
+  readonly searchingConnections?: number;
   /** By default, all replicas are equally near. */
   readonly zones?: Zones | undefined;
 }
@@ -49,6 +51,7 @@ export function drawGatewayRunOptions(random: Random): GatewayRunOptions {
     faultGapMeanMs: random.pick([200, 600, 2_000]),
     keyPrefixes: [''],
     popTimeoutsSeconds: [0.05, 0.3, 1.5],
+    searchingConnections: random.fork('searches').pick([0, 0, 0, 6]),
   };
 }
 

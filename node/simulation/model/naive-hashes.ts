@@ -16,6 +16,7 @@ export interface NaiveHash {
 }
 
 export const HASH_COMMANDS: ReadonlyMap<number, string> = new Map([
+  [256, 'HSET'],
   [260, 'HMGET'],
   [268, 'HINCRBY'],
   [273, 'HPEXPIRE'],
@@ -46,6 +47,7 @@ export function executeOnHash(
   const { fields } = hash;
   const find = (wanted: string | undefined): Field | undefined => fields.find(({ name }) => name === wanted);
   if (command === 'HMGET') return [args.map((name) => find(name)?.value ?? null)];
+  if (command === 'HSET') return setFields(hash, args);
   if (command === 'HINCRBY') {
     const before = find(args[0]);
     const sum = Number(before?.value ?? 0) + Number(args[1]);
@@ -78,6 +80,15 @@ export function executeOnHash(
   if (command === 'HPEXPIRE') return [[1], withExpiry(hash, field, nowMs + Number(args[0]))];
   if (field.expiryMs === Infinity) return [[-1]];
   return command === 'HPERSIST' ? [[1], withExpiry(hash, field, Infinity)] : [[field.expiryMs]];
+}
+
+function setFields(before: NaiveHash, pairs: readonly string[]): [Reply, NaiveHash] {
+  let hash = before;
+  for (let at = 0; at < pairs.length; at += 2) {
+    const [name = '', value = ''] = pairs.slice(at);
+    hash = withExpiry(hash, { name, value, expiryMs: Infinity }, Infinity);
+  }
+  return [hash.fields.length - before.fields.length, hash];
 }
 
 function withExpiry(hash: NaiveHash, field: Field, expiryMs: number): NaiveHash {

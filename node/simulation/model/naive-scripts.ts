@@ -1,6 +1,7 @@
-/** The workload's only script, and an independent implementation of its behavior without Lua. */
+/** The workload's scripts, and an independent implementation of their behavior without Lua. */
 import { hash } from 'node:crypto';
 import { ErrorReply, OK, type Reply } from '../../lib/redis/reply.ts';
+import { inResp2 } from './naive-search.ts';
 import { NaiveSubscribers } from './naive-subscribers.ts';
 
 /**
@@ -28,6 +29,16 @@ export const SCRIPT_ENDINGS = [
   'is large',
   'takes long',
 ];
+
+/**
+ * Calls two commands. Its arguments are its ending, the length of the first command, and the words of both.
+ * Its size is not modelled, because the runs that use it have no quota for the whole store.
+ */
+export const CALLING_SCRIPT = `redis.call('INCRBY', 'calls', 1)
+local replies = {redis.pcall(unpack(ARGV, 3, ARGV[2] + 2)), redis.pcall(unpack(ARGV, ARGV[2] + 3))}
+if ARGV[1] == 'runs away' then string.rep('x', 2 ^ 29) end
+return replies`;
+const CALLING_SCRIPT_SHA = hash('sha1', CALLING_SCRIPT);
 
 const DEFINITION_BYTES = 96;
 const MIB = 2 ** 20;
@@ -83,8 +94,25 @@ export class NaiveScripts {
     return ending === 'fails' ? errorAt(5, 'ERR failed') : replies;
   }
 
+  /** Like `run`, for `CALLING_SCRIPT`. */
+  runCalls(
+    [, , ending, length, ...words]: readonly string[],
+    growthRefusal: Reply | undefined,
+    call: (name: string, ...args: string[]) => Reply,
+  ): Reply {
+    if (growthRefusal instanceof ErrorReply) return errorAt(1, growthRefusal.message, CALLING_SCRIPT_SHA);
+    if (ending === 'runs away') return new ErrorReply(this.#outOfMemory(CALLING_SCRIPT_SHA));
+    call('INCRBY', 'calls', '1');
+    const commands = [words.slice(0, Number(length)), words.slice(Number(length))];
+    return commands.map(([name = '', ...args]) => inResp2(call(name, ...args)));
+  }
+
+  #outOfMemory(sha: string): string {
+    return overBudget(`${Math.min(500 * MIB, this.budgetBytes)} bytes`, '', sha);
+  }
+
   #excess(ending: string | undefined, nowMs: number): string | undefined {
-    if (ending === 'runs away') return overBudget(`${Math.min(500 * MIB, this.budgetBytes)} bytes`);
+    if (ending === 'runs away') return this.#outOfMemory(SCRIPT_SHA);
     if (ending === 'is large' && this.budgetBytes <= 40 * MIB) return overBudget(`${this.budgetBytes} bytes`);
     const isThrottled = nowMs < this.#throttled.untilMs;
     const { untilMs, steps } = isThrottled ? this.#throttled : { untilMs: nowMs + 160_000, steps: STEPS };
@@ -107,10 +135,10 @@ export class NaiveScripts {
   }
 }
 
-function overBudget(amount: string, remedy = ''): string {
-  return `ERR the script ran out of its budget of ${amount}: it has changed nothing, do the work in parts${remedy}. script: ${SCRIPT_SHA}`;
+function overBudget(amount: string, remedy = '', sha = SCRIPT_SHA): string {
+  return `ERR the script ran out of its budget of ${amount}: it has changed nothing, do the work in parts${remedy}. script: ${sha}`;
 }
 
-function errorAt(line: number, message: string): Reply {
-  return new ErrorReply(`${message} script: ${SCRIPT_SHA}, on @user_script:${line}.`);
+function errorAt(line: number, message: string, sha = SCRIPT_SHA): Reply {
+  return new ErrorReply(`${message} script: ${sha}, on @user_script:${line}.`);
 }

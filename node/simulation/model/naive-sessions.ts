@@ -3,7 +3,7 @@
  * least recently used session first, and is searched linearly.
  */
 import { isGrowthRefusal } from '../../src/kv/error-replies.ts';
-import { ErrorReply, KeyedReply, NULL_ARRAY, type Reply, Status } from '../../lib/redis/reply.ts';
+import { ErrorReply, KeyedReply, MapReply, NULL_ARRAY, ProtocolReply, type Reply, Status } from '../../lib/redis/reply.ts';
 import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
 
 interface Session {
@@ -100,7 +100,8 @@ export function textBytes(reply: Reply): number {
   if (typeof reply === 'string') return lengthened(reply.length);
   if (reply instanceof Status) return lengthened(reply.text.length);
   if (reply instanceof ErrorReply) return lengthened(reply.message.length);
-  if (reply instanceof KeyedReply)
+  if (reply instanceof ProtocolReply) return textBytes([reply.resp2, reply.resp3]);
+  if (reply instanceof KeyedReply || reply instanceof MapReply)
     return reply.entries
       .flat()
       .reduce<number>((sum, each) => sum + textBytes(each), 2 + String(reply.entries.length).length);

@@ -21,7 +21,9 @@ import { executeOnGroup, GROUP_COMMANDS, keyOfGroupCommand } from './naive-group
 import { SET_PAYLOADS, STRING_PAYLOADS } from './naive-payloads.ts';
 import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';
 import { NaiveEviction } from './naive-eviction.ts';
-import { NaiveScripts } from './naive-scripts.ts';
+import { covers, executeOnIndexes, INDEX_COMMANDS, type NaiveIndex, NO_SEARCHES } from './naive-indexes.ts';
+import { executeOnJson, JSON_COMMANDS } from './naive-json.ts';
+import { CALLING_SCRIPT, NaiveScripts } from './naive-scripts.ts';
 import { BEGIN_UPLOAD_CODE, DROP_UPLOAD_CODE, NaiveUploads } from './naive-uploads.ts';
 import { NaiveSessions } from './naive-sessions.ts';
 import { isCausedByLimit } from './limit-errors.ts';
@@ -44,6 +46,8 @@ interface Entry {
    */
   isLarge?: boolean;
   hash?: NaiveHash;
+  /** The text of a JSON document. */
+  json?: string;
   /** The contents of a set, a sorted set or a stream. */
   collection?: NaiveCollection;
   /** The expiry time in milliseconds since 1970. Undefined for a key without a TTL. */
@@ -58,12 +62,31 @@ class NaiveDatabase {
   cameAt = new Map<string, number>();
   /** The revision of the last flush or swap. */
   replacedAt = 0;
+  indexes = new Map<string, NaiveIndex>();
+  /** See `NaiveStore.adopt`. */
+  observedBytes: number | undefined;
+
+  get isEmpty(): boolean {
+    return this.entries.size + this.indexes.size === 0;
+  }
+
+  isIndexed(key: string): boolean {
+    const entry = this.entries.get(key);
+    return entry !== undefined && this.indexes.values().some((index) => covers(index, key, entry));
+  }
 
   copy(): NaiveDatabase {
-    const { entries, changedAt, cameAt, replacedAt } = this;
+    const { entries, changedAt, cameAt, replacedAt, indexes, observedBytes } = this;
     const maps = { entries: new Map(entries), changedAt: new Map(changedAt), cameAt: new Map(cameAt) };
-    return Object.assign(new NaiveDatabase(), maps, { replacedAt });
+    return Object.assign(new NaiveDatabase(), maps, { replacedAt, indexes: new Map(indexes), observedBytes });
   }
+}
+
+export interface ObservedDatabase {
+  readonly database: number;
+  /** The names of the search indexes that are still being built. */
+  readonly unfinished: readonly string[];
+  readonly bytes: number;
 }
 
 export interface NaiveCommand {
@@ -138,6 +161,10 @@ const NAMES = new Map([
   [302, 'LMOVE'],
   [514, 'kv.settings'],
   [295, 'LRANGE'],
+  [34, 'RENAME'],
+[58, 'PERSIST'],
+  ...JSON_COMMANDS,
+  ...INDEX_COMMANDS,
   ...BIT_COMMANDS,
   ...HASH_COMMANDS,
   ...COLLECTION_COMMANDS,
@@ -153,7 +180,7 @@ const DATABASE_COMMANDS = ['kv.select', 'FLUSHDB', 'SWAPDB', 'MOVE', 'COPY'];
 
 /** The commands that can increase the data size, and are rejected while the data may not grow. */
 const GROWING = new Set(
-  'SET MSETEX APPEND INCRBY HINCRBY HPEXPIRE HSETEX HGETEX RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD BITOP RESTORE COPY'.split(
+  'SET MSETEX APPEND INCRBY HINCRBY HPEXPIRE HSETEX HGETEX RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD BITOP RESTORE COPY HSET JSON.SET JSON.MERGE FT.CREATE kv.buildindex'.split(
     ' ',
   ),
 );
@@ -177,6 +204,7 @@ export class NaiveStore {
   readonly scripts = new NaiveScripts();
   readonly uploads = new NaiveUploads();
   readonly eviction = new NaiveEviction();
+  readonly searches = { ...NO_SEARCHES };
   readonly #gateways: NaiveGateways;
   readonly #sessions: NaiveSessions;
   /** All changes, in order. */
@@ -294,6 +322,11 @@ export class NaiveStore {
     return undefined;
   }
 
+  /** The error for any write that enlarges the selected database. */
+  get #growthRefusal(): Reply | undefined {
+    return this.#refuseGrowth([{ name: 'INCRBY', args: [] }]);
+  }
+
   /** Returns the error for a lack of space that affects all databases, if there is one. */
   #lackOfSpace(): Reply | undefined {
     if (this.#mayGrow) return undefined;
@@ -343,9 +376,32 @@ export class NaiveStore {
     this.#changed = false;
     return this.#within(database, () => {
       const { expiryMs } = this.#entry(key);
+      this.searches['indexed key evicted'] += Number(this.#database.isIndexed(key));
       this.#drop(key, 'evict');
       return expiryMs !== undefined;
     });
+  }
+
+  /**
+   * Takes over what the model cannot predict. The size is used only while the database has a search index, or
+   * a key with `documentMark` in its name.
+   */
+  adopt({ database, unfinished, bytes }: ObservedDatabase, documentMark: string): void {
+    const own = this.#databases[database] as NaiveDatabase;
+    for (const [name, index] of own.indexes)
+      own.indexes.set(name, { ...index, isBuilding: unfinished.includes(name) });
+    const hasDocuments = own.indexes.size > 0 || own.entries.keys().some((key) => key.includes(documentMark));
+    own.observedBytes = hasDocuments ? bytes : undefined;
+  }
+
+  /** The databases that have an unfinished search index, and the space to finish it. */
+  get buildingDatabases(): number[] {
+    return [...this.#databases.keys()].filter((database) =>
+      this.#within(
+        database,
+        () => this.#database.indexes.values().some(({ isBuilding }) => isBuilding) && !this.#growthRefusal,
+      ),
+    );
   }
 
   /** The data size that is compared with the quota. */
@@ -357,7 +413,8 @@ export class NaiveStore {
     return this.#databases.reduce((sum, database) => sum + this.#bytesOf(database), 0);
   }
 
-  #bytesOf({ entries }: NaiveDatabase): number {
+  #bytesOf({ entries, observedBytes }: NaiveDatabase): number {
+    if (observedBytes !== undefined) return observedBytes;
     const keyBytes = this.agreedVersion < 3 ? OLDER_KEY_BYTES : KEY_BYTES;
     let bytes = 0;
     for (const [key, entry] of entries) bytes += key.length + valueBytes(entry) + keyBytes;
@@ -458,6 +515,9 @@ export class NaiveStore {
       isStored: this.scripts.isStored,
     };
     return () => {
+      this.searches['indexed write rolled back'] += this.changes
+        .slice(before.changes)
+        .filter(({ database, key }) => this.#databases[database]?.isIndexed(key)).length;
       this.#databases = before.databases;
       this.#revision = before.revision;
       this.changes.length = before.changes;
@@ -540,12 +600,7 @@ export class NaiveStore {
         return [this.#revision, ...args.map((each) => this.#revisionOf(each))];
       case 'EVAL':
       case 'EVALSHA':
-        return this.scripts.run(
-          args,
-          { version: this.agreedVersion, nowMs },
-          () => this.#refuseGrowth([{ name: 'INCRBY', args: [] }]),
-          (called, ...own) => this.#execute({ name: called, args: own }, nowMs),
-        );
+        return this.#runScript(args, nowMs);
       case 'kv.script.flush':
         return this.scripts.flush();
       case 'kv.scriptmemory':
@@ -562,12 +617,42 @@ export class NaiveStore {
     }
   }
 
+  #runScript(args: readonly string[], nowMs: number): Reply {
+    const call = (name: string, ...own: string[]): Reply => {
+      this.searches['search in a script'] += Number(name === 'FT.SEARCH');
+      return this.#execute({ name, args: own }, nowMs);
+    };
+    if (args[0] !== CALLING_SCRIPT)
+      return this.scripts.run(args, { version: this.agreedVersion, nowMs }, () => this.#growthRefusal, call);
+    // This script is never part of a transaction.
+    this.#fullAtStart = this.#fullDatabases();
+    const reply = this.scripts.runCalls(args, this.#growthRefusal, call);
+    this.#fullAtStart = undefined;
+    return reply;
+  }
+
+  #executeOnIndexes(name: string, args: readonly string[]): Reply {
+    return executeOnIndexes(name, args, {
+      indexes: this.#database.indexes,
+      entries: this.#database.entries,
+      nowMs: this.nowMs,
+      growthRefusal: this.#growthRefusal,
+      counts: this.searches,
+      isLive: (key) => this.#find(key) !== undefined,
+      delete: (key) => this.#delete(key),
+      takeRevision: () => this.#takeRevision(),
+    });
+  }
+
   #executeNewer({ name, args }: NaiveCommand, nowMs: number): Reply {
     const [key = '', second = '', third = ''] = args;
     if (name === 'kv.evict') return OK;
     if (name === 'kv.subscribers') return this.scripts.subscribers.update(args);
     if (name === 'kv.config.set' || name === 'kv.settings') return this.eviction.configure(args);
     if (name === 'LMOVE') return this.#moveElement(key, second);
+    if (name === 'RENAME') return this.#rename(key, second);
+    if (name === 'PERSIST') return this.#persist(key);
+    if ([...INDEX_COMMANDS.values()].includes(name)) return this.#executeOnIndexes(name, args);
     if (DATABASE_COMMANDS.includes(name)) return this.#executeOnDatabases(name, args);
     const entry = this.#find(key);
     if (name === 'DIGEST') return entry === undefined ? null : digestOf(entry.value);
@@ -606,7 +691,7 @@ export class NaiveStore {
       NaiveDatabase,
       NaiveDatabase,
     ];
-    if (one === other || one.entries.size + other.entries.size === 0) return OK;
+    if (one === other || (one.isEmpty && other.isEmpty)) return OK;
     this.#takeRevision();
     this.#databases = this.#databases.with(first, other).with(second, one);
     one.replacedAt = other.replacedAt = this.#revision;
@@ -628,6 +713,11 @@ export class NaiveStore {
       const before = present?.value ?? '';
       const [reply, value] = executeOnBits(name, args, before);
       if (value !== before || name === 'SETRANGE') this.#put(key, value, present?.expiryMs);
+      return reply;
+    }
+    if (name.startsWith('JSON.')) {
+      const [reply, json] = executeOnJson(name, args, present?.json);
+      if (json !== undefined) this.#putCollection(key, { json });
       return reply;
     }
     if ([...HASH_COMMANDS.values()].includes(name)) {
@@ -703,7 +793,7 @@ export class NaiveStore {
     if (present === undefined) this.#database.cameAt.set(key, this.#revision);
     this.#database.entries.set(key, entry);
     const { value, expiryMs } = entry;
-    const previous = isCollection(entry) ? undefined : present?.value;
+    const previous = present === undefined || isCollection(present) ? undefined : present.value;
     this.changes.push({
       revision: this.#revision,
       kind: 'put',
@@ -743,8 +833,24 @@ export class NaiveStore {
     return element;
   }
 
-  #putCollection(key: string, content: Pick<Entry, 'elements' | 'isLarge' | 'hash' | 'collection'>): void {
+  #putCollection(key: string, content: Omit<Entry, 'value' | 'expiryMs'>): void {
     this.#putEntry(key, { value: '', expiryMs: this.#find(key)?.expiryMs, ...content });
+  }
+
+  #rename(source: string, destination: string): Reply {
+    const entry = this.#find(source);
+    if (entry === undefined) return new ErrorReply('ERR no such key');
+    if (source === destination) return OK;
+    this.#putEntry(destination, entry);
+    this.#delete(source);
+    return OK;
+  }
+
+  #persist(key: string): Reply {
+    const entry = this.#find(key);
+    if (entry?.expiryMs === undefined) return 0;
+    this.#putEntry(key, { ...entry, expiryMs: undefined });
+    return 1;
   }
 
   #delete(key: string): boolean {
@@ -770,7 +876,9 @@ export class NaiveStore {
   }
 
   #flush(): Reply {
-    if (this.#database.entries.size === 0) return OK;
+    if (this.#database.isEmpty) return OK;
+    this.#takeRevision();
+    this.#database.indexes.clear();
     for (const key of this.#database.entries.keys()) this.#mark(key);
     this.#database.entries.clear();
     this.#database.replacedAt = this.#revision;
@@ -845,7 +953,7 @@ export class NaiveStore {
     if (expiryMs > INT64_MAX) return invalidExpireTime('pexpire');
     if (this.#find(key) === undefined) return 0;
     if (amount <= 0n) this.#delete(key);
-    else this.#put(key, this.#entry(key).value, Number(expiryMs));
+    else this.#putEntry(key, { ...this.#entry(key), expiryMs: Number(expiryMs) });
     return 1;
   }
 }
@@ -860,8 +968,8 @@ function endMs({ expiryMs = Infinity, hash }: Entry): number {
   return Math.min(expiryMs, hash?.fields.at(-1)?.expiryMs ?? Infinity);
 }
 
-function isCollection({ elements, hash, collection }: Entry): boolean {
-  return elements !== undefined || hash !== undefined || collection !== undefined;
+function isCollection({ elements, hash, collection, json }: Entry): boolean {
+  return (elements ?? hash ?? collection ?? json) !== undefined;
 }
 
 /** The size of the value for the quota. */

@@ -13,6 +13,7 @@ import { MESSAGE_MUTANTS } from './messages.ts';
 import type { Mutant } from './mutant.ts';
 import { QUARANTINE_MUTANTS } from './quarantine.ts';
 import { REQUEST_PATH_MUTANTS } from './request-path.ts';
+import { SEARCH_MUTANTS } from './search.ts';
 import { SNAPSHOT_MUTANTS } from './snapshots.ts';
 import { SESSION_MUTANTS } from './sessions.ts';
 import { SHARDED_GATEWAY_MUTANTS } from './sharded-gateways.ts';
@@ -45,6 +46,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...UPLOAD_MUTANTS,
   ...EVICTION_MUTANTS,
   ...DATABASE_MUTANTS,
+  ...SEARCH_MUTANTS,
   ...TRANSACTION_MUTANTS,
   ...VERSION_MUTANTS,
   ...GATEWAY_MUTANTS,

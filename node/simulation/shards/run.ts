@@ -8,6 +8,7 @@ import { AdminLink } from '../groups/admin-link.ts';
 import { haveClockAccident } from '../groups/clock-accident.ts';
 import { Faults } from '../groups/faults.ts';
 import type { Group } from '../groups/group.ts';
+import { Searchers } from '../groups/searchers.ts';
 import { eventually, runInWorld } from '../groups/world.ts';
 import { Random } from '../random.ts';
 import type { CountedResult } from '../run-context.ts';
@@ -33,6 +34,8 @@ const CLUSTER_PORT_SHARE = 0.65;
 const AFTERMATH_MS = 30;
 /** In this fraction of the runs, the operator joins a shard without the others. */
 const SLIP_SHARE = 0.06;
+/** In this fraction of the runs with clients of hash slots, shard 0 has search indexes in another database. */
+const SEARCH_SHARE = 0.1;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runShardsSeed(seed: number, readable?: (line: string) => void): CountedResult {
@@ -62,6 +65,7 @@ class ShardsRun {
   readonly #shards: Shards;
   readonly #slots: readonly SlotClients[];
   readonly #listings: ListingClients;
+  readonly #searchers: Searchers | undefined;
   readonly #faults: Faults;
   readonly #driver: Driver;
   readonly #straySteps: StraySteps;
@@ -83,6 +87,7 @@ class ShardsRun {
     this.#shards = shards;
     this.#slots = tags.map((tag) => new SlotClients(tag, random.fork(tag), world, shards));
     this.#listings = new ListingClients(random.fork('listings'), world, shards);
+    if (tags.length > 0 && random.fork('has searches').chance(SEARCH_SHARE)) this.#searchers = new Searchers(random.fork('searchers'), world, shards);
     this.#faults = new Faults(random.fork('faults'), world, shards);
     this.#driver = new Driver(random.fork('driver'), world, shards, link);
     this.#straySteps = new StraySteps(random.fork('stray steps'), world, shards, link);
@@ -111,6 +116,7 @@ class ShardsRun {
     else this.#listings.stop();
     for (const { workload } of this.#slots) eventually(this.#world, () => workload.prepareSession(first));
     for (const { workload } of this.#slots) workload.start();
+    this.#searchers?.start();
     // The applications may set a password, which the other clients do not have.
     if (this.#gateways !== undefined) this.#listings.stop();
     this.#gateways?.start();
@@ -152,6 +158,7 @@ class ShardsRun {
     );
     this.#listings.stop();
     for (const { workload } of this.#slots) workload.stop();
+    this.#searchers?.stop();
     for (const { workload } of this.#slots) eventually(world, () => workload.drain());
     eventually(world, () => this.#listings.fault);
   }
@@ -166,6 +173,7 @@ class ShardsRun {
     this.#directClients?.checkOutcome();
     for (const group of running) {
       eventually(this.#world, () => this.#lagging(group) ?? this.#listings.audit(group));
+      this.#searchers?.searchAll(group);
       for (const { replica } of group.machines.length > 1 ? group.machines : [])
         if (replica !== undefined) checker.checkContents(group, replica, `the end of ${group.name}`);
     }

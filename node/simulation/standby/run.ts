@@ -8,6 +8,7 @@ import { AdminLink } from '../groups/admin-link.ts';
 import { ACCIDENT_STAGE_MS, haveClockAccident } from '../groups/clock-accident.ts';
 import { Faults } from '../groups/faults.ts';
 import type { Group } from '../groups/group.ts';
+import { Searchers } from '../groups/searchers.ts';
 import { Workload } from '../groups/workload.ts';
 import { eventually, runInWorld } from '../groups/world.ts';
 import { Random } from '../random.ts';
@@ -21,6 +22,7 @@ import { drawStandbyRunOptions, type StandbyWorld } from './world.ts';
 
 const FAULTS_MS = 400;
 const CLOCK_ACCIDENT_SHARE = 0.25;
+const SEARCH_SHARE = 0.08;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runStandbySeed(seed: number, readable?: (line: string) => void): CountedResult {
@@ -41,6 +43,7 @@ class StandbyRun {
   readonly #groups: Lineage;
   readonly #link: AdminLink;
   readonly #workload: Workload;
+  readonly #searchers: Searchers | undefined;
   readonly #faults: Faults;
   readonly #administrator: Administrator;
   readonly #movers: SwitchoverMover[] = [];
@@ -53,6 +56,7 @@ class StandbyRun {
     this.#groups = groups;
     this.#link = new AdminLink(random.fork('link'), world);
     this.#workload = new Workload(random.fork('workload'), world, groups);
+    if (random.fork('has searches').chance(SEARCH_SHARE)) this.#searchers = new Searchers(random.fork('searchers'), world, groups);
     this.#faults = new Faults(random.fork('faults'), world, groups);
     this.#administrator = new Administrator(random.fork('administrator'), world, groups, this.#link);
     groups.onChange = (group) => this.#disturb(group);
@@ -72,6 +76,7 @@ class StandbyRun {
     const { time, options } = this.#world;
     const first = this.#groups.bootstrap(options.firstVersion);
     this.#workload.start();
+    this.#searchers?.start();
     for (let bursts = 0; bursts < 2; bursts += 1) this.#workload.burst(first);
     this.#administrator.start();
     this.#faults.start();
@@ -88,6 +93,7 @@ class StandbyRun {
     this.#faults.end();
     this.#switchOver(1);
     this.#workload.stop();
+    this.#searchers?.stop();
     eventually(this.#world, () => this.#unsettled() ?? this.#workload.drain());
   }
 
@@ -104,6 +110,7 @@ class StandbyRun {
     for (const group of groups.running)
       for (const { replica } of group.machines)
         if (replica !== undefined) groups.checker.checkContents(group, replica, 'the end');
+    for (const group of groups.running) this.#searchers?.searchAll(group);
   }
 
   /** After an accident of any group, the lag must show, and switchovers must succeed without ending a TTL. */
@@ -142,6 +149,7 @@ class StandbyRun {
     const random = this.#random;
     if (random.chance(0.5)) this.#workload.burst(group);
     this.#restartOldPrimary(group);
+    this.#searchers?.searchAll(group);
     this.#briefTtls?.check(group);
     if (isCalm) return;
     this.#administrator.confuseStandbys(group);
