@@ -24,7 +24,13 @@ import { beginRun, within } from './run-context.ts';
 import { WatchChecker } from './checkers/watch-checker.ts';
 import { Watchers, type WatchCounts } from './clients/watchers.ts';
 import { isRolledBack } from './checkers/whole-or-nothing.ts';
-import { Client, drawWorkloadOptions, readingOnly, withDocuments, type WorkloadOptions } from './clients/workload.ts';
+import {
+  Client,
+  drawWorkloadOptions,
+  readingOnly,
+  withDocuments,
+  type WorkloadOptions,
+} from './clients/workload.ts';
 import type { SearchCounts } from './model/naive-indexes.ts';
 import { Violation } from './violation.ts';
 

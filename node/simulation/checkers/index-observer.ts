@@ -28,10 +28,10 @@ export class IndexObserver {
     const { revision } = this.#store.state;
     if (this.#observed.has(revision)) return;
     const databases = this.#store.databases.all.map(({ storage, keyspace }) => ({
-        database: storage.index,
-        unfinished: keyspace.indexes.all.filter(isBuilding).map(({ name }) => name),
-        bytes: storage.usedBytes,
-}));
+      database: storage.index,
+      unfinished: keyspace.indexes.all.filter(isBuilding).map(({ name }) => name),
+      bytes: storage.usedBytes,
+    }));
     this.#observed.set(revision, databases);
   }
 

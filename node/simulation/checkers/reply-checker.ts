@@ -96,7 +96,8 @@ export class ReplyChecker {
     this.#requireExplained();
     this.eviction?.checkEnd();
     const [building] = this.#store.buildingDatabases;
-    if (building !== undefined) throw new Violation(`Liveness: an index of database ${building} stays unfinished`);
+    if (building !== undefined)
+      throw new Violation(`Liveness: an index of database ${building} stays unfinished`);
     for (const [request, operation] of this.#byRequest) this.#checkFate(request, operation);
   }
 
@@ -107,8 +108,8 @@ export class ReplyChecker {
 
   /** Available after the check. */
   get searches(): SearchCounts {
- return this.#store.searches;
-}
+    return this.#store.searches;
+  }
 
   /** Available after the check. */
   revisionAt(slot: Slot): number {
@@ -129,9 +130,9 @@ export class ReplyChecker {
     this.#store.uploads.beginBatch(this.#stampMs);
     if (batch.header.expire)
       this.#store.expireDue(this.#stampMs, this.#limits.expireKeysMax, () => {
-this.eviction?.indexes?.inform(this.#store);
-this.#explainReads();
-});
+        this.eviction?.indexes?.inform(this.#store);
+        this.#explainReads();
+      });
     let position = 0;
     while (batch.nextBundle()) {
       for (let request = batch.firstRequest; batch.nextCommand(); request += 1) {

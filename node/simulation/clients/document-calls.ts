@@ -24,6 +24,8 @@ export interface DocumentCallOptions {
 
 export class DocumentCalls {
   readonly commands: DocumentCommands;
+  /** A search that should directly follow the reply to the last write, whose effect lasts only briefly. */
+  followUp: Call | undefined;
   readonly #random: Random;
   readonly #options: DocumentCallOptions;
   #writes = 0;
@@ -43,8 +45,8 @@ export class DocumentCalls {
     const random = this.#random;
     const { commands } = this;
     const type = random.pick(KEY_TYPES);
-    if (random.chance(this.#options.longBuildShare))
-      return this.#transaction([commands.drop(type), commands.putLong(type), commands.create(type)]);
+    if (random.chance(this.#options.longBuildShare)) return this.#withFollowUp(type, this.#longBuild(type));
+    if (random.chance(0.1)) return this.#withFollowUp(type, this.#jointExpiry(type));
     if (random.chance(0.02)) return call(...commands.drop(type));
     if (random.chance(0.12)) return call(...commands.create(type));
     if (random.chance(0.5)) return call(...this.#change(type));
@@ -72,10 +74,27 @@ export class DocumentCalls {
       const retyping: Words = random.chance(0.5) ? ['SET', key, 'text'] : ['RENAME', other, key];
       return [retyping, ...KEY_TYPES.map((each) => commands.search(each)), ['DEL', key]];
     }
-    if (random.chance(0.6)) return [this.#change(type), this.#change(type), commands.search(type)];
-    // If a batch deletes only one of the keys that expire together, searches must skip the others.
-    const ttlMs = random.pick(this.#options.ttlsMs);
-    return [commands.put(type), ...Array.from({ length: 4 }, () => commands.changeExpiry(type, ttlMs))];
+    return [this.#change(type), this.#change(type), commands.search(type)];
+  }
+
+  #longBuild(type: KeyType): Words[] {
+    const { commands } = this;
+    return [commands.drop(type), commands.putLong(type), commands.put(type), commands.create(type)];
+  }
+
+  /** If a batch deletes only one of the keys that expire together, searches must skip the others. */
+  #jointExpiry(type: KeyType): Words[] {
+    const { commands } = this;
+    const keys = Array.from({ length: 4 }, () => commands.key(type));
+    return [
+      commands.create(type),
+      ...keys.flatMap((key) => [commands.put(type, key), commands.changeExpiry(type, 1, key)]),
+    ];
+  }
+
+  #withFollowUp(type: KeyType, commands: readonly Words[]): Call {
+    this.followUp = call(...this.commands.search(type));
+    return this.#transaction(commands);
   }
 
   #transaction(commands: readonly Words[]): Call {

@@ -1,11 +1,5 @@
 /** Generates single commands for JSON documents, hashes, and one search index on each of the two. */
-import {
-  COMBINED_QUERIES,
-  RADIUS_QUERY,
-  SIMPLE_QUERIES,
-  TAGS,
-  WORDS,
-} from '../model/naive-queries.ts';
+import { COMBINED_QUERIES, RADIUS_QUERY, SIMPLE_QUERIES, TAGS, WORDS } from '../model/naive-queries.ts';
 import type { DocumentFields } from '../model/naive-search.ts';
 import type { Random } from '../random.ts';
 
@@ -62,7 +56,15 @@ export class DocumentCommands {
     const options = ['DIALECT', '2'];
     if (query.includes('$target')) options.push('PARAMS', '2', 'target', vectorText(this.#vector()));
     if (!isNearest || random.chance(0.2)) options.push('SORTBY', 'rank', random.pick(['ASC', 'DESC']));
-    if (random.chance(0.2)) options.push('LIMIT', ...random.pick([['0', '0'], ['0', '1'], ['1', '2']]));
+    if (random.chance(0.2))
+      options.push(
+        'LIMIT',
+        ...random.pick([
+          ['0', '0'],
+          ['0', '1'],
+          ['1', '2'],
+        ]),
+      );
     if (random.chance(0.2)) options.push('NOCONTENT');
     else options.push('RETURN', '2', isNearest ? 'distance' : 'rank', type === 'JSON' ? '$.id' : 'id');
     return ['FT.SEARCH', this.prefix + type, query, ...options];
@@ -86,19 +88,19 @@ export class DocumentCommands {
     return random.pick<Words>([...own, ['DEL', key], ['RENAME', key, this.key(type)]]);
   }
 
-  put(type: KeyType): Words {
-    return writing(type, this.key(type), this.#fields());
+  put(type: KeyType, key = this.key(type)): Words {
+    return writing(type, key, this.#fields());
   }
 
   /** A new index stays unfinished if there is a later key. */
   putLong(type: KeyType, words = LONG_TEXT_WORDS): Words {
-const text = Array.from({ length: words }, (_, at) => `q${at.toString(36)}`).join(' ');
+    const text = Array.from({ length: words }, (_, at) => `q${at.toString(36)}`).join(' ');
     return writing(type, `${this.prefix}${type}1`, { ...this.#fields(), text });
   }
 
-  changeExpiry(type: KeyType, ttlMs: number): Words {
+  changeExpiry(type: KeyType, ttlMs: number, key = this.key(type)): Words {
     const random = this.#random;
-    const [key, persists] = [this.key(type), random.chance(0.25)];
+    const persists = random.chance(0.2);
     if (type === 'JSON' || random.chance(0.3))
       return persists ? ['PERSIST', key] : ['PEXPIRE', key, String(ttlMs)];
     const field = ['FIELDS', '1', random.pick(FIELDS)];

@@ -123,7 +123,7 @@ const LEAVE_SHARE_FAILED = 0.3;
 /** Longer than a segment of the log, in some runs. */
 const LARGE_VALUE_CHARS_MAX = 10_000;
 
-const DOCUMENT_CALLS = { ttlsMs: [1, 30, 300, 1_500], longBuildShare: 0.015 };
+const DOCUMENT_CALLS = { ttlsMs: [1, 30, 300, 1_500], longBuildShare: 0.025 };
 
 export class Client implements ReplySink {
   readonly #number: number;
@@ -174,7 +174,10 @@ export class Client implements ReplySink {
     this.#requestCounts = requestCounts;
     this.#session = new SessionClient(random.fork('session'));
     this.#databases = new DatabaseCalls(random.fork('databases'), options.databases);
-    this.#documents = new DocumentCalls(random.fork('documents'), number, { ...DOCUMENT_CALLS, databases: options.databases });
+    this.#documents = new DocumentCalls(random.fork('documents'), number, {
+      ...DOCUMENT_CALLS,
+      databases: options.databases,
+    });
   }
 
   start(): void {
@@ -215,7 +218,7 @@ export class Client implements ReplySink {
   #think(): void {
     const { thinkMeanMs, endMs, answersMin } = this.#options;
     // The cluster has limited time for the missing replies, which calls that it never saw must not use up.
-    const pauses = this.#hasSent || this.#time.now < endMs;
+    const pauses = (this.#hasSent || this.#time.now < endMs) && this.#documents.followUp === undefined;
     this.#hasSent = true;
     this.#time.schedule(pauses ? this.#random.exponential(thinkMeanMs) : 0, () => {
       if (this.#time.now < endMs || this.#history.answered < answersMin) this.#act();
@@ -237,9 +240,12 @@ export class Client implements ReplySink {
   }
 
   #act(): void {
+    const { followUp } = this.#documents;
+    this.#documents.followUp = undefined;
     if (!this.#isConnected || (this.#leaves && this.#open.size === 0)) this.#connect();
     const replica = this.#machine?.replica;
     if (replica === undefined || this.#open.size > 0) return this.#think();
+    if (followUp !== undefined && this.#mayUseDocuments) return this.#readEveryWay(followUp);
     this.#databases.beginTurn(replica.core.configurations.version >= SINCE.databases);
     const { uploadShare } = this.#options;
     const mayUpload = uploadShare > 0 && replica.core.configurations.version >= SINCE.largeRequests;
@@ -256,6 +262,15 @@ export class Client implements ReplySink {
       if (path === 'read' && this.#mayBeStale(call)) this.#readStale(call);
       else this.#call(path, call);
     }
+    this.#endActing();
+  }
+
+  #readEveryWay(read: Call): void {
+    const call = this.#databases.inSelected(read);
+    this.#acts = true;
+    this.#readStale(call);
+    this.#call('read', call);
+    this.#call('log', call);
     this.#endActing();
   }
 
@@ -358,11 +373,14 @@ export class Client implements ReplySink {
     return this.#databases.inSelected(this.#drawPlainRead(byTheLog));
   }
 
-  #drawsDocument(): boolean {
-    const { documentShare } = this.#options;
-    // A stale read needs the version of the store, which may be behind that of the core.
+  /** A stale read needs the version of the store, which may be behind that of the core. */
+  get #mayUseDocuments(): boolean {
     const version = this.#machine?.replica?.applier.store.state.agreedVersion ?? 0;
-    return documentShare > 0 && version >= SINCE.documents && this.#random.chance(documentShare);
+    return this.#options.documentShare > 0 && version >= SINCE.documents;
+  }
+
+  #drawsDocument(): boolean {
+    return this.#mayUseDocuments && this.#random.chance(this.#options.documentShare);
   }
 
   #drawPlainRead(byTheLog: boolean): Call {

@@ -96,7 +96,10 @@ export class Applications {
     connection.mayFindDiskFull = true;
     const program = new Program(connection, this.#random, this.#world, this.ledger);
     this.#programs.push(program);
-    if (this.#searchPrograms.size < (this.#world.options.searchingConnections ?? 0) && this.#random.chance(0.3))
+    if (
+      this.#searchPrograms.size < (this.#world.options.searchingConnections ?? 0) &&
+      this.#random.chance(0.5)
+    )
       this.#searchPrograms.set(program, new SearchProgram(connection.name, this.#random, this.#world));
     const drawn: Request[] = [];
     const step = (): void => this.#step(connection, program, drawn);

@@ -38,7 +38,11 @@ export class SearchProgram {
     return [
       fixed(['MULTI']),
       ...requests.map(({ words }) => fixed(words, 'QUEUED')),
-      { words: ['EXEC'], invariant: 'IndexMatchesData', expect: () => requests.map(({ expect }) => expect(null)) },
+      {
+        words: ['EXEC'],
+        invariant: 'IndexMatchesData',
+        expect: () => requests.map(({ expect }) => expect(null)),
+      },
     ];
   }
 

@@ -55,7 +55,11 @@ export class Searchers {
   start(): void {
     const { commands } = this.#calls;
     const settings = ['work-budget', String(WORK_BUDGET_MIN), ...(this.#random.chance(0.3) ? EVICTION : [])];
-    const first = KEY_TYPES.flatMap((type) => [commands.put(type), commands.put(type), commands.create(type)]);
+    const first = KEY_TYPES.flatMap((type) => [
+      commands.put(type),
+      commands.put(type),
+      commands.create(type),
+    ]);
     this.#write({ code: INTERNAL.settings, args: ['set', ...settings] }, 0);
     for (const words of first) this.#write(call(...words));
     this.#takeTurn();
@@ -77,7 +81,9 @@ export class Searchers {
     const random = this.#random;
     const type = random.pick(KEY_TYPES);
     this.#write(
-      random.chance(0.01) ? call(...this.#calls.commands.putLong(type, EXCESSIVE_WORDS)) : this.#calls.drawWrite(),
+      random.chance(0.01)
+        ? call(...this.#calls.commands.putLong(type, EXCESSIVE_WORDS))
+        : this.#calls.drawWrite(),
     );
     const group = random.pick(this.#groups.running);
     const path = group.status?.role === 'primary' && random.chance(0.7) ? 'read' : 'stale';
@@ -139,12 +145,16 @@ export class Searchers {
         `IndexMatchesData: ${replyText(words)} at ${name} returned ${replyText(reply)}, but a scan returns ${replyText(expected)}`,
       );
     this.#world.count(`search (${status?.role ?? 'new'})`);
-    if (status?.role === 'primary' && this.#groups.handovers > 0) this.#world.count('search after a handover');
+    if (status?.role === 'primary' && this.#groups.handovers > 0)
+      this.#world.count('search after a handover');
   }
 }
 
 function hasDocuments(replica: AssembledReplica | undefined): replica is AssembledReplica {
-  return replica?.peerRegistry.cluster !== undefined && replica.applier.store.state.agreedVersion >= SINCE.documents;
+  return (
+    replica?.peerRegistry.cluster !== undefined &&
+    replica.applier.store.state.agreedVersion >= SINCE.documents
+  );
 }
 
 function reading(words: Words): Call {
@@ -158,7 +168,10 @@ function documentsOf({ applier: { store } }: AssembledReplica, type: KeyType): N
     const { code, args } = reading(words);
     return store.executor.execute(code, args, { nowMs: store.state.timeMs, random: 0 });
   };
-  const [, keys] = read('SCAN', '0', 'COUNT', '100', 'MATCH', `${DOCUMENT_PREFIX}${type}*`) as [string, string[]];
+  const [, keys] = read('SCAN', '0', 'COUNT', '100', 'MATCH', `${DOCUMENT_PREFIX}${type}*`) as [
+    string,
+    string[],
+  ];
   return keys.toReversed().map((key) => ({
     key,
     content:

@@ -6,7 +6,9 @@ import { isIndexable, type NaiveDocument, searchByScan } from './naive-search.ts
 
 export const INDEX_COMMANDS: ReadonlyMap<number, string> = new Map([
   [229, 'kv.buildindex'],
-  [740,'FT.CREATE'],[741,'FT.SEARCH'],[744,'FT.DROPINDEX'],
+  [740, 'FT.CREATE'],
+  [741, 'FT.SEARCH'],
+  [744, 'FT.DROPINDEX'],
 ]);
 
 /** The situations that the runs with searches must reach. */

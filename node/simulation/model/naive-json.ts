@@ -2,7 +2,10 @@
 import { ErrorReply, OK, type Reply } from '../../lib/redis/reply.ts';
 
 export const JSON_COMMANDS: ReadonlyMap<number, string> = new Map([
-  [700,'JSON.SET'],[702,'JSON.MERGE'],[703,'JSON.DEL'],[706,'JSON.GET'],
+  [700, 'JSON.SET'],
+  [702, 'JSON.MERGE'],
+  [703, 'JSON.DEL'],
+  [706, 'JSON.GET'],
 ]);
 
 /** `args` exclude the key. Returns the reply, and the text of the document if it was written. */

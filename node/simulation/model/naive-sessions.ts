@@ -3,7 +3,15 @@
  * least recently used session first, and is searched linearly.
  */
 import { isGrowthRefusal } from '../../src/kv/error-replies.ts';
-import { ErrorReply, KeyedReply, MapReply, NULL_ARRAY, ProtocolReply, type Reply, Status } from '../../lib/redis/reply.ts';
+import {
+  ErrorReply,
+  KeyedReply,
+  MapReply,
+  NULL_ARRAY,
+  ProtocolReply,
+  type Reply,
+  Status,
+} from '../../lib/redis/reply.ts';
 import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
 
 interface Session {

@@ -162,7 +162,7 @@ const NAMES = new Map([
   [514, 'kv.settings'],
   [295, 'LRANGE'],
   [34, 'RENAME'],
-[58, 'PERSIST'],
+  [58, 'PERSIST'],
   ...JSON_COMMANDS,
   ...INDEX_COMMANDS,
   ...BIT_COMMANDS,

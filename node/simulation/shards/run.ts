@@ -87,7 +87,8 @@ class ShardsRun {
     this.#shards = shards;
     this.#slots = tags.map((tag) => new SlotClients(tag, random.fork(tag), world, shards));
     this.#listings = new ListingClients(random.fork('listings'), world, shards);
-    if (tags.length > 0 && random.fork('has searches').chance(SEARCH_SHARE)) this.#searchers = new Searchers(random.fork('searchers'), world, shards);
+    if (tags.length > 0 && random.fork('has searches').chance(SEARCH_SHARE))
+      this.#searchers = new Searchers(random.fork('searchers'), world, shards);
     this.#faults = new Faults(random.fork('faults'), world, shards);
     this.#driver = new Driver(random.fork('driver'), world, shards, link);
     this.#straySteps = new StraySteps(random.fork('stray steps'), world, shards, link);

@@ -56,7 +56,8 @@ class StandbyRun {
     this.#groups = groups;
     this.#link = new AdminLink(random.fork('link'), world);
     this.#workload = new Workload(random.fork('workload'), world, groups);
-    if (random.fork('has searches').chance(SEARCH_SHARE)) this.#searchers = new Searchers(random.fork('searchers'), world, groups);
+    if (random.fork('has searches').chance(SEARCH_SHARE))
+      this.#searchers = new Searchers(random.fork('searchers'), world, groups);
     this.#faults = new Faults(random.fork('faults'), world, groups);
     this.#administrator = new Administrator(random.fork('administrator'), world, groups, this.#link);
     groups.onChange = (group) => this.#disturb(group);
