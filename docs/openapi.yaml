@@ -595,6 +595,7 @@ components:
                   - zset
                   - hash
                   - stream
+                  - json
               expiresAtMs:
                 type: integer
                 format: int64
@@ -621,6 +622,7 @@ components:
             - zset
             - hash
             - stream
+            - json
         revision:
           type: integer
           format: int64
@@ -644,7 +646,7 @@ components:
       type: object
       description: >-
         list: value. set: member. zset: member, score. hash: field, value, expiresAtMs. stream: id, fields,
-        pending
+        pending. json: value
       properties:
         value:
           type: string
@@ -896,6 +898,7 @@ components:
                 - zset
                 - hash
                 - stream
+                - json
             expiresAtMs:
               type: integer
               format: int64
@@ -959,6 +962,7 @@ components:
             - zset
             - hash
             - stream
+            - json
         createRevision:
           type: integer
           format: int64
@@ -1050,6 +1054,7 @@ components:
             - zset
             - hash
             - stream
+            - json
         bytesMax:
           type: integer
           format: int64

@@ -3100,6 +3100,9 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 64
+                    jsonAndSearch:
+                      description: Whether clients can use JSON documents and search. The default is true, unless the data comes from a release before 0.5.0. Removing the field does not disable them.
+                      type: boolean
                     overrides:
                       description: Quotas and eviction policies of individual databases.
                       type: array

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: c2a38b2ab9e0220f65c22bca715115f93f651ed7c7ba66e90609614a0c019dc1
+# sha256 of the chart's files: 4bf6e959bce1fe9a55654ea6adca70aae5efc9da6646664ca52c3b9c1aa6161a
 ---
 apiVersion: v1
 kind: Namespace
@@ -3174,6 +3174,9 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 64
+                    jsonAndSearch:
+                      description: Whether clients can use JSON documents and search. The default is true, unless the data comes from a release before 0.5.0. Removing the field does not disable them.
+                      type: boolean
                     overrides:
                       description: Quotas and eviction policies of individual databases.
                       type: array

@@ -138,7 +138,7 @@ engine:
   maxClusterVersion: null
   # -- The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected.
   quorumLossTimeoutSeconds: null
-# -- The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Fields: count, evictionPolicy, evictionSamples, overrides.
+# -- The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Fields: count, evictionPolicy, evictionSamples, jsonAndSearch, overrides.
 databases: null
 # -- Scheduled backups and a log archive, for point-in-time recovery to any time since the oldest backup. A change does not restart the replicas. The files are kept if you remove this field or delete the cluster. Fields: destination, schedule, keep, keepDays, resources.
 backup: null

@@ -7,7 +7,7 @@ const INVALIDATE_ALL = lines('>2', '$10', 'invalidate', '_');
 
 async function useResp3(client: RawClient, options = ''): Promise<void> {
   client.send(lines(`HELLO 3 ${options}`));
-  await client.expectMatch(/modules\r\n\*0\r\n$/);
+  await client.expectMatch(/ReJSON.*args\r\n\*0\r\n$/s);
 }
 
 test('the state of a connection moves with it', async (t) => {

@@ -311,6 +311,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
       ...options,
       time: timeKeeper,
       memoryAgreement,
+      isNewCluster: () => versionUpgrade.isNewCluster,
       subscriptions: relay.broker.subscriptions,
       pacer: flow.pacer,
       wake,

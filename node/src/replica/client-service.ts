@@ -121,6 +121,10 @@ export class ClientService implements ReplicaApi {
     return this.#options.applier.store.rehearsal.takeFinding();
   }
 
+  get appliedRules(): ReplicaApi['appliedRules'] {
+    return this.#options.applier.store.rules;
+  }
+
   limitInputs(): LimitInputs {
     const { core, applier } = this.#options;
     return {

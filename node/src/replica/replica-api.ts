@@ -23,6 +23,7 @@ import type { PausedRead } from '../kv/execution/paused-command.ts';
 import type { ScriptFinding } from '../kv/execution/script-rehearsal.ts';
 import type { SnapshotFigures } from '../storage/snapshot/keeper.ts';
 import type { PendingPops } from './blocking/pending-pops.ts';
+import type { Rules } from '../kv/keyspace/keyspace.ts';
 
 /**
  * `notDone` means that this request was not executed and never will be. `unknown` means that it may have been
@@ -157,6 +158,8 @@ export interface ReplicaApi {
   readonly staleness: Staleness;
   /** The definitions as of the last applied slot. A snapshot replaces the object, so do not keep it. */
   readonly definitions: ReadonlyDefinitions;
+  /** The rules as of the same slot. On a standby, they are those of the primary. */
+  readonly appliedRules: Rules;
   readonly pendingPops: Pick<PendingPops, 'involves' | 'after'>;
   /**
    * Sends a message to the subscribers on all replicas, bypassing the log. Replies with the number of

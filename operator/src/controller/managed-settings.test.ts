@@ -61,3 +61,16 @@ test('spec.routing waits for cluster version 6, without holding up the other set
     status: { ready: true },
   });
 });
+
+test('spec.databases.jsonAndSearch waits for cluster version 6 too', async () => {
+  for (const [jsonAndSearch, value] of [
+    [true, 'yes'],
+    [false, 'no'],
+  ] as const) {
+    const spec = { engine: { leaseReads: false }, databases: { count: 4, jsonAndSearch } };
+    const { sent, status } = await sentFor(spec, {}, 5);
+    assert.deepEqual(sent, { databases: '4' });
+    assert.match(status?.message ?? '', /^spec\.databases\.jsonAndSearch takes effect at cluster version 6/);
+    assert.deepEqual((await sentFor(spec, {})).sent, { databases: '4', 'json-and-search': value });
+  }
+});

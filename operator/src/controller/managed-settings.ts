@@ -16,9 +16,16 @@ type Settings = Readonly<Record<string, string>>;
 
 const OLDER_RELEASE = 'spec.databases takes effect when all members run release 0.3.0 or later';
 
-/** The cluster version that has the settings of `spec.routing`. */
-const ROUTING_VERSION = 6;
-const ROUTING_WAITS = `spec.routing takes effect at cluster version ${ROUTING_VERSION}: run release 0.5.0 or later on all members, and remove spec.engine.maxClusterVersion`;
+/** The cluster version that has the settings of `LATER_FIELDS`. */
+const LATER_VERSION = 6;
+const JSON_AND_SEARCH_SETTING = 'json-and-search';
+/** The fields of the spec, by the names of their settings. */
+const LATER_FIELDS: ReadonlyMap<string, string> = new Map([
+  [PIPELINE_ORDER_SETTING, 'spec.routing'],
+  [CROSS_SLOT_SETTING, 'spec.routing'],
+  [JSON_AND_SEARCH_SETTING, 'spec.databases.jsonAndSearch'],
+]);
+const WAITS = `takes effect at cluster version ${LATER_VERSION}: run release 0.5.0 or later on all members, and remove spec.engine.maxClusterVersion`;
 
 /** Returns the values by their names in `CONFIG SET`, in the form in which the replicas report them. */
 export function managedSettingsOf({ databases = {}, engine, routing = {} }: Spec): Settings {
@@ -27,6 +34,7 @@ export function managedSettingsOf({ databases = {}, engine, routing = {} }: Spec
     ['databases', databases.count],
     ['maxmemory-policy', databases.evictionPolicy],
     ['maxmemory-samples', databases.evictionSamples],
+    [JSON_AND_SEARCH_SETTING, yesOrNo(databases.jsonAndSearch)],
     [PIPELINE_ORDER_SETTING, routing.pipelineOrder],
     [CROSS_SLOT_SETTING, routing.crossSlotCommands],
     ...(databases.overrides ?? []).flatMap(({ index, quota, evictionPolicy }) => [
@@ -52,12 +60,14 @@ export async function applySettings(
   send: (settings: Settings) => Promise<void>,
 ): Promise<SettingsStatus | undefined> {
   const isAsked = (spec.databases ?? spec.routing) !== undefined;
-  const isRoutingHeld = clusterVersion < ROUTING_VERSION && Object.keys(spec.routing ?? {}).length > 0;
-  const held = isRoutingHeld ? { ready: false, message: ROUTING_WAITS } : undefined;
+  const settings = Object.entries(managedSettingsOf(spec));
+  const isHeld = (name: string): boolean => clusterVersion < LATER_VERSION && LATER_FIELDS.has(name);
+  const firstHeld = settings.find(([name]) => isHeld(name));
+  const held = firstHeld && { ready: false, message: `${LATER_FIELDS.get(firstHeld[0])} ${WAITS}` };
   if (reported === undefined)
     return spec.databases === undefined ? held : { ready: false, message: OLDER_RELEASE };
   // The cluster would reject all settings together with one that it does not know.
-  const wanted = managedSettingsOf(isRoutingHeld ? { ...spec, routing: {} } : spec);
+  const wanted = Object.fromEntries(settings.filter(([name]) => !isHeld(name)));
   try {
     if (!isDeepStrictEqual(wanted, reported)) await send(wanted);
     return held ?? (isAsked ? { ready: true } : undefined);
@@ -66,6 +76,11 @@ export async function applySettings(
     const message = `the settings could not be changed: ${error.message}`;
     return { ready: false, message: message.slice(0, SETTINGS_MESSAGE_CHARACTERS_MAX) };
   }
+}
+
+function yesOrNo(value: boolean | undefined): string | undefined {
+  if (value === undefined) return undefined;
+  return value ? 'yes' : 'no';
 }
 
 function bytesOf(quantity: string | undefined): bigint | undefined {

@@ -1,8 +1,9 @@
 /** Selects the rules of a cluster version. Only this file and older versions import a version file. */
 import assert from 'node:assert/strict';
-import { VERSION, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
+import { SINCE, VERSION, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
 import type { StoreRules } from '../scope/store-scope.ts';
 import { ClusterState } from '../state/cluster-state.ts';
+import { recordEarlierUse } from '../state/json-and-search.ts';
 import { CURRENT_RULES } from './current.ts';
 import { VERSION_1 } from './version-1.ts';
 import { VERSION_2 } from './version-2.ts';
@@ -54,6 +55,7 @@ export class VersionedState extends ClusterState {
   }
 
   set agreedVersion(version: number) {
+    if (this.#agreedVersion < SINCE.documents && version >= SINCE.documents) recordEarlierUse(this);
     this.#rules = rulesOf(version);
     this.#agreedVersion = version;
   }

@@ -36,6 +36,7 @@ import {
   WORK_BUDGET_MIN,
   WORK_BUDGET_SETTING,
 } from '../limits.ts';
+import { enablesJsonAndSearch, JSON_AND_SEARCH_SETTING } from './json-and-search.ts';
 
 export interface Setting {
   /**
@@ -128,6 +129,7 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
     [PIPELINE_ORDER_SETTING, oneOf(...PIPELINE_ORDERS)],
     [CROSS_SLOT_SETTING, { ...oneOf(...CROSS_SLOT_POLICIES), untilUpgrade: 'refuse' }],
   ]),
+  ...settingsSince(SINCE.documents, [[JSON_AND_SEARCH_SETTING, oneOf('auto', 'yes', 'no')]]),
   ...settingsSince(SINCE.tuningSettings, [
     [IDLE_TIME_SETTING, oneOf('no', 'yes')],
     // These have no effect either. A parameter belongs here only if it tunes a mechanism that PaxosKV lacks,
@@ -239,6 +241,12 @@ export function ordersBySlot(definitions: ReadonlyDefinitions): boolean {
 export function dividesCommands(definitions: ReadonlyDefinitions, rules: Rules | undefined): boolean {
   const isAgreed = rules?.supports(SETTINGS.get(CROSS_SLOT_SETTING) as Setting) === true;
   return isAgreed && definitions.get('setting', CROSS_SLOT_SETTING) !== 'refuse';
+}
+
+export function offersJsonAndSearch(definitions: ReadonlyDefinitions, rules: Rules): boolean {
+  return (
+    rules.supports(SETTINGS.get(JSON_AND_SEARCH_SETTING) as Setting) && enablesJsonAndSearch(definitions)
+  );
 }
 
 type Values = Omit<Setting, 'since'>;

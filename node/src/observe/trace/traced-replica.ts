@@ -277,6 +277,10 @@ class TracedReplica implements ReplicaApi {
     return this.#replica.takeScriptFinding();
   }
 
+  get appliedRules(): ReplicaApi['appliedRules'] {
+    return this.#replica.appliedRules;
+  }
+
   limitInputs(): LimitInputs {
     return this.#replica.limitInputs();
   }

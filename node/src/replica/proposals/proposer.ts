@@ -40,10 +40,13 @@ import type { PendingBundle, PendingWrites } from '../bundles/pending-writes.ts'
 import type { TimeKeeper } from '../time/time-keeper.ts';
 import type { TraceHook } from '../apply/apply-loop.ts';
 import { IndexBuildProposer } from './index-build-proposer.ts';
+import { OptInProposer } from './opt-in-proposer.ts';
 
 export interface ProposerOptions extends ProposalOptions {
   readonly time: TimeKeeper;
   readonly memoryAgreement: LeaderCommandSource;
+  /** See `ClusterVersionUpgrade`. */
+  readonly isNewCluster: () => boolean;
   readonly subscriptions: Subscriptions;
   readonly pacer: Pick<Pacer, 'mayPropose'>;
   /** Schedules a full turn. */
@@ -128,6 +131,7 @@ export class Proposer {
     this.#sources = [
       this.#spaceLimits,
       options.memoryAgreement,
+      new OptInProposer(applier, options.isNewCluster),
       new EvictionProposer(applier),
       new SweepProposer(applier),
       new IndexBuildProposer(applier),

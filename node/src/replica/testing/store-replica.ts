@@ -163,6 +163,10 @@ export class StoreReplica implements ReplicaApi {
     return this.store.rehearsal.takeFinding();
   }
 
+  get appliedRules(): ReplicaApi['appliedRules'] {
+    return this.store.rules;
+  }
+
   limitInputs(): LimitInputs {
     const { version, scriptMemory } = this.status();
     return { version, affordableBytes: scriptMemory.affordableBytes };

@@ -1,6 +1,7 @@
 /** The numbered databases, with their quotas and eviction policies. */
 import {
   atLeast,
+  boolean,
   choice,
   integer,
   list,
@@ -64,6 +65,12 @@ export const DATABASES = record(
         min: 1,
         max: SAMPLES_MAX,
       }),
+    ),
+    jsonAndSearch: optional(
+      boolean(
+        'Whether clients can use JSON documents and search. The default is true, unless the data comes from a ' +
+          'release before 0.5.0. Removing the field does not disable them.',
+      ),
     ),
     overrides: optional(
       list('Quotas and eviction policies of individual databases.', DATABASE, {

@@ -6,6 +6,7 @@ import { configSetFailed } from '../../error-replies.ts';
 import { DATABASES_DEFAULT, DATABASES_SETTING } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { parseDatabaseSettingName, QUOTA_SETTING } from '../../state/eviction-settings.ts';
+import { JSON_AND_SEARCH_SETTING } from '../../state/json-and-search.ts';
 import { managedSettingsOf, setManagedNames } from '../../state/managed-settings.ts';
 import { effectiveQuotaBytes } from '../../state/safe-quota.ts';
 import { findSetting, olderValueOf, settingName, UNSET, versionOfValue } from '../../state/settings.ts';
@@ -101,10 +102,12 @@ function manage(store: StoreScope, changes: Changes): Reply {
   return apply(store, changes, managed);
 }
 
-/** Without such a setting, a database could disappear, or come under a global policy that evicts. */
+/** Without such a setting, a database or documents could become unreachable, or keys could be evicted. */
 function protectsKeys(name: string, value: string): boolean {
   return (
-    name === DATABASES_SETTING || (value === 'noeviction' && parseDatabaseSettingName(name) !== undefined)
+    name === DATABASES_SETTING ||
+    (name === JSON_AND_SEARCH_SETTING && value === 'yes') ||
+    (value === 'noeviction' && parseDatabaseSettingName(name) !== undefined)
   );
 }
 

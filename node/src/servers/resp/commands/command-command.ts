@@ -13,6 +13,8 @@ import { containerCommand, subcommand } from './connection-command.ts';
 import { type Arguments } from '../../../kv/declaration/syntax.ts';
 import { ArgumentReader } from '../../../kv/declaration/argument-reader.ts';
 import { fitsArity } from '../../../kv/declaration/command.ts';
+import type { Caller } from '../client/caller.ts';
+import { hasModuleCommands, reportedModules } from './modules.ts';
 
 /** Commands and subcommands by name. */
 type Pages = ReadonlyMap<string, CommandPage>;
@@ -50,16 +52,16 @@ function subcommandsOf(pages: () => Pages): Subcommand[] {
     subcommand({
       syntax: 'COUNT',
       summary: 'Return the total number of commands in this server',
-      run: (_caller, args) => describe(pages(), args, (all) => all.length),
+      run: (caller, args) => describe(caller, pages(), args, (all) => all.length),
     }),
     subcommand({
       syntax: 'INFO [command-name ...]',
       summary: 'Return details about the named commands, or about all',
       tips: ['nondeterministic_output_order'],
-      run: ({ server }, args) =>
-        describe(pages(), args, (named) =>
+      run: (caller, args) =>
+        describe(caller, pages(), args, (named) =>
           named.map((page) =>
-            page === undefined ? null : infoReply(page, server.sharding?.isSharded === true),
+            page === undefined ? null : infoReply(page, caller.server.sharding?.isSharded === true),
           ),
         ),
     }),
@@ -67,14 +69,14 @@ function subcommandsOf(pages: () => Pages): Subcommand[] {
       syntax: 'DOCS [command-name ...]',
       summary: 'Return documentation about the named commands, or about all',
       tips: ['nondeterministic_output_order'],
-      run: (_caller, args) =>
-        describe(pages(), args, (named) => docsReply(named.filter((page) => page !== undefined))),
+      run: (caller, args) =>
+        describe(caller, pages(), args, (named) => docsReply(named.filter((page) => page !== undefined))),
     }),
     subcommand({
       syntax: 'LIST [FILTERBY (MODULE name|ACLCAT category|PATTERN pattern)]',
       summary: 'Return the names of all commands, or of those that match',
       tips: ['nondeterministic_output_order'],
-      run: (_caller, args) => listNames([...pages().keys()], args),
+      run: (caller, args) => listNames(offeredPages(caller, pages()), args),
     }),
     subcommand({
       syntax: 'GETKEYS command [arg ...]',
@@ -90,16 +92,28 @@ function subcommandsOf(pages: () => Pages): Subcommand[] {
   ];
 }
 
-/** Describes the named commands, or all commands if no name is given. */
+function offeredPages({ server }: Caller, pages: Pages): CommandPage[] {
+  const hasModules = hasModuleCommands(server);
+  return [...pages.values()].filter(({ entry }) => hasModules || entry.module === undefined);
+}
+
+/**
+ * Describes the named commands, or all commands if no name is given. Programs ask by name to detect a module.
+ * Cluster clients find keys with the whole list, which therefore includes JSON in a sharded database too.
+ */
 function describe(
+  caller: Caller,
   pages: Pages,
   [, ...names]: readonly string[],
   reply: (named: readonly (CommandPage | undefined)[]) => Reply,
 ): Reply {
   if (names.length > NAMES_MAX)
     return new ErrorReply(`ERR too many names: ${names.length}, the limit is ${NAMES_MAX}`);
-  if (names.length > 0) return reply(names.map((name) => pages.get(name.toLowerCase())));
-  return reply([...pages.values()].filter(({ name, entry }) => name === entry.name));
+  if (names.length === 0)
+    return reply(offeredPages(caller, pages).filter(({ name, entry }) => name === entry.name));
+  const hasModules = reportedModules(caller.server, caller.client.database).length > 0;
+  const named = names.map((name) => pages.get(name.toLowerCase()));
+  return reply(named.map((page) => (hasModules || page?.entry.module === undefined ? page : undefined)));
 }
 
 function listKeys(pages: Pages, [, name, ...args]: Arguments<2>, reply: (use: KeyUse) => Reply): Reply {
@@ -114,14 +128,16 @@ function listKeys(pages: Pages, [, name, ...args]: Arguments<2>, reply: (use: Ke
   return new ErrorReply('ERR Invalid arguments specified for command');
 }
 
-function listNames(names: readonly string[], args: readonly string[]): ClientReply {
+function listNames(pages: readonly CommandPage[], args: readonly string[]): ClientReply {
+  const names = pages.map(({ name }) => name);
   if (args.length === 1) return names;
   const reader = new ArgumentReader(args, 1);
   reader.keyword(['FILTERBY']);
   const filter = reader.keyword(['MODULE', 'ACLCAT', 'PATTERN']);
   const pattern = reader.next();
   reader.end();
-  if (filter === 'MODULE') return [];
+  if (filter === 'MODULE')
+    return pages.filter(({ entry }) => entry.module === pattern).map(({ name }) => name);
   if (filter === 'ACLCAT') return names.filter((name) => categoriesOf(name).includes(pattern.toLowerCase()));
   if (pattern.length > PATTERN_BYTES_MAX) {
     return new ErrorReply(`ERR pattern is longer than ${PATTERN_BYTES_MAX} bytes`);

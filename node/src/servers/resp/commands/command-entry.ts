@@ -61,6 +61,8 @@ interface Entry<Kind> {
   readonly waitsFor: CommandFacts['waitsFor'];
   /** Whether the command runs immediately even between MULTI and EXEC. */
   readonly unqueued: boolean;
+  /** The name of the module that has the command in Redis. */
+  readonly module: string | undefined;
   /** Whether the command has the flag `pubsub`. */
   readonly isPubSub: boolean;
   /** Whether a client may send the command before it has authenticated. */

@@ -11,6 +11,7 @@ import { CONFIG_COMMAND } from './config-command.ts';
 import { HANDSHAKE_COMMANDS } from './handshake-commands.ts';
 import { INFO_COMMAND } from './info-command.ts';
 import { LATENCY_COMMANDS } from './latency-commands.ts';
+import { moduleNameOf } from './modules.ts';
 import { PUBSUB_COMMANDS } from './pubsub-commands.ts';
 import { SAVE_COMMANDS } from './save-commands.ts';
 import { SCRIPT_CONTAINERS } from './script-commands.ts';
@@ -94,6 +95,7 @@ function entryOf(command: TableCommand): CommandEntry {
     facts: command,
     waitsFor: command.waitsFor,
     unqueued: command.isUnqueued === true,
+    module: moduleNameOf(command.group),
     isPubSub: flags.includes('pubsub'),
     open: flags.includes('no_auth'),
     guarded: command.isGuarded === true,

@@ -79,7 +79,7 @@ test('MEMORY MALLOC-STATS describes the heap, and LOLWUT names the version of Re
 test('text for people is a verbatim string in RESP3', async (context) => {
   const { client } = await connected(context);
   client.send('hello 3\r\n');
-  await client.expectMatch(/modules\r\n\*0\r\n$/);
+  await client.expectMatch(/ReJSON.*args\r\n\*0\r\n$/s);
   for (const request of ['info', 'client list', 'client info', 'memory doctor']) {
     client.send(`${request}\r\n`);
     const [, length, text = ''] = /^=(\d+)\r\n(txt:[^]*)\r\n$/.exec(await client.expectMatch(/\r\n$/)) ?? [];

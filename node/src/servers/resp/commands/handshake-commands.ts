@@ -11,6 +11,7 @@ import { HELLO_FIRST, helloReply, NO_PASSWORD_SET, readHello, WRONG_PASSWORD } f
 import type { Caller } from '../client/caller.ts';
 import type { ConnectionCommand } from './connection-command.ts';
 import { connectionCommand } from './connection-command.ts';
+import { moduleList } from './modules.ts';
 
 const MICROSECONDS_PER_MS = 1000;
 
@@ -103,7 +104,8 @@ function hello(caller: Caller, args: readonly string[]): ClientReply {
   const { topology, mode } = caller.server;
   const { master } = topology.roles(topology.recentStatus(caller.server.loop.nowMs()));
   const role = master === undefined ? 'master' : 'replica';
-  return helloReply(client.protocol, client.id, mode === 'cluster' ? 'cluster' : 'standalone', role);
+  const modules = moduleList(caller.server, client.database);
+  return helloReply(client.protocol, client.id, mode === 'cluster' ? 'cluster' : 'standalone', role, modules);
 }
 
 function auth(caller: Caller, args: readonly string[]): ClientReply {

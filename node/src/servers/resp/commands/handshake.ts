@@ -59,6 +59,7 @@ export function helloReply(
   id: number,
   mode: 'standalone' | 'cluster' | 'sentinel',
   role?: 'master' | 'replica',
+  modules: readonly Reply[] = [],
 ): Reply {
-  return mapOf({ server: 'redis', version: REDIS_VERSION, proto, id, mode, role, modules: [] });
+  return mapOf({ server: 'redis', version: REDIS_VERSION, proto, id, mode, role, modules });
 }

@@ -21,8 +21,10 @@ import type { Caller } from '../client/caller.ts';
 import { connectionCommand } from './connection-command.ts';
 import { countedSubscriptions } from './counted-subscriptions.ts';
 import { processMemory } from './process-memory.ts';
+import { reportedModules } from './modules.ts';
 
-type Fields = Record<string, string | number>;
+/** A field with a list of values is repeated for each. */
+type Fields = Record<string, string | number | string[]>;
 type Section = (
   server: ServerContext,
   status: ReplicaStatus,
@@ -43,7 +45,11 @@ const SECTIONS: Readonly<Record<string, Section>> = {
   Stats: statsFields,
   Replication: replicationFields,
   CPU: processorFields,
-  Modules: () => ({}),
+  Modules: (server, _status, _details, { database }) => ({
+    module: reportedModules(server, database).map(
+      ({ name, version }) => `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
+    ),
+  }),
   Commandstats: commandFields,
   Errorstats: ({ diagnostics }) =>
     Object.fromEntries(
@@ -102,7 +108,9 @@ function render(caller: Caller, sections: readonly [string, Section][], figures?
   const parts = sections.map(([name, section]) => {
     const own = section(server, status, details, client);
     const fields = (figures && OF_ALL_SHARDS[name]?.(own, figures, caller)) ?? own;
-    const lines = Object.entries(fields).map(([field, value]) => `${field}:${value}\r\n`);
+    const lines = Object.entries(fields).map(([field, value]) =>
+      Array.isArray(value) ? value.map((each) => `${field}:${each}\r\n`).join('') : `${field}:${value}\r\n`,
+    );
     return `# ${name}\r\n${lines.join('')}`;
   });
   return new Verbatim(parts.join('\r\n'));

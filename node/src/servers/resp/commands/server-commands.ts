@@ -14,6 +14,7 @@ import { connectionCommand, containerCommand, subcommand } from './connection-co
 import { type Arguments } from '../../../kv/declaration/syntax.ts';
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../../lib/release.ts';
 import { type ProcessMemory, processMemory } from './process-memory.ts';
+import { moduleList } from './modules.ts';
 
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
 const NO_MASTER = new ErrorReply(
@@ -98,16 +99,16 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   containerCommand({
     syntax: 'MODULE subcommand [arg ...]',
     summary: 'Inspect modules',
-    difference: 'Modules are not supported',
+    difference: 'Modules cannot be loaded. JSON and search are built in',
     group: 'server',
     since: 3,
     flags: ['admin', 'noscript'],
     subcommands: [
       subcommand({
         syntax: 'LIST',
-        summary: 'Return an empty list: there are no modules',
+        summary: 'List `search` and `ReJSON` if the selected database has search',
         tips: ['nondeterministic_output_order'],
-        run: () => [],
+        run: ({ server, client }) => moduleList(server, client.database),
       }),
     ],
   }),

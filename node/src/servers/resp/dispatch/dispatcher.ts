@@ -25,6 +25,7 @@ import { mustWaitForEarlier } from './program-order.ts';
 import type { RequestHooks, Resumption, SlotCheck } from './request-hooks.ts';
 import { RequestRouter } from './request-router.ts';
 import { Responder } from './responder.ts';
+import { disabledCommand, hasModuleCommands } from '../commands/modules.ts';
 
 export class Dispatcher {
   readonly responder: Responder;
@@ -106,6 +107,8 @@ export class Dispatcher {
       client.subscriber?.refusalOf(entry.name);
     if (refusal !== undefined) return this.#refuse(entry, refusal);
     if (!this.#mayRun(entry, args)) return false;
+    if (entry.module !== undefined && !hasModuleCommands(server))
+      return this.#refuse(entry, disabledCommand(name));
     client.lastCommand = fullName(entry, args);
     if (access.needsChecks || entry.guarded) {
       const verdict = access.check(entry, args, this.responder.arrivedMs);

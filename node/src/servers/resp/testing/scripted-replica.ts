@@ -10,6 +10,7 @@ import type {
 } from '../../../replica/replica-api.ts';
 import { StoreReplica } from '../../../replica/testing/store-replica.ts';
 import { PendingPops } from '../../../replica/blocking/pending-pops.ts';
+import { CURRENT_RULES } from '../../../kv/rules/current.ts';
 
 const DEADLINE_MS = 10_000;
 
@@ -56,6 +57,10 @@ export class ScriptedReplica implements ReplicaApi {
 
   takeScriptFinding(): ReturnType<ReplicaApi['takeScriptFinding']> {
     return undefined;
+  }
+
+  get appliedRules(): ReplicaApi['appliedRules'] {
+    return CURRENT_RULES;
   }
 
   limitInputs(): LimitInputs {

@@ -112,7 +112,7 @@ test('UNWATCH, DISCARD and EXEC end all watches; in RESP3 an aborted EXEC return
     );
   }
   client.send('hello 3\r\n');
-  await client.expectMatch(/modules\r\n\*0\r\n$/);
+  await client.expectMatch(/ReJSON.*args\r\n\*0\r\n$/s);
   await client.ask('watch a\r\n', '+OK\r\n');
   await other.ask('set a 2\r\n', '+OK\r\n');
   await client.ask('multi\r\nexec\r\n', '+OK\r\n_\r\n');
