@@ -6,6 +6,7 @@ import { detached } from '../../lua/shared-strings.ts';
 import { textOf } from '../../pages/long-entry.ts';
 import { HEAP_BYTES } from '../../work/budgets.ts';
 import { COST } from '../../work/long-work.ts';
+import { positionOf } from '../language/query-reader.ts';
 import type { ReturnedField } from '../language/request.ts';
 import type { Document } from '../storage/document.ts';
 import { documentId } from '../storage/entries.ts';
@@ -13,12 +14,15 @@ import { requireRow } from './candidates.ts';
 import type { Hit } from './ranking.ts';
 import { type SearchContext, SEEK_COST } from './search-context.ts';
 
+/** Null stands for JSON's `null`. */
+type Value = string | null;
+
 export interface Result {
   readonly key: string;
   /** Undefined without `WITHSCORES`. */
   readonly score: number | undefined;
   /** Undefined if only keys are returned. */
-  readonly fields: readonly (readonly [name: string, value: string])[] | undefined;
+  readonly fields: readonly (readonly [name: string, value: Value])[] | undefined;
   /** An estimate of its memory. */
   readonly bytes: number;
 }
@@ -39,7 +43,7 @@ export class ResultReader {
     // A whole document comes after the field by which it was sorted.
     const named = returned ?? (sortBy === undefined ? [] : [{ source: sortBy.name, name: sortBy.name }]);
     this.#columns = named.map(({ source, name }) => {
-      const position = fields.findIndex((field) => field.name === source);
+      const position = positionOf(fields, source) ?? -1;
       const isPath = keyType === 'json' && source.startsWith('$');
       const path = paths[position] ?? (isPath ? parsePath(source) : undefined);
       return { source, name, hashField: fields[position]?.source ?? source, path };
@@ -55,11 +59,11 @@ export class ResultReader {
     const score = withScores ? hit.score : undefined;
     let bytes = HEAP_BYTES.record + key.length;
     if (returned?.length === 0) return { key, score, fields: undefined, bytes };
-    const fields = new Map<string, string>();
+    const fields = new Map<string, Value>();
     for (const [name, value] of this.#fieldsOf(hit, context.documentOf(row))) {
       context.spend(COST.lookup + (value?.length ?? 0) * COST.byte);
       if (value === undefined || fields.has(name)) continue;
-      bytes += HEAP_BYTES.pair + name.length + value.length;
+      bytes += HEAP_BYTES.pair + name.length + (value?.length ?? 0);
       context.requireMemory(bytes);
       fields.set(name, value);
     }
@@ -69,14 +73,14 @@ export class ResultReader {
   *#fieldsOf(
     { distances = [] }: Hit,
     document: Document | undefined,
-  ): Generator<[string, string | undefined]> {
+  ): Generator<[string, Value | undefined]> {
     const isWhole = this.#context.request.returned === undefined;
-    if (isWhole) for (const [name, distance] of distances) yield [name, distanceText(distance)];
+    if (isWhole) for (const [name, distance] of distances) yield [name, doubleText(distance)];
     for (const column of this.#columns) {
       const distance = distances.find(([name]) => name === column.source)?.[1];
       yield [
         column.name,
-        distance === undefined ? document && valueOf(document, column) : distanceText(distance),
+        distance === undefined ? document && valueOf(document, column) : doubleText(distance),
       ];
     }
     if (!isWhole || document === undefined) return;
@@ -86,18 +90,19 @@ export class ResultReader {
   }
 }
 
-function distanceText(distance: number): string {
-  return Number.isNaN(distance) ? 'nan' : doubleText(distance);
-}
-
 /** The result is a copy, because a substring would keep the whole document in memory. */
-function valueOf(document: Document, { hashField, path }: Column): string | undefined {
+function valueOf(document: Document, { hashField, path }: Column): Value | undefined {
   if (!document.isJson) {
     const value = document.hash.get(hashField);
     return value === undefined ? undefined : detached(textOf(value));
   }
   const [json] = path === undefined ? [] : document.select(path);
-  if (json === undefined || json === 'null') return undefined;
+  return json === undefined ? undefined : jsonValue(json);
+}
+
+function jsonValue(json: string): Value {
+  if (json === 'null') return null;
+  if (/^-?\d+[.e]/.test(json)) return doubleText(Number(json));
   if (json === 'true' || json === 'false') return json === 'true' ? '1' : '0';
   return detached(json.startsWith('"') ? stringOf(json) : json);
 }

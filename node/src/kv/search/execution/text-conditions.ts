@@ -4,7 +4,7 @@ import { HEAP_BYTES } from '../../work/budgets.ts';
 import { COST, type Steps } from '../../work/long-work.ts';
 import type { TextField } from '../language/definition.ts';
 import type { PhraseCondition, WordCondition } from '../language/request.ts';
-import { stemOf, wordsOf } from '../language/words.ts';
+import { queryStemOf, wordsOf } from '../language/words.ts';
 import { postingsFrom, postingsOf, termsOf, wordOfTerm } from '../storage/entries.ts';
 import { fieldValues, PARSED_BYTE_COST } from '../storage/field-values.ts';
 import type { Row } from '../storage/row.ts';
@@ -69,7 +69,9 @@ function* matchInField(context: SearchContext, condition: WordCondition, field: 
     if (condition.isStemmed && (schema.fields[field] as TextField).isStemmed) {
       context.spend(2 * SEEK_COST);
       context.hold(HEAP_BYTES.record);
-      words = Array.from(terms.within(terms.spanOf(termsOf(field, stemOf(pattern.text)))), wordOfTerm);
+      const stem = queryStemOf(pattern.text);
+      const listed = Array.from(terms.within(terms.spanOf(termsOf(field, stem))), wordOfTerm);
+      words = [...new Set([pattern.text, stem, ...listed])];
     }
     const found = words.map((word) => postingsAt(postingsOf(field, word), true));
     return { field, matches: (word) => words.includes(word), postings: unionOf(found) };

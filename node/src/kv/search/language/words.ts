@@ -10,8 +10,10 @@ const DEFAULT_STOP_WORDS: ReadonlySet<string> = new Set(
   ).split(' '),
 );
 
-/** Shorter words are their own stems, as in Redis. No English word is longer. */
-const STEMMED_WORD = /^[ -~]{4,64}$/;
+/** The stemmer knows only ASCII, and no English word is longer. */
+const ENGLISH_WORD = /^[ -~]{1,64}$/;
+/** As in Redis, a shorter word of a document is its own stem, so that `ad` does not find `ads`. */
+const STEMMED_BYTES_MIN = 4;
 
 const BACKSLASH = 0x5c;
 
@@ -67,8 +69,13 @@ export function* tagsOf(text: string, { separator, isCaseSensitive }: TagField):
     if (tag !== '') yield isCaseSensitive ? tag : foldCase(tag);
 }
 
+/** Returns the stem under which an index lists a word. */
 export function stemOf(word: string): string {
-  return STEMMED_WORD.test(word) ? stem(word) : word;
+  return word.length < STEMMED_BYTES_MIN ? word : queryStemOf(word);
+}
+
+export function queryStemOf(word: string): string {
+  return ENGLISH_WORD.test(word) ? stem(word) : word;
 }
 
 function* trimmedParts(text: string, separator: string): Generator<string> {
