@@ -31,7 +31,7 @@ test('an invalid definition gets an error that names the option and the rule', (
     ['SCHEMA t TEXT u AS t TAG', /Duplicate field in schema - t/],
     ['SCHEMA t TEXT WEIGHT inf', /WEIGHT of the field 't' must be/],
     ['SCHEMA g TAG SEPARATOR ab', /a single byte/],
-    ['ON JSON SCHEMA $[ TAG', /path/i],
+    ['ON JSON SCHEMA $[ TAG', /position 2/],
     ['SCHEMA v VECTOR FLAT 2 DIM 2', /needs the parameters TYPE/],
     ['SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM 32769 DISTANCE_METRIC L2', /dimensions .* limit is 32768/],
     [`SCHEMA ${manyFields}`, /fields in the schema: the limit is 1024/],
