@@ -12,11 +12,19 @@ const one = fc.constantFrom<string[]>;
 const oneOf = (list: string): fc.Arbitrary<string> => one(...list.split(' '));
 
 function joined(...parts: readonly (string | fc.Arbitrary<string>)[]): fc.Arbitrary<string> {
-  return fc.tuple(...parts.map((part) => (typeof part === 'string' ? fc.constant(part) : part))).map((texts) => texts.join(''));
+  return fc
+    .tuple(...parts.map((part) => (typeof part === 'string' ? fc.constant(part) : part)))
+    .map((texts) => texts.join(''));
 }
 
-function several(item: fc.Arbitrary<string>, separator: fc.Arbitrary<string>, maxLength: number): fc.Arbitrary<string> {
-  return fc.array(fc.tuple(separator, item), { minLength: 1, maxLength }).map((pairs) => pairs.flat().slice(1).join(''));
+function several(
+  item: fc.Arbitrary<string>,
+  separator: fc.Arbitrary<string>,
+  maxLength: number,
+): fc.Arbitrary<string> {
+  return fc
+    .array(fc.tuple(separator, item), { minLength: 1, maxLength })
+    .map((pairs) => pairs.flat().slice(1).join(''));
 }
 
 function vectorBytes(components: readonly number[]): string {
@@ -30,7 +38,10 @@ const INFLECTED = oneOf('run runs Running use used tie ties');
 const SEPARATOR = one(' ', ' ', ', ', '.', '-', '/', '\t');
 const TAG = one('red', 'Red', 'green', 'dark red', ' red ', 'a-b', 'the', '1.5', '');
 const NUMBER = fc.constantFrom(-2, 0, 1, 1.5, 2, 1000);
-const VECTOR = fc.array(fc.noBias(fc.integer({ min: -99_999, max: 99_999 })).map((each) => each / 65_536), { minLength: 3, maxLength: 3 });
+const VECTOR = fc.array(
+  fc.noBias(fc.integer({ min: -99_999, max: 99_999 })).map((each) => each / 100_000),
+  { minLength: 3, maxLength: 3 },
+);
 
 const FIELDS = fc.record(
   {
@@ -72,15 +83,34 @@ function writeOf(isJson: boolean): fc.Arbitrary<Words> {
     ? [joined('JSON.DEL ', KEY, ' $.', oneOf('u g n v')), joined('JSON.MERGE ', KEY, ' $ {"t":"blue","n":2}')]
     : [joined('HDEL ', KEY, ' ', oneOf('u g n v')), joined('HINCRBY ', KEY, ' n 1')];
   const other = fc.oneof(...changes, joined('DEL ', KEY), joined('RENAME ', KEY, ' ', oneOf('d:7 outside')));
-  return fc.oneof(whole, whole, other.map((line) => line.split(' ')));
+  return fc.oneof(
+    whole,
+    whole,
+    other.map((line) => line.split(' ')),
+  );
 }
 
 function queryOf(dialect: number): fc.Arbitrary<string> {
   const parameter = (name: string): fc.Arbitrary<string>[] => (dialect === 2 ? [one(name)] : []);
   const affix = oneOf('re* gr* r* *ed *ue *ee* RUN*');
-  const term = fc.oneof(WORD, WORD, INFLECTED, one('the'), dialect === 1 ? affix : joined('(', affix, ')'), joined('"', oneOf('red green'), ' ', oneOf('blue ad'), '"'), ...parameter('$word'));
-  const tag = fc.oneof(one('red', 'Red', 'dark red', 'dark\\ red', 'a\\-b', 'the', '1\\.5', 'true'), affix, ...parameter('$word'));
-  const bound = joined(one('', '('), fc.oneof(NUMBER.map(String), oneOf('-inf +inf'), ...parameter('$number')));
+  const term = fc.oneof(
+    WORD,
+    WORD,
+    INFLECTED,
+    one('the'),
+    dialect === 1 ? affix : joined('(', affix, ')'),
+    joined('"', oneOf('red green'), ' ', oneOf('blue ad'), '"'),
+    ...parameter('$word'),
+  );
+  const tag = fc.oneof(
+    one('red', 'Red', 'dark red', 'dark\\ red', 'a\\-b', 'the', '1\\.5', 'true'),
+    affix,
+    ...parameter('$word'),
+  );
+  const bound = joined(
+    one('', '('),
+    fc.oneof(NUMBER.map(String), oneOf('-inf +inf'), ...parameter('$number')),
+  );
   const combined = (operand: fc.Arbitrary<string>): fc.Arbitrary<string> =>
     several(joined(one('', '', '', '-'), operand), one(' ', ' | '), 3);
   const clause = fc.oneof(
@@ -95,15 +125,26 @@ function queryOf(dialect: number): fc.Arbitrary<string> {
 
 function searchOf(dialect: number): fc.Arbitrary<Words> {
   const filter = queryOf(dialect);
-  const plain = fc.tuple(filter, one('', '', ' SORTBY n', ' SORTBY n DESC', ' SORTBY s ASC', ' SORTBY s DESC'));
+  const plain = fc.tuple(
+    filter,
+    one('', '', ' SORTBY n', ' SORTBY n DESC', ' SORTBY s ASC', ' SORTBY s DESC'),
+  );
   const byVector = fc.tuple(
     fc.oneof(
       joined('(', filter, ')=>[KNN ', oneOf('1 3 $number'), ' @v $vector AS d]'),
-      joined('@v:[VECTOR_RANGE ', oneOf('0.5 $number'), ' $vector]=>{$YIELD_DISTANCE_AS: d}', one('', ' red')),
+      joined(
+        '@v:[VECTOR_RANGE ',
+        oneOf('0.5 $number'),
+        ' $vector]=>{$YIELD_DISTANCE_AS: d}',
+        one('', ' red'),
+      ),
     ),
     one('', ' SORTBY d', ' SORTBY d DESC'),
   );
-  const options = joined(one('', '', ' NOCONTENT', ' RETURN 0', ' RETURN 8 n s d m g AS tags $.u'), one('', '', ' VERBATIM', ' INFIELDS 1 t'));
+  const options = joined(
+    one('', '', ' NOCONTENT', ' RETURN 0', ' RETURN 8 n s d m g AS tags $.u'),
+    one('', '', ' VERBATIM', ' INFIELDS 1 t'),
+  );
   return fc
     .tuple(dialect === 1 ? plain : fc.oneof(plain, plain, byVector), options, fc.noShrink(VECTOR))
     .map(([[query, order], others, vector]) => [
@@ -118,5 +159,8 @@ export function searchCases(isJson: boolean, dialect: number): fc.Arbitrary<Sear
     writes: fc.array(writeOf(isJson), { maxLength: 20, size: 'max' }),
     searches: fc.array(searchOf(dialect), { maxLength: 20, size: 'max' }),
   });
-  return fc.record({ definition: definitionOf(isJson), rounds: fc.array(round, { minLength: 1, maxLength: 3 }) });
+  return fc.record({
+    definition: definitionOf(isJson),
+    rounds: fc.array(round, { minLength: 1, maxLength: 3 }),
+  });
 }

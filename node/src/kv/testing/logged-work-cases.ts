@@ -7,6 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 import { compressed, sealed, text } from '../../../lib/redis/testing/rdb-values.ts';
+import { SEARCH_REQUESTS, SEARCH_WORDS } from './search-work-cases.ts';
 import { numbered, requests } from './work-cases.ts';
 
 const COMMENT = `--${'x'.repeat(200_000)}\n`;
@@ -14,6 +15,7 @@ const SCRIPT = `${COMMENT}return #ARGV`;
 const FUNCTIONS = numbered(500, (index) => [`redis.register_function('f${index}', f)`]).join('\n');
 
 export const LOGGED_WORDS: Readonly<Record<string, readonly string[]>> = {
+  ...SEARCH_WORDS,
   $SCRIPT: [SCRIPT],
   $SHA: [createHash('sha1').update(SCRIPT).digest('hex')],
   $DENSE_SCRIPT: [`local a = 0 ${'a = a + 1 '.repeat(2000)}`],
@@ -36,6 +38,8 @@ export const LOGGED_WORDS: Readonly<Record<string, readonly string[]>> = {
 };
 
 export const LOGGED_REQUESTS: readonly string[] = requests(`
+  ${SEARCH_REQUESTS.join(';')}
+
   kv.script.load LOAD $SCRIPT; kv.script.load LOAD $SCRIPT; kv.script.exists EXISTS $A $NAMES
   EVAL $SCRIPT 0; EVAL $SCRIPT 500 $NAMES $A; EVAL_RO $SCRIPT 0; EVALSHA $SHA 0; EVALSHA_RO $SHA 0 $A $NAMES
   EVAL $DENSE_SCRIPT 0; EVAL $DENSE_SCRIPT 0; EVAL $BROKEN_SCRIPT 0 => compiling; EVALSHA $A 0 => NOSCRIPT

@@ -10,10 +10,15 @@ const MEBIBYTE = 1024 * 1024;
 /** Redis reports these even if the definition omits them. */
 const HNSW_DEFAULTS = { M: 16, ef_construction: 200 };
 
+/** The statistics of structures that only Redis has. */
+const NONE = new Double(0);
+
+/** Version 4 of node-redis reads the fields up to `stopwords_list` by their position. */
 export function indexInfo(keyspace: Keyspace, index: SearchIndex): Reply {
   const { stored, schema, statistics, progress } = index;
   // The number of keys under the prefixes is not known, so the share is a lower bound.
   const share = progress && progress.visitedKeys / Math.max(keyspace.size, progress.visitedKeys + 1);
+  const records = index.postings.length + index.vectors.length;
   const inProtocol = (protocol: 2 | 3): Reply =>
     mapOf({
       index_name: stored.name,
@@ -25,13 +30,27 @@ export function indexInfo(keyspace: Keyspace, index: SearchIndex): Reply {
       }),
       attributes: schema.fields.map((field) => attributeOf(field, protocol)),
       num_docs: index.documents,
+      max_doc_id: 0,
       num_terms: index.terms.length,
-      num_records: index.postings.length + index.vectors.length,
-      total_index_memory_sz_mb: new Double(stored.bytes / MEBIBYTE),
+      num_records: records,
+      inverted_sz_mb: NONE,
+      vector_index_sz_mb: NONE,
+      total_inverted_index_blocks: 0,
+      offset_vectors_sz_mb: NONE,
+      doc_table_size_mb: NONE,
+      sortable_values_size_mb: NONE,
+      key_table_size_mb: NONE,
+      records_per_doc_avg: new Double(records / Math.max(1, index.documents)),
+      bytes_per_record_avg: new Double(records === 0 ? 0 : stored.bytes / records),
+      offsets_per_term_avg: NONE,
+      offset_bits_per_record_avg: NONE,
       hash_indexing_failures: statistics.failures,
       indexing: Number(progress !== undefined),
       percent_indexed: new Double(share ?? 1),
+      gc_stats: mapOf({}),
+      cursor_stats: mapOf({}),
       stopwords_list: schema.stopWords ?? undefined,
+      total_index_memory_sz_mb: new Double(stored.bytes / MEBIBYTE),
       'Index Errors': mapOf({
         'indexing failures': statistics.failures,
         'last indexing error': statistics.lastFailure?.reason ?? 'N/A',

@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Double, ErrorReply, type MapReply, mapOf, OK, type ProtocolReply, type Reply, SetReply } from '../../../../lib/redis/reply.ts';
+import {
+  Double,
+  ErrorReply,
+  type MapReply,
+  mapOf,
+  OK,
+  type ProtocolReply,
+  type Reply,
+  SetReply,
+} from '../../../../lib/redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 import { searchResults, takeBuildStep } from '../../testing/searches.ts';
 
@@ -23,7 +32,12 @@ test('existing and missing indexes get the errors that programs match', () => {
 });
 
 test('FT.DROPINDEX deletes the documents only with DD', () => {
-  const caller = after('FT.CREATE x SCHEMA t TAG', 'FT.CREATE y PREFIX 1 a SCHEMA t TAG', 'HSET a t 1', 'HSET b t 1');
+  const caller = after(
+    'FT.CREATE x SCHEMA t TAG',
+    'FT.CREATE y PREFIX 1 a SCHEMA t TAG',
+    'HSET a t 1',
+    'HSET b t 1',
+  );
   assert(caller.call('FT.DROPINDEX x D') instanceof ErrorReply);
   assert.equal(caller.call("FT.DROPINDEX x ''"), OK);
   assert.deepEqual(caller.call('FT._LIST'), new SetReply(['y']));
@@ -40,30 +54,54 @@ test('FT.INFO reports the fields in both protocols, and the documents that could
   const caller = after('FT.CREATE idx SCHEMA n AS m NUMERIC SORTABLE', 'HSET a n 1', 'HSET b n x');
   const info = infoOf(caller);
   assert.deepEqual(info.get('attributes'), ['identifier n attribute m type NUMERIC SORTABLE UNF'.split(' ')]);
-  assert.deepEqual(infoOf(caller, 3).get('attributes'), [mapOf({ identifier: 'n', attribute: 'm', type: 'NUMERIC', flags: ['SORTABLE', 'UNF'] })]);
+  assert.deepEqual(infoOf(caller, 3).get('attributes'), [
+    mapOf({ identifier: 'n', attribute: 'm', type: 'NUMERIC', flags: ['SORTABLE', 'UNF'] }),
+  ]);
   assert.deepEqual([info.get('num_docs'), info.get('hash_indexing_failures')], [1, 1]);
   assert.equal(new Map((info.get('Index Errors') as MapReply).entries).get('last indexing error key'), 'b');
 });
 
+test('FT.INFO has its fields at the positions where node-redis 4 reads them', () => {
+  const reply = [...infoOf(after('FT.CREATE idx STOPWORDS 0 SCHEMA t TEXT'))].flat();
+  assert.deepEqual(
+    [8, 40, 44, 46, 48].map((position) => reply[position]),
+    ['num_docs', 'indexing', 'gc_stats', 'cursor_stats', 'stopwords_list'],
+  );
+});
+
 test('FT.INFO reports the progress of a build', () => {
-  const caller = after(...Array.from({ length: 1000 }, (_, index) => `HSET ${index} n 1`), 'FT.CREATE idx SCHEMA n NUMERIC');
+  const caller = after(
+    ...Array.from({ length: 1000 }, (_, index) => `HSET ${index} n 1`),
+    'FT.CREATE idx SCHEMA n NUMERIC',
+  );
   const info = infoOf(caller);
   assert.equal(info.get('indexing'), 1);
   assert.deepEqual(info.get('percent_indexed'), new Double((info.get('num_docs') as number) / 1000));
   while (takeBuildStep(caller));
-  assert.deepEqual([infoOf(caller).get('indexing'), infoOf(caller).get('percent_indexed')], [0, new Double(1)]);
+  assert.deepEqual(
+    [infoOf(caller).get('indexing'), infoOf(caller).get('percent_indexed')],
+    [0, new Double(1)],
+  );
 });
 
 test('RETURN takes names and paths, omits absent fields, and keeps all digits', () => {
-  const caller = after('FT.CREATE idx ON JSON SCHEMA $.n AS n NUMERIC', 'JSON.SET a $ {"n":9007199254740993,"f":1.0,"z":null,"b":true,"s":"x\\ny","o":[1.0]}');
-  assert.deepEqual(searchResults(caller.call('FT.SEARCH idx * SORTBY n RETURN 9 n $.f $.z $.b $.no $.s AS s $.o')), [
-    1, 'a', ['n', '9007199254740993', '$.f', '1', '$.z', null, '$.b', '1', 's', 'x\ny', '$.o', '[1.0]'],
-  ]);
+  const caller = after(
+    'FT.CREATE idx ON JSON SCHEMA $.n AS n NUMERIC',
+    'JSON.SET a $ {"n":9007199254740993,"f":1.0,"z":null,"b":true,"s":"x\\ny","o":[1.0]}',
+  );
+  assert.deepEqual(
+    searchResults(caller.call('FT.SEARCH idx * SORTBY n RETURN 9 n $.f $.z $.b $.no $.s AS s $.o')),
+    [1, 'a', ['n', '9007199254740993', '$.f', '1', '$.z', null, '$.b', '1', 's', 'x\ny', '$.o', '[1.0]']],
+  );
 });
 
 test('LIMIT selects a page of the sorted results, in which absent values come last', () => {
   const caller = after('FT.CREATE idx SCHEMA g TAG', 'HSET a x 1', 'HSET b g p', 'HSET c g q');
-  assert.deepEqual(searchResults(caller.call('FT.SEARCH idx * SORTBY g DESC LIMIT 1 5 RETURN 0')), [3, 'b', 'a']);
+  assert.deepEqual(searchResults(caller.call('FT.SEARCH idx * SORTBY g DESC LIMIT 1 5 RETURN 0')), [
+    3,
+    'b',
+    'a',
+  ]);
   assert.deepEqual(searchResults(caller.call('FT.SEARCH idx * LIMIT 0 0')), [3]);
 });
 

@@ -10,8 +10,23 @@ const vector = (value: number): string => Buffer.from(Float32Array.of(value).buf
 const PARAMETERS = ['PARAMS', '8', 'v', vector(3), 'n', '2', 'p', 'red | blue', 'long', 'x'.repeat(60_000)];
 
 const caller = new Caller();
-caller.call('FT.CREATE idx SCHEMA t TEXT u TEXT NOSTEM g TAG n NUMERIC v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2');
-caller.words('HSET', 'a', 't', 'red fox runs', 'u', 'users\\.u1', 'g', 'x,Dark Red', 'n', '1', 'v', vector(1));
+caller.call(
+  'FT.CREATE idx SCHEMA t TEXT u TEXT NOSTEM g TAG n NUMERIC v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2',
+);
+caller.words(
+  'HSET',
+  'a',
+  't',
+  'red fox runs',
+  'u',
+  'users\\.u1',
+  'g',
+  'x,Dark Red',
+  'n',
+  '1',
+  'v',
+  vector(1),
+);
 caller.words('HSET', 'b', 't', 'fox in the red ads', 'u', 'users.u1', 'g', 'y,a-b', 'n', '2', 'v', vector(2));
 caller.words('HSET', 'c', 't', 'blue ad', 'u', 'fox runs', 'g', 'red | blue', 'n', '3', 'v', vector(3));
 
@@ -41,7 +56,13 @@ test('a query for a namespace finds no other namespace', () => {
 
 test('tags and numbers match exactly, and a parameter is never parsed as a query', () => {
   assertFinds({ '@g:{dark red}': 'a', '@g:{red}': '', '@g:{a\\-b|da*}': 'ab', '@g:{"a-b"}': 'b' });
-  assertFinds({ '@n:[(1 +inf]': 'bc', '@n:[-inf ($n]': 'a', '@n:[.5,1e0]': 'a', '@n:[3 1]': '', '@n:[2]': 'b' });
+  assertFinds({
+    '@n:[(1 +inf]': 'bc',
+    '@n:[-inf ($n]': 'a',
+    '@n:[.5,1e0]': 'a',
+    '@n:[3 1]': '',
+    '@n:[2]': 'b',
+  });
   assertFinds({ '@n>2': 'c', '@n<=$n': 'ab', '@n!=2': 'ac', '@n==2': 'b', '@g:{$p}': 'c', $p: '' });
 });
 
@@ -60,7 +81,11 @@ test('the operators bind as their dialect says', () => {
 });
 
 test('vectors are searched among the documents that match the filter', () => {
-  assertFinds({ '*=>[KNN $n @v $v]': 'bc', '(red)=>[KNN 1 @v $v EF_RUNTIME 10 AS d]': 'b', '*=>[KNN 0 @v $v]': '' });
+  assertFinds({
+    '*=>[KNN $n @v $v]': 'bc',
+    '(red)=>[KNN 1 @v $v EF_RUNTIME 10 AS d]': 'b',
+    '*=>[KNN 0 @v $v]': '',
+  });
   assertFinds({ '@v:[VECTOR_RANGE 1 $v]=>{$YIELD_DISTANCE_AS: d; $EPSILON: 0.1} red': 'b' }, 'SORTBY d');
 });
 
@@ -83,7 +108,8 @@ test('a malformed query gets an error with the position and the rule', () => {
 });
 
 test('the size of a query is bounded', () => {
-  for (const operator of ['(', '-', '~', '@t:']) assertFails(operator.repeat(20_000), /nesting at offset \d+ .* limit is 128/, 'DIALECT 1');
+  for (const operator of ['(', '-', '~', '@t:'])
+    assertFails(operator.repeat(20_000), /nesting at offset \d+ .* limit is 128/, 'DIALECT 1');
   assertFails('x'.repeat(524_289), /bytes in the query: the limit is 524288/);
   assertFails('x '.repeat(8193), /conditions at offset 16384/);
   assertFails('$long '.repeat(9), /substituting the parameter at offset 48/);
@@ -114,7 +140,8 @@ test('any damaged query gets a result, or an error on one line with a position i
   fc.assert(
     fc.property(valid, edits, fc.constantFrom('1', '2'), (original, changes, dialect) => {
       let query: string = original;
-      for (const [at, removed, added] of changes) query = query.slice(0, at) + added + query.slice(at + removed);
+      for (const [at, removed, added] of changes)
+        query = query.slice(0, at) + added + query.slice(at + removed);
       const reply = caller.words('FT.SEARCH', 'idx', query, ...PARAMETERS, 'DIALECT', dialect);
       if (reply instanceof ProtocolReply) return;
       assert(reply instanceof ErrorReply);

@@ -10,7 +10,16 @@ const utf8 = (text: string): string => Buffer.from(text).toString('latin1');
 const words = (text: string): string[] => [...wordsOf(text, new Set(['the']))];
 
 function tags(text: string, separator: string, isCaseSensitive = false): string[] {
-  return [...tagsOf(text, { type: 'TAG', source: 'g', name: 'g', sorting: 'undeclared', separator, isCaseSensitive })];
+  return [
+    ...tagsOf(text, {
+      type: 'TAG',
+      source: 'g',
+      name: 'g',
+      sorting: 'undeclared',
+      separator,
+      isCaseSensitive,
+    }),
+  ];
 }
 
 test('punctuation and control characters separate words, and stop words are dropped', () => {
@@ -31,13 +40,19 @@ test('no word is empty, and no word or stem contains a byte that the index reser
 });
 
 test('case is folded in all scripts, and invalid UTF-8 is kept', () => {
-  assert.equal(foldCase(utf8('ÉCOLE Москва ΟΔΟΣ οδος ẞ 𐐀 東京 ı')), utf8('école москва οδοσ οδοσ ß 𐐨 東京 ı'));
+  assert.equal(
+    foldCase(utf8('ÉCOLE Москва ΟΔΟΣ οδος ẞ 𐐀 東京 ı')),
+    utf8('école москва οδοσ οδοσ ß 𐐨 東京 ı'),
+  );
   assert.equal(foldCase(utf8('ȺȺȺ')), utf8('ⱥⱥⱥ'));
   assert.equal(foldCase('\u00c3A\u00ff\u00e1\u00ba'), '\u00c3a\u00ff\u00e1\u00ba');
 });
 
 test('the case table stays as stored indexes need it', () => {
-  assert.equal(createHash('sha1').update(CASE_RUNS.join(',')).digest('hex'), '5b5f7a2dbd70f03df5acb4e92f32c661a491acbd');
+  assert.equal(
+    createHash('sha1').update(CASE_RUNS.join(',')).digest('hex'),
+    '5b5f7a2dbd70f03df5acb4e92f32c661a491acbd',
+  );
 });
 
 test('tags are split and trimmed only if the field has a separator', () => {
