@@ -23,6 +23,7 @@ const HEADINGS: Readonly<Record<Exclude<CommandGroup, 'internal'>, string>> = {
   bitmap: 'Bitmaps',
   hyperloglog: 'HyperLogLog',
   geo: 'Geospatial indexes',
+  json: 'JSON documents',
   scripting: 'Scripts and functions',
   pubsub: 'Pub/sub',
   transactions: 'Transactions and sessions',

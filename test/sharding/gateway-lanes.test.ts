@@ -34,6 +34,7 @@ const DIVIDED: Cases = {
     await ask(client, 'MSET a 1 b 2 a 3 c 4,MGET c a missing b a', '+OK,*5,$1,4,$1,3,$-1,$1,2,$1,3');
     await ask(client, 'EXISTS a a b d,TOUCH a c d,DEL a a d b,UNLINK c d,DBSIZE', ':3,:2,:2,:1,:0');
     await match(client, 'MSET a 1 b,EXISTS a b', /^-.*\r\n:0\r\n$/);
+    await ask(client, 'JSON.MSET a $ [1] b $ [2],JSON.MGET b c a [0],DEL a b', '+OK,*3,$1,2,$-1,$1,1,:2');
     await useResp3(client);
     await ask(client, 'SET b 1,MGET a b', '+OK,*2,_,$1,1');
   },

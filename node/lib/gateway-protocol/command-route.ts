@@ -7,11 +7,13 @@ export type Merge = 'last' | 'sum' | 'concatenation' | 'conjunction' | 'any';
  * How a command with keys in several hash slots is divided, and how the replies of its parts become one.
  *
  * - `values`: each key has one element of the reply.
+ * - `valuesAtPath`: like `values`, but the last argument is a path, which each part repeats.
  * - `pairs`: each key is followed by its value, and the reply is `OK`.
+ * - `triples`: like `pairs`, with a path between each key and its value.
  * - `removal`: the parts write, and their replies are added up.
  * - `count`: the parts only read, and their replies are added up.
  */
-export type Division = 'values' | 'pairs' | 'removal' | 'count';
+export type Division = 'values' | 'valuesAtPath' | 'pairs' | 'triples' | 'removal' | 'count';
 
 /**
  * - `key`: the shard of the key at `position`.

@@ -30,6 +30,7 @@ const READS: Readonly<Record<Exclude<ValueType, 'string'>, readonly (readonly st
   zset: [['ZRANGE', '0', '-1', 'WITHSCORES']],
   hash: [['HGETALL']],
   stream: [['XRANGE', '-', '+'], ['XLEN']],
+  json: [['JSON.GET']],
 };
 
 /** `RespConnection` takes quadratic time for a long reply, so strings are read in ranges of this size. */

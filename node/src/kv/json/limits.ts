@@ -1,4 +1,4 @@
-/** The limits of documents and paths. They affect how the log applies, so they change only with its version. */
+/** The limits of documents and paths. They may change only with the cluster version. */
 import { limitError } from '../../../lib/redis/reply.ts';
 import { RefusedCommand } from '../refused-command.ts';
 
@@ -14,7 +14,7 @@ export const NUMBER_BYTES_MAX = 4096;
 /** A path is parsed in one step, in a few milliseconds at this size. */
 export const PATH_BYTES_MAX = 16 * 1024;
 
-/** Bounds the recursion over the filters and parentheses of a path, and the groups of a regular expression. */
+/** Bounds the recursion over filters, parentheses, and the groups of a regular expression. */
 export const PATH_NESTING_MAX = 32;
 
 /** Each state of a regular expression may be visited for each character of a string. */

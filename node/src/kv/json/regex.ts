@@ -24,7 +24,7 @@ interface State {
 }
 
 const VISIT_COST = COST.read / 8;
-const TOO_LARGE = `it may have at most ${REGEX_STATES_MAX} bytes, and as many parts with its repetitions expanded`;
+const TOO_LARGE = `it may have at most ${REGEX_STATES_MAX} bytes or parts, counting each repetition`;
 
 export class Regex {
   readonly source: string;

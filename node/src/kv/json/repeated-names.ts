@@ -1,4 +1,4 @@
-/** Detects and removes repeated names in the objects of a new value. They are rare, so removal may be slow. */
+/** Detects and removes repeated names in a new value. They are rare, so removal may be slow. */
 import { COST, type Steps } from '../work/long-work.ts';
 import type { Effort } from './effort.ts';
 import { mapKeyOf, MemberTable, NAME_BYTES } from './members.ts';

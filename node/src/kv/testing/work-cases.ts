@@ -44,6 +44,9 @@ export const WORDS: Readonly<Record<string, readonly string[]>> = {
   $B: [`${'x'.repeat(LONG_BYTES)}b`],
   $C: [`${'x'.repeat(LONG_BYTES)}c`],
   $FROM_B: [`[${'x'.repeat(LONG_BYTES)}b`],
+  $JSON_TEXT: [JSON.stringify('x\n'.repeat(LONG_BYTES / 8))],
+  $JSON_NUMBERS: [JSON.stringify(NUMBERS.map((number) => number / 7))],
+  $JSON_MEMBERS: [`{${NUMBERS.map((number) => `"e${number % 1500}": {"a": null}`).join(', ')}}`],
   $KEY: ['k'.repeat(64 * 1024)],
   $NAMES: numbered(500, (index) => [`e${index}`]),
   $PAIRS: numbered(500, (index) => [String(index), `e${index}`]),
@@ -72,6 +75,8 @@ export function fill(caller: Caller): void {
     const fields = shape === 'long' ? short : names;
     caller.words('HSET', `hash:${shape}`, ...fields.flatMap((name) => [name, value]));
     caller.words('HEXPIRE', `hash:${shape}`, '1000', 'FIELDS', '2', 'e1', 'e2');
+    const items = names.slice(0, shape === 'packed' ? 20 : MANY).map((name) => ({ name, n: 1, on: true }));
+    caller.words('JSON.SET', `json:${shape}`, '$', JSON.stringify({ items }));
     caller.words('RPUSH', `list:${shape}`, ...names);
     caller.words('SADD', `set:${shape}`, ...names);
     caller.words('ZADD', `zset:${shape}`, ...names.flatMap((name) => ['1', name]));
@@ -94,7 +99,7 @@ export function requests(lines: string): string[] {
   return lines.trim().split(/\s*[;\n]\s*/);
 }
 
-const COLLECTIONS = ['hash', 'list', 'set', 'zset', 'stream'];
+const COLLECTIONS = ['hash', 'list', 'set', 'zset', 'stream', 'json'];
 
 function forEachType(...forms: string[]): string[] {
   return forms.flatMap((form) =>
@@ -190,6 +195,17 @@ export const OTHER_REQUESTS: readonly string[] = [
     XINFO STREAM stream:@ FULL; XREADGROUP GROUP group reader STREAMS stream:@ >
     XREADGROUP GROUP group reader STREAMS stream:@ 0; XREADGROUP GROUP group $A COUNT 100 STREAMS stream:@ >
     XCLAIM stream:@ group other 0 $IDS; XAUTOCLAIM stream:@ group other 0 -; XGROUP CREATE stream:@ $A 0
+
+    JSON.SET json:@ $ $JSON_TEXT; JSON.SET new $ $JSON_NUMBERS; JSON.SET json:@ $..n 2; JSON.SET json:@ a 1
+    JSON.MSET json:@ a 1 new $ $JSON_MEMBERS; JSON.MERGE json:@ $ $JSON_MEMBERS; JSON.MERGE json:@ $..* {}
+    JSON.GET json:@; JSON.GET json:@ INDENT x $..*; JSON.GET json:packed $..[?$..*==1||"aaab"=~"(a+)+c"]
+    JSON.MGET json:@ $ABSENT $; JSON.DEL json:@ $..*; JSON.FORGET json:@; JSON.CLEAR json:@ $..n
+    JSON.NUMINCRBY json:@ $..n 1; JSON.NUMMULTBY json:@ $..n 0.1; JSON.NUMPOWBY json:@ $..n 0.3
+    JSON.TOGGLE json:@ $..on; JSON.STRAPPEND json:@ $..name "x"; JSON.STRLEN json:@ $..name
+    JSON.ARRAPPEND json:@ items $ZEROS; JSON.ARRINSERT json:@ items -1 0; JSON.ARRPOP json:@ items
+    JSON.ARRTRIM json:@ items 1 -2; JSON.ARRLEN json:@ items; JSON.OBJLEN json:@ $..*; JSON.RESP json:@
+    JSON.ARRINDEX json:@ items {"n":1,"on":true,"name":"e1999"}; JSON.OBJKEYS json:@ $..*
+    JSON.TYPE json:@ $..*; JSON.DEBUG MEMORY json:@
 
     GET string; GET $KEY; GET $A; SET $KEY $A; SET string v GET; SETEX string 10 $B; PSETEX string 10 v
     GETSET string v; GETDEL string; GETEX string EX 10; MGET string other $ABSENT; MSET string v $PAIRS

@@ -11,7 +11,18 @@ const JOINED_KEYS_MAX = 1024;
 
 /** The number of words that belong to each key, including the key. */
 export function wordsPerKey(division: Division): number {
+  if (division === 'triples') return 3;
   return division === 'pairs' ? 2 : 1;
+}
+
+/** `wordCount` includes the name. The result is a fraction if the number of arguments is wrong. */
+export function keyCountOf(wordCount: number, division: Division): number {
+  return (wordCount - 1 - trailingWords(division)) / wordsPerKey(division);
+}
+
+/** The number of words after those of the last key. */
+export function trailingWords(division: Division): number {
+  return division === 'valuesAtPath' ? 1 : 0;
 }
 
 export class CommandKeys {
@@ -19,21 +30,23 @@ export class CommandKeys {
   readonly slots: Uint16Array;
   readonly #text: string;
   readonly #wordsPerKey: number;
-  /** The offset at which the words of each key begin, followed by the end of the text. */
+  readonly #trailingWords: number;
+  /** The offset at which the words of each key begin, followed by the end of the last key's words. */
   readonly #starts: Uint32Array;
 
   /** `RequestScanner` must have accepted the request, and it must have the right number of words. */
   constructor(request: string, division: Division) {
     const text = (this.#text = request.startsWith('*') ? request : encodeInline(request));
     this.#wordsPerKey = wordsPerKey(division);
-    const count = (Number(text.slice(1, contentsAt(text, 0) - 2)) - 1) / this.#wordsPerKey;
+    this.#trailingWords = trailingWords(division);
+    const count = keyCountOf(Number(text.slice(1, contentsAt(text, 0) - 2)), division);
     this.slots = new Uint16Array(count);
     this.#starts = new Uint32Array(count + 1);
     let at = endOfWord(text, contentsAt(text, 0));
     for (let key = 0; key < count; key += 1) {
       this.#starts[key] = at;
       this.slots[key] = keySlot(text.slice(contentsAt(text, at), (at = endOfWord(text, at)) - 2));
-      if (division === 'pairs') at = endOfWord(text, at);
+      for (let word = 1; word < this.#wordsPerKey; word += 1) at = endOfWord(text, at);
     }
     this.#starts[count] = at;
   }
@@ -42,18 +55,28 @@ export class CommandKeys {
     return this.slots.some((slot) => slot !== this.slots[0]);
   }
 
+  /** The bytes of the words that all parts repeat, in total. */
+  get repeatedBytes(): number {
+    return this.#trailingWords === 0 ? 0 : this.#tail.length * new Set(this.slots).size;
+  }
+
+  get #tail(): string {
+    return this.#text.slice(this.#starts.at(-1));
+  }
+
   /** Yields a command for each hash slot. Its keys keep their order. */
   *commands(): Generator<{ readonly slot: number; readonly text: string }> {
     const text = this.#text;
     const name = text.slice(contentsAt(text, 0), this.#starts[0]);
     for (const [slot, keys] of this.#keysBySlot()) {
-      const chunks = [`*${1 + keys.length * this.#wordsPerKey}\r\n`, name];
+      const chunks = [`*${1 + keys.length * this.#wordsPerKey + this.#trailingWords}\r\n`, name];
       for (let first = 0; first < keys.length; first += JOINED_KEYS_MAX) {
         const joined = keys.subarray(first, first + JOINED_KEYS_MAX);
         chunks.push(
           Array.from(joined, (key) => text.slice(this.#starts[key], this.#starts[key + 1])).join(''),
         );
       }
+      chunks.push(this.#tail);
       yield { slot, text: chunks.join('') };
     }
   }

@@ -43,13 +43,17 @@ export class DividedCommand extends LaneRequest {
       );
     this.#division = division;
     this.#isSilent = isSilent;
-    this.#slots = division === 'values' ? keys.slots : undefined;
+    this.#slots = division === 'values' || division === 'valuesAtPath' ? keys.slots : undefined;
     this.#unanswered = this.parts.length;
     this.replyBytes = this.#slots?.byteLength ?? 0;
   }
 
   get isAnswered(): boolean {
     return this.#unanswered === 0;
+  }
+
+  get #setsValues(): boolean {
+    return this.#division === 'pairs' || this.#division === 'triples';
   }
 
   receive({ slot }: Part, piece: string, isLast: boolean, mayKeep: (bytes: number) => boolean): void {
@@ -69,7 +73,7 @@ export class DividedCommand extends LaneRequest {
     if (this.#isSilent) return [];
     if (failure !== undefined) return [this.#mayHaveWritten ? unknownOutcome(failure) : failure];
     if (this.#slots !== undefined) return this.#values(this.#slots);
-    return [this.#division === 'pairs' ? '+OK\r\n' : `:${this.#sum}\r\n`];
+    return [this.#setsValues ? '+OK\r\n' : `:${this.#sum}\r\n`];
   }
 
   #review(reply: string): void {
@@ -78,7 +82,7 @@ export class DividedCommand extends LaneRequest {
       return this.#fail(reply);
     }
     if (reply.startsWith(':')) this.#sum += numberAt(reply, 0);
-    this.#mayHaveWritten ||= this.#division === 'pairs' || (this.#division === 'removal' && this.#sum > 0);
+    this.#mayHaveWritten ||= this.#setsValues || (this.#division === 'removal' && this.#sum > 0);
   }
 
   #fail(error: string): void {

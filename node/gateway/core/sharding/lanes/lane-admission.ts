@@ -5,7 +5,7 @@ import { WHOLE_REQUEST_BYTES_MAX } from '../../limits.ts';
 import { hasSeveralSlotsAmong, type NamedRequest } from '../request-keys.ts';
 import type { RequestHead } from '../request-scanner.ts';
 import type { RoutingParts } from '../routed-connection.ts';
-import { CommandKeys, wordsPerKey } from './command-keys.ts';
+import { CommandKeys, keyCountOf, trailingWords, wordsPerKey } from './command-keys.ts';
 
 /** These name a key or a channel, but change the state of their connection. */
 const STATEFUL: ReadonlySet<string> = new Set(['ssubscribe', 'sunsubscribe', 'watch']);
@@ -27,7 +27,7 @@ export function isConcurrent({ name, key, isWrapped }: NamedRequest): boolean {
 export class LaneAdmission {
   readonly #parts: RoutingParts;
   /** The last long command whose keys were read. It may be judged many times while it waits. */
-  #examined: { readonly head: RequestHead; readonly hasSeveralSlots: boolean } | undefined;
+  #examined: { readonly head: RequestHead; readonly isDivisible: boolean } | undefined;
 
   constructor(parts: RoutingParts) {
     this.#parts = parts;
@@ -53,24 +53,30 @@ export class LaneAdmission {
       const mayWait = !connection.hasInputEnded && budget.mayKeep(buffers.input.end - head.start);
       return (mayBeDivided || mayBeWhole) && mayWait ? 'incomplete' : undefined;
     }
-    if (mayBeDivided && this.#hasSeveralSlots(head, division)) return division;
+    if (mayBeDivided && this.#isDivisible(head, division, DIVIDED_SHARE_MAX * budget.limitBytes - bytes))
+      return division;
     return mayBeWhole ? 'whole' : undefined;
   }
 
-  #hasSeveralSlots(head: RequestHead, division: Division): boolean {
-    const step = wordsPerKey(division);
-    if (hasSeveralSlotsAmong(head.words.filter((_word, at) => at > 0 && (at - 1) % step === 0))) return true;
-    if (head.words.length === head.wordCount) return false;
+  /** Whether the keys have several hash slots, and the words that the parts repeat fit into `roomBytes`. */
+  #isDivisible(head: RequestHead, division: Division, roomBytes: number): boolean {
+    if (trailingWords(division) === 0) {
+      const step = wordsPerKey(division);
+      if (hasSeveralSlotsAmong(head.words.filter((_word, at) => at > 0 && (at - 1) % step === 0)))
+        return true;
+      if (head.words.length === head.wordCount) return false;
+    }
     if (this.#examined?.head !== head) {
       const text = this.#parts.buffers.input.between(head.start, head.end);
-      this.#examined = { head, hasSeveralSlots: new CommandKeys(text, division).haveSeveralSlots };
+      const keys = new CommandKeys(text, division);
+      this.#examined = { head, isDivisible: keys.haveSeveralSlots && keys.repeatedBytes <= roomBytes };
     }
-    return this.#examined.hasSeveralSlots;
+    return this.#examined.isDivisible;
   }
 }
 
 /** A command with a wrong number of arguments stays whole, so that a replica refuses all of it. */
 function hasSeveralKeys({ wordCount }: RequestHead, division: Division): boolean {
-  const keys = (wordCount - 1) / wordsPerKey(division);
+  const keys = keyCountOf(wordCount, division);
   return keys > 1 && Number.isInteger(keys);
 }

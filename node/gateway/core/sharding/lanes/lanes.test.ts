@@ -107,6 +107,18 @@ test('a client may take its time to send a command that is to be divided', () =>
   assert.ok(lastStream(upper).input.startsWith('*3\r\n$4\r\nMSET\r\n$1\r\na\r\n$100000\r\n'));
 });
 
+test('each part of a divided JSON command has the paths of its keys', () => {
+  for (const [line, forLower, forUpper] of [
+    ['JSON.MGET a b {a}c $.x', 'JSON.MGET b $.x', 'JSON.MGET a {a}c $.x'],
+    ['JSON.MSET a $ 1 b $.x 2', 'JSON.MSET b $.x 2', 'JSON.MSET a $ 1'],
+  ] as const) {
+    const { bench, lower, upper } = twoShards();
+    bench.connect(request(...line.split(' ')));
+    assert.equal(lastStream(lower).input, request(...forLower.split(' ')));
+    assert.equal(lastStream(upper).input, request(...forUpper.split(' ')));
+  }
+});
+
 test('a stopping gateway delivers the replies to all requests that its lanes have sent, and sends no more', () => {
   const { bench, lower, upper, pass } = twoShards();
   const application = bench.connect('INCR b\nINCR a\n');

@@ -68,7 +68,7 @@ function* settling(steps: ReadSteps, effort: Effort): ReadSteps {
   }
 }
 
-/** Paused reads share one memory budget, so a read must not pause while it holds more than it has reserved. */
+/** Paused reads share one memory budget, so none may pause while it holds more than it has reserved. */
 function* pausingWithin(reservedBytes: number, steps: ReadSteps, effort: Effort): ReadSteps {
   for (let step = steps.next(); ; step = steps.next()) {
     if (step.done === true) return step.value;

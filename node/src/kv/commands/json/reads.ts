@@ -38,6 +38,7 @@ export const JSON_READ_COMMANDS: readonly Command[] = [
     since: 6,
     flags: ['readonly'],
     keys: [keysFrom(1, 'RO access', { last: -2 })],
+    division: 'valuesAtPath',
     steps: getMany,
   }),
 ];

@@ -34,6 +34,7 @@ export const JSON_WRITE_COMMANDS: readonly Command[] = [
     since: 6,
     flags: ['write', 'denyoom'],
     keys: [keysFrom(1, 'RW access update', { step: 3 })],
+    division: 'triples',
     steps: setMany,
   }),
   jsonCommand({

@@ -277,7 +277,7 @@ test('HTTP returns keys with extreme contents as JSON, with no null in place of 
     const checked = new CheckedStore(seed, replica.store);
     for (let round = 0; round < 5; round += 1) {
       for (const words of random.contents()) checked.plainly(words);
-      const keys = ['hash', 'list', 'set', 'zset', 'stream'].filter(
+      const keys = ['hash', 'list', 'set', 'zset', 'stream', 'json'].filter(
         (key) => checked.plainly(['EXISTS', key]) === 1,
       );
       const paths = ['/v1/kv?prefix=', ...keys.map((key) => `/v1/kv/${key}?elements=true`)];

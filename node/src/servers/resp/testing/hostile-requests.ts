@@ -36,6 +36,12 @@ const PATTERNS = list(String.raw`* # a* [ [^ [a- \ *->a *-> ${'*a'.repeat(20)}b 
 const RULES = list(
   `on off ~* %R~[ %~ %RW &* +@all -@all +@ +get|\xff +| -function|load (~a ) ( () # ! >a <a reset +__proto__`,
 );
+const PATHS =
+  list(String.raw`$ $ . a $.* $.* $..* $..* ..* $..*..* $.a[-1] $.a[0,0] $.a[${INT64_MAX}0:] $.new $[
+  $["\r\n"] $..[?@>1] $[?@==$.b] $..[?@=~"(a*)*\n"] $..[?@=~@]`);
+const DOCUMENTS =
+  list(String.raw`null true -0 1e308 ${INT64_MAX} ${UINT64_MAX} "\r\n" "\ud800" [] {"a":null,"a":{}}
+  ${'['.repeat(127)}${']'.repeat(127)} "${'x'.repeat(9000)}"`);
 const NUMBERS = [...INTEGERS, ...DOUBLES];
 const ANYTHING = [...SMALL, ...NUMBERS, ...IDS, ...BOUNDS, ...NAMES, ...TEXTS, ...PATTERNS];
 
@@ -86,6 +92,7 @@ const BY_NAME: readonly (readonly [RegExp, Words])[] = [
   [/^(?:min-idle-time|bit|db|cursor)$/, ['0', '0', '1']],
   [/^type$/, list('i1 u1 i8 u32 i53 u53 i54 u63 i64 u64 i0 zset')],
   [/^subcommand$/, list('GETREG DECODE ENCODING TODENSE')],
+  [/^path$/, PATHS],
   [/^pattern$/, PATTERNS],
   [/^rule$/, RULES],
   [/^script$/, SCRIPTS],
@@ -103,6 +110,7 @@ const KEYS: Readonly<Record<string, Words>> = {
   'sorted-set': ['zset', 'zset', 'places', 'set'],
   geo: ['places', 'zset'],
   stream: ['stream'],
+  json: ['json'],
 };
 const ALL_KEYS = [...new Set(Object.values(KEYS).flat()), 'absent', '', '\r\n'];
 const LONG_KEY = 'k'.repeat(70_000);
@@ -175,6 +183,8 @@ export class HostileRequests {
         'places',
         ...few((name) => [this.pick(['180', '-180', '13']), this.pick(['85.05112878', '0']), name]),
       ],
+      ['JSON.SET', 'json', '$', `{"a":[${INT64_MAX},${UINT64_MAX},1e308,[]],"b":true,"\\r\\n":"("}`],
+      ['JSON.SET', 'json', this.pick(['$', '$.c', '$.c']), this.pick(DOCUMENTS)],
       ['XADD', 'stream', '1-1', 'a', 'b'],
       ...Array.from({ length: size / 10 + 1 }, () => ['XADD', 'stream', '2-*', 'a', this.pick(TEXTS)]),
       ['XGROUP', 'CREATE', 'stream', 'a', '0'],
@@ -223,6 +233,7 @@ export class HostileRequests {
           return [name[0] === 'function' ? this.#libraries() : this.#payload()];
         if (argument.type === 'key' && this.below(100) === 0) return [LONG_KEY];
         if (argument.type === 'key') return [this.pick(this.below(8) === 0 ? ALL_KEYS : keys)];
+        if (group === 'json' && argument.name === 'value') return [this.pick(DOCUMENTS)];
         return [this.#value(argument)];
       };
       const times = argument.multiple === true ? this.pick([1, 1, 2]) : 1;
@@ -247,7 +258,8 @@ export class HostileRequests {
     return numbered(length, () => [String.fromCharCode(this.pick([0, 0xff, this.below(256)]))]).join('');
   }
 
-  #payload(type = this.pick(['string', 'hash', 'list', 'set', 'zset', 'stream'])): string {
+  #payload(type = this.pick(['string', 'hash', 'list', 'set', 'zset', 'stream', 'json'])): string {
+    if (type === 'json') return payloadOf(type, [[this.pick(this.pick([DOCUMENTS, TEXTS]))]]);
     const name = (): string => this.pick(this.pick([NAMES, TEXTS]));
     const expiry = (): string[] => this.pick([[], [], ['0'], ['1'], ['1800000000005'], ['281474976710655']]);
     const row = (): Words => {
