@@ -128,6 +128,8 @@ export const CLUSTER_MERGES: ReadonlyMap<string, Merge> = new Map([
 export const DIVIDED_COMMANDS: ReadonlyMap<string, Division> = new Map([
   ['del', 'removal'],
   ['exists', 'count'],
+  ['json.mget', 'valuesAtPath'],
+  ['json.mset', 'triples'],
   ['mget', 'values'],
   ['mset', 'pairs'],
   ['touch', 'count'],
