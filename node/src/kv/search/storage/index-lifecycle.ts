@@ -1,5 +1,5 @@
 /** Creates an index, adds the existing keys to it in steps, and drops it. */
-import type { KeyRecord } from '../../heap/key-record.ts';
+import { isPast, type KeyRecord } from '../../heap/key-record.ts';
 import type { StoredIndex } from '../../keyspace/index-storage.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { STEP_COST } from '../../limits.ts';
@@ -66,12 +66,15 @@ export function dropWithDocuments(keyspace: Keyspace, stored: StoredIndex): void
   keyspace.indexes.drop(stored);
   const view = keyspace.indexes.openView();
   const isIndexed = ({ key, type, createSequence }: KeyRecord): boolean => {
+    if (type !== keyType) return false;
     const document = documentId(createSequence);
-    const row = type === keyType ? index.rowOf(document) : undefined;
-    const found = type === keyType && row === undefined ? view.find(key, createSequence) : undefined;
-    return (
-      (row ?? (found && extract(index.schema, view, found, { document, key }, 0).row))?.outcome === 'indexed'
-    );
+    const row = index.rowOf(document);
+    const atMs = keyspace.expiryCutoffMs;
+    // A search finds a hash again once its wrongly typed field has expired.
+    const isOutdated = row?.outcome === 'wrongType' && isPast(row.fieldsDueMs, atMs);
+    if (row !== undefined && !isOutdated) return row.outcome === 'indexed';
+    const found = view.find(key, createSequence);
+    return (found && extract(index.schema, view, found, { document, key }, atMs))?.row.outcome === 'indexed';
   };
   for (let nextKey: string | undefined = ''; nextKey !== undefined;) {
     const batch: KeyRecord[] = recordsUnder(keyspace, prefixes, nextKey).take(DELETED_BATCH_KEYS).toArray();

@@ -140,6 +140,14 @@ test('DD deletes the documents that an unfinished index would have held', () => 
   assert.equal(caller.call('DBSIZE'), 152);
 });
 
+test('DD deletes a hash that searches find because its wrongly typed field has expired', () => {
+  const caller = callerAfter(CREATE, 'HSET a:1 colour red size large', 'HPEXPIRE a:1 5 FIELDS 1 size');
+  caller.nowMs += 5;
+  assert.deepEqual(foundKeys(caller, '*'), ['a:1']);
+  assert.equal(caller.call('FT.DROPINDEX idx DD'), OK);
+  assert.equal(caller.call('EXISTS a:1'), 0);
+});
+
 test('a snapshot holds the index of its moment, and loads to the same content and size', () => {
   const caller = fill(callerAfter(CREATE, `HSET a:long colour ${'x'.repeat(70_000)}`), 300);
   const { store } = caller;
