@@ -63,7 +63,7 @@ export class DocumentCalls {
     return random.chance(0.5) ? ['MOVE', key, database] : ['COPY', key, key, 'DB', database, 'REPLACE'];
   }
 
-  /** No search follows `FT.CREATE`, because the model learns only afterwards whether the build is finished. */
+  /** No search follows `FT.CREATE`, because the model learns only later whether the build has ended. */
   #related(type: KeyType): Words[] {
     const random = this.#random;
     const { commands } = this;

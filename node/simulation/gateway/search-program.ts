@@ -1,4 +1,4 @@
-/** The requests of a connection that has documents and a search index of its own, and a naive store of them. */
+/** The requests of a connection with its own documents and search index, and a naive store of them. */
 import { ErrorReply, type Reply, Status } from '../../lib/redis/reply.ts';
 import { DocumentCommands, KEY_TYPES, type KeyType, type Words } from '../clients/document-commands.ts';
 import { LONG_QUERY } from '../model/naive-queries.ts';

@@ -16,7 +16,6 @@ export interface NaiveHash {
 }
 
 export const HASH_COMMANDS: ReadonlyMap<number, string> = new Map([
-  [256, 'HSET'],
   [260, 'HMGET'],
   [268, 'HINCRBY'],
   [273, 'HPEXPIRE'],
@@ -82,6 +81,7 @@ export function executeOnHash(
   return command === 'HPERSIST' ? [[1], withExpiry(hash, field, Infinity)] : [[field.expiryMs]];
 }
 
+/** Only documents use `HSET`. Each call changes a field, and the size of their hashes is not modelled. */
 function setFields(before: NaiveHash, pairs: readonly string[]): [Reply, NaiveHash] {
   let hash = before;
   for (let at = 0; at < pairs.length; at += 2) {

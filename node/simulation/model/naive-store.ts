@@ -163,6 +163,7 @@ const NAMES = new Map([
   [295, 'LRANGE'],
   [34, 'RENAME'],
   [58, 'PERSIST'],
+  [256, 'HSET'],
   ...JSON_COMMANDS,
   ...INDEX_COMMANDS,
   ...BIT_COMMANDS,
@@ -720,7 +721,7 @@ export class NaiveStore {
       if (json !== undefined) this.#putCollection(key, { json });
       return reply;
     }
-    if ([...HASH_COMMANDS.values()].includes(name)) {
+    if (['HSET', ...HASH_COMMANDS.values()].includes(name)) {
       const [reply, hash] = executeOnHash(name, args, nowMs, present?.hash);
       if (hash?.fields.length === 0) this.#delete(key);
       else if (hash !== undefined) this.#putCollection(key, { hash });

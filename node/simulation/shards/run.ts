@@ -34,7 +34,7 @@ const CLUSTER_PORT_SHARE = 0.65;
 const AFTERMATH_MS = 30;
 /** In this fraction of the runs, the operator joins a shard without the others. */
 const SLIP_SHARE = 0.06;
-/** In this fraction of the runs with clients of hash slots, shard 0 has search indexes in another database. */
+/** In this fraction of the runs with clients of hash slots, shard 0 has search indexes in database 2. */
 const SEARCH_SHARE = 0.1;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
