@@ -97,6 +97,11 @@ export const RELEASE_CHECK: readonly Stage[] = [
     commands: [programs('sharded-gateway'), programs('cluster-subscribers', 'without-shards')],
     needs: ['go', 'java', 'python'],
   },
+  {
+    name: 'search-programs',
+    commands: [programs('search', 'search-crashes', 'search-upgrade')],
+    needs: ['git history', 'python'],
+  },
   { name: 'restarts', commands: [programs('restarts')], needs: ['python', 'sidekiq', 'valkey'] },
   {
     name: 'exactly-once',

@@ -4,12 +4,26 @@ import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { CACHE, installPythonPackages, pythonOf, runIn, whenChanged } from '../../testing/installation.ts';
 
-export type Language = 'node' | 'python' | 'go' | 'ruby' | 'java';
+type Toolchain = 'node' | 'python' | 'go' | 'ruby' | 'java';
+
+/** The toolchain of each folder. Programs whose dependencies conflict are in separate folders. */
+const TOOLCHAINS = {
+  node: 'node',
+  'search-node': 'node',
+  python: 'python',
+  'search-python': 'python',
+  llamaindex: 'python',
+  'older-redisvl': 'python',
+  go: 'go',
+  ruby: 'ruby',
+  java: 'java',
+} as const satisfies Record<string, Toolchain>;
+
+export type Language = keyof typeof TOOLCHAINS;
 export type CommandLine = readonly [string, ...string[]];
 
 const INSTALLED = path.join(CACHE, 'programs');
-const PYTHON_ENVIRONMENT = path.join(INSTALLED, 'python');
-export const PYTHON = pythonOf(PYTHON_ENVIRONMENT);
+export const PYTHON = pythonFor('python');
 export const GO_APPLICATIONS = path.join(INSTALLED, 'go-applications');
 const JAVA_FOLDER = path.join(INSTALLED, 'java');
 /** A class path: Java itself expands the asterisk. */
@@ -20,7 +34,7 @@ export const LETTUCE_7_LIBRARIES = path.join(LETTUCE_7_FOLDER, '*');
 const COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
 
 /** The prerequisite of each language, and a command that succeeds if it is installed. */
-const NEEDS: Readonly<Record<Language, readonly [string, CommandLine]>> = {
+const NEEDS: Readonly<Record<Toolchain, readonly [string, CommandLine]>> = {
   node: ['npm', ['npm', '--version']],
   python: [
     'Python 3.11 or newer with venv',
@@ -30,6 +44,10 @@ const NEEDS: Readonly<Record<Language, readonly [string, CommandLine]>> = {
   ruby: ['Ruby with Sidekiq (Debian: ruby-sidekiq)', ['sidekiq', '--version']],
   java: ['JDK 17 or newer with Maven', ['sh', '-c', 'javac --release 17 --version && mvn --version']],
 };
+
+export function pythonFor(language: Language): string {
+  return pythonOf(path.join(INSTALLED, language));
+}
 
 export function folderOf(language: Language): string {
   return path.join(import.meta.dirname, '..', language);
@@ -44,7 +62,8 @@ export async function installAll(
 }
 
 async function install(language: Language): Promise<string | undefined> {
-  const [needed, [probe, ...probeArguments]] = NEEDS[language];
+  const toolchain = TOOLCHAINS[language];
+  const [needed, [probe, ...probeArguments]] = NEEDS[toolchain];
   if (spawnSync(probe, probeArguments).status !== 0) return `${needed} is not installed`;
   const cwd = folderOf(language);
   const run = async (file: string, ...args: string[]): Promise<void> => {
@@ -52,14 +71,14 @@ async function install(language: Language): Promise<string | undefined> {
   };
   const read = (file: string): string => readFileSync(path.join(cwd, file), 'utf8');
   mkdirSync(INSTALLED, { recursive: true });
-  if (language === 'go') await run('go', 'build', '-buildvcs=false', '-o', GO_APPLICATIONS);
-  else if (language === 'node') {
+  if (toolchain === 'go') await run('go', 'build', '-buildvcs=false', '-o', GO_APPLICATIONS);
+  else if (toolchain === 'node') {
     await whenChanged(read('package-lock.json'), path.join(cwd, 'node_modules'), () =>
       run('npm', 'ci', '--prefix', cwd, '--no-audit', '--no-fund'),
     );
-  } else if (language === 'python') {
-    await installPythonPackages(cwd, PYTHON_ENVIRONMENT);
-  } else if (language === 'java') {
+  } else if (toolchain === 'python') {
+    await installPythonPackages(cwd, path.join(INSTALLED, language));
+  } else if (toolchain === 'java') {
     await whenChanged(read('pom.xml'), JAVA_FOLDER, async () => {
       rmSync(JAVA_FOLDER, { recursive: true, force: true });
       const copy = ['--batch-mode', '--quiet', COPY_DEPENDENCIES];
