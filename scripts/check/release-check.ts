@@ -71,7 +71,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
   { name: 'redis-suite', commands: ['npm run test:redis'], needs: ['redis', 'tcl'] },
   {
     name: 'client-suites',
-    commands: ['npm run test:clients -- redis-py', 'npm run test:clients -- go-redis'],
+    commands: ['redis-py', 'go-redis', 'redis-py-modules', 'go-redis-modules'].map((name) => `npm run test:clients -- ${name}`),
     needs: ['go', 'python', 'redis'],
   },
   {

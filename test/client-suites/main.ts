@@ -10,6 +10,7 @@ import { parseArgs } from 'node:util';
 import { REDIS } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { CACHE } from '../testing/installation.ts';
 import { compare } from './testing/comparison.ts';
+import { refusedTests } from './testing/module-failures.ts';
 import { SUITES } from './testing/suite-list.ts';
 import type { Outcome } from './testing/suite.ts';
 
@@ -40,7 +41,8 @@ if (values.help === true) {
 if (positionals.length !== 1) refuse('Name one client.');
 const [client = ''] = positionals;
 const suite = SUITES.get(client) ?? refuse(`There is no suite of "${client}".`);
-if (!existsSync(REDIS)) refuse(`${REDIS} is missing: install it, or name another in PAXOSKV_TEST_REDIS.`);
+const hasBaseline = suite.testsModules === undefined;
+if (hasBaseline && !existsSync(REDIS)) refuse(`${REDIS} is missing: install it, or name another in PAXOSKV_TEST_REDIS.`);
 if (spawnSync('unshare', [...ISOLATED, 'true'], { stdio: 'inherit' }).status !== 0)
   refuse('Cannot create a network namespace. This needs Linux with user namespaces, `unshare` and `ip`.');
 
@@ -68,23 +70,24 @@ function count(outcomes: readonly Outcome[], wanted: Outcome['result']): number 
 
 await suite.install();
 const [onRedis, onPaxosKV] = await Promise.all([
-  runOn('redis-server'),
+  hasBaseline ? runOn('redis-server') : Promise.resolve([]),
   runOn(values.gateway ? 'gateway' : 'PaxosKV'),
 ]);
 if (onRedis === undefined || onPaxosKV === undefined) process.exit(1);
-if (count(onRedis, 'passed') === 0)
-  refuse('No test has passed on redis-server, so there is nothing to compare.');
+if (count(hasBaseline ? onRedis : onPaxosKV, 'passed') === 0)
+  refuse('No test has passed, so there is nothing to compare.');
 
-const knownFailures = { ...suite.knownFailures, ...(values.gateway && suite.gatewayFailures) };
+const knownFailures = { ...(!hasBaseline && refusedTests(onPaxosKV)), ...suite.knownFailures, ...(values.gateway && suite.gatewayFailures) };
 const { failures, unexplained, skipped, repaired } = compare(onRedis, onPaxosKV, knownFailures);
 for (const { name, detail } of unexplained) console.log(`\n✖ ${name}\n${detail}`);
 console.log();
 for (const { name } of failures) console.log(`Fails: ${name}\n  ${knownFailures[name] ?? 'UNEXPECTED'}`);
 for (const { name } of skipped) console.log(`Skips itself only on PaxosKV: ${name}`);
 for (const { name } of repaired) console.log(`Passes, so remove it from the known failures: ${name}`);
+console.log();
+if (hasBaseline) console.log(`redis-server passes ${count(onRedis, 'passed')} tests and fails ${count(onRedis, 'failed')}.`);
 console.log(
-  `\nredis-server passes ${count(onRedis, 'passed')} tests and fails ${count(onRedis, 'failed')}. ` +
     `PaxosKV passes ${count(onPaxosKV, 'passed')}. ` +
-    `${failures.length} fail only on PaxosKV, ${unexplained.length} of them unexpectedly.`,
+    `${failures.length} fail${hasBaseline ? ' only on PaxosKV' : ''}, ${unexplained.length} of them unexpectedly.`,
 );
 if (unexplained.length + repaired.length > 0) process.exitCode = 1;

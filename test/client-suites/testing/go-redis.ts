@@ -4,6 +4,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path';
 import { REDIS_VERSION } from '../../../node/lib/release.ts';
 import { CACHE, runIn, whenChanged } from '../../testing/installation.ts';
+import { GO_REDIS_FAILURES } from './module-failures.ts';
 import { type Outcome, runTests, type Suite } from './suite.ts';
 
 const MODULE = 'github.com/redis/go-redis/v9@v9.24.1';
@@ -69,7 +70,18 @@ export const GO_REDIS: Suite = {
     });
   },
 
-  async run(scratch, only) {
+  run: (scratch, only) => runGinkgo(scratch, only, `-ginkgo.skip-file=${OMITTED_FILES.source}`),
+};
+
+/** These tests choose their protocols themselves. */
+export const GO_REDIS_MODULES: Suite = {
+  testsModules: true,
+  knownFailures: GO_REDIS_FAILURES,
+  install: () => GO_REDIS.install(),
+  run: (scratch, only) => runGinkgo(scratch, only, '-ginkgo.focus-file=/(json|search)[^/]*$'),
+};
+
+async function runGinkgo(scratch: string, only: string | undefined, selection: string): Promise<Outcome[]> {
     const file = path.join(scratch, 'ginkgo.json');
     const args = [
       '-test.run=^TestGinkgoSuite$',
@@ -77,7 +89,7 @@ export const GO_REDIS: Suite = {
       // The order of the tests is random otherwise, and some leave settings behind.
       '-ginkgo.seed=1',
       `-ginkgo.json-report=${file}`,
-      `-ginkgo.skip-file=${OMITTED_FILES.source}`,
+selection,
       `-ginkgo.skip=${OMITTED_TESTS.source}|${ENDLESS_TEST.source}`,
       ...(only === undefined ? [] : [`-ginkgo.focus=${only}`]),
     ];
@@ -90,5 +102,4 @@ export const GO_REDIS: Suite = {
     return [...Map.groupBy(outcomes, ({ name }) => name).values()].flatMap((namesakes) =>
       namesakes.map((each, index) => (index === 0 ? each : { ...each, name: `${each.name} (${index + 1})` })),
     );
-  },
-};
+}

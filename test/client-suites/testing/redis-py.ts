@@ -9,16 +9,17 @@ import {
   runIn,
   whenChanged,
 } from '../../testing/installation.ts';
-import { type Outcome, runTests, type Suite } from './suite.ts';
+import { REDIS_PY_FAILURES } from './module-failures.ts';
+import { type Outcome, runTests, type Suite, SUITE_PORT } from './suite.ts';
 
 const VERSION = '8.2.1';
 const FOLDER = path.join(import.meta.dirname, '../redis-py');
 const ENVIRONMENT = path.join(CACHE, 'client-suites/python');
 const SOURCES = path.join(CACHE, 'client-suites/redis-py');
 
-/** Tests with these marks need a cluster, modules, TLS, a Redis replica or an identity provider. */
-const OMITTED_MARKS = ['onlycluster', 'redismod', 'ssl', 'replica', 'cp_integration'];
-/** These files need such servers or Sentinel, or only use mocks of them. */
+/** Tests with these marks need a cluster, TLS, a Redis replica or an identity provider. */
+const OMITTED_MARKS = ['onlycluster', 'ssl', 'replica', 'cp_integration'];
+/** These files need such servers, modules or Sentinel, or only use mocks of them. */
 const OMITTED_FILES = [
   '*/test_cluster*',
   '*/test_sentinel*',
@@ -61,13 +62,38 @@ export const REDIS_PY: Suite = {
     });
   },
 
+  run: (scratch, only) =>
+    runPytest(scratch, only, ['tests', withoutMarks([...OMITTED_MARKS, 'redismod']), ...OMITTED_FILES.map((pattern) => `--ignore-glob=${pattern}`)]),
+};
+
+const MODULE_FILES = ['tests', 'tests/test_asyncio'].flatMap((folder) => [`${folder}/test_json.py`, `${folder}/test_search.py`]);
+
+export const REDIS_PY_MODULES: Suite = {
+  testsModules: true,
+  knownFailures: REDIS_PY_FAILURES,
+  install: () => REDIS_PY.install(),
+
   async run(scratch, only) {
+    const outcomes: Outcome[] = [];
+    const selection = [...MODULE_FILES, withoutMarks(OMITTED_MARKS), `--redis-mod-url=redis://localhost:${SUITE_PORT}`];
+    for (const protocol of [2, 3]) {
+      for (const outcome of await runPytest(scratch, only, [...selection, `--protocol=${protocol}`]))
+        outcomes.push({ ...outcome, name: `${outcome.name} in RESP${protocol}` });
+    }
+    return outcomes;
+  },
+};
+
+function withoutMarks(marks: readonly string[]): string {
+  return `-m=${marks.map((mark) => `not ${mark}`).join(' and ')}`;
+}
+
+async function runPytest(scratch: string, only: string | undefined, selection: readonly string[]): Promise<Outcome[]> {
     const file = path.join(scratch, 'pytest.json');
     const args = [
-      ...'-m pytest tests -p report_outcomes -p no:cacheprovider --quiet --tb=short'.split(' '),
+      ...'-m pytest -p report_outcomes -p no:cacheprovider --quiet --tb=short'.split(' '),
       `--basetemp=${path.join(scratch, 'tmp')}`,
-      `-m=${OMITTED_MARKS.map((mark) => `not ${mark}`).join(' and ')}`,
-      ...OMITTED_FILES.map((pattern) => `--ignore-glob=${pattern}`),
+...selection,
       ...(only === undefined ? [] : ['-k', only]),
     ];
     const env = {
@@ -78,5 +104,4 @@ export const REDIS_PY: Suite = {
     };
     await runTests(pythonOf(ENVIRONMENT), args, { cwd: SOURCES, env });
     return JSON.parse(readFileSync(file, 'utf8')) as Outcome[];
-  },
-};
+}

@@ -14,6 +14,8 @@ export interface Outcome {
 }
 
 export interface Suite {
+  /** It tests JSON and search. Most builds of redis-server lack them, so it runs only on PaxosKV. */
+  readonly testsModules?: true;
   /** The tests that fail only on PaxosKV, each with its reason. */
   readonly knownFailures: Readonly<Record<string, string>>;
   /** The tests that also fail through a gateway, each with its reason. */
