@@ -12,6 +12,8 @@ const HNSW_DEFAULTS = { M: 16, ef_construction: 200 };
 
 /** The statistics of structures that only Redis has. */
 const NONE = new Double(0);
+/** go-redis panics unless all four are present. */
+const NO_CURSORS = mapOf({ global_idle: 0, global_total: 0, index_capacity: 0, index_total: 0 });
 
 /** Version 4 of node-redis reads the fields up to `stopwords_list` by their position. */
 export function indexInfo(keyspace: Keyspace, index: SearchIndex): Reply {
@@ -48,7 +50,7 @@ export function indexInfo(keyspace: Keyspace, index: SearchIndex): Reply {
       indexing: Number(progress !== undefined),
       percent_indexed: new Double(share ?? 1),
       gc_stats: mapOf({}),
-      cursor_stats: mapOf({}),
+      cursor_stats: NO_CURSORS,
       stopwords_list: schema.stopWords ?? undefined,
       total_index_memory_sz_mb: new Double(stored.bytes / MEBIBYTE),
       'Index Errors': mapOf({

@@ -71,6 +71,7 @@ test('the operators bind as their dialect says', () => {
     ['red runs | blue', 'ac', 'ac'],
     ['@g:{x} @n:[1 1] | @g:{y}', 'a', 'ab'],
     ['-red runs', 'bc', 'c'],
+    ['-blue "red fox"', 'a', 'a'],
     ['-blue -runs', 'b', 'b'],
     ['@t:blue fox', '', 'c'],
     ["'red fox'", 'ab', 'a'],

@@ -26,7 +26,7 @@ type Scope = readonly number[] | undefined;
 
 /** The tokens that end an intersection, and in dialect 1 also those that end the operand of `~` or `-`. */
 const ENDS: readonly Token['kind'][] = ['end', ')', '|', '=>'];
-const OPERAND_ENDS = { '~': [...ENDS, '~'], '-': [...ENDS, '~', '-'] } as const;
+const OPERAND_ENDS = { '~': [...ENDS, '~'], '-': [...ENDS, '~', '-', 'quoted'] } as const;
 
 export function parseQuery(query: string, settings: QuerySettings): Query {
   const reader = new QueryReader(query, settings);
