@@ -71,7 +71,9 @@ export const RELEASE_CHECK: readonly Stage[] = [
   { name: 'redis-suite', commands: ['npm run test:redis'], needs: ['redis', 'tcl'] },
   {
     name: 'client-suites',
-    commands: ['redis-py', 'go-redis', 'redis-py-modules', 'go-redis-modules'].map((name) => `npm run test:clients -- ${name}`),
+    commands: ['redis-py', 'go-redis', 'redis-py-modules', 'go-redis-modules'].map(
+      (name) => `npm run test:clients -- ${name}`,
+    ),
     needs: ['go', 'python', 'redis'],
   },
   {

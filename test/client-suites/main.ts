@@ -42,7 +42,8 @@ if (positionals.length !== 1) refuse('Name one client.');
 const [client = ''] = positionals;
 const suite = SUITES.get(client) ?? refuse(`There is no suite of "${client}".`);
 const hasBaseline = suite.testsModules === undefined;
-if (hasBaseline && !existsSync(REDIS)) refuse(`${REDIS} is missing: install it, or name another in PAXOSKV_TEST_REDIS.`);
+if (hasBaseline && !existsSync(REDIS))
+  refuse(`${REDIS} is missing: install it, or name another in PAXOSKV_TEST_REDIS.`);
 if (spawnSync('unshare', [...ISOLATED, 'true'], { stdio: 'inherit' }).status !== 0)
   refuse('Cannot create a network namespace. This needs Linux with user namespaces, `unshare` and `ip`.');
 
@@ -77,7 +78,11 @@ if (onRedis === undefined || onPaxosKV === undefined) process.exit(1);
 if (count(hasBaseline ? onRedis : onPaxosKV, 'passed') === 0)
   refuse('No test has passed, so there is nothing to compare.');
 
-const knownFailures = { ...(!hasBaseline && refusedTests(onPaxosKV)), ...suite.knownFailures, ...(values.gateway && suite.gatewayFailures) };
+const knownFailures = {
+  ...(!hasBaseline && refusedTests(onPaxosKV)),
+  ...suite.knownFailures,
+  ...(values.gateway && suite.gatewayFailures),
+};
 const { failures, unexplained, skipped, repaired } = compare(onRedis, onPaxosKV, knownFailures);
 for (const { name, detail } of unexplained) console.log(`\n✖ ${name}\n${detail}`);
 console.log();
@@ -85,9 +90,10 @@ for (const { name } of failures) console.log(`Fails: ${name}\n  ${knownFailures[
 for (const { name } of skipped) console.log(`Skips itself only on PaxosKV: ${name}`);
 for (const { name } of repaired) console.log(`Passes, so remove it from the known failures: ${name}`);
 console.log();
-if (hasBaseline) console.log(`redis-server passes ${count(onRedis, 'passed')} tests and fails ${count(onRedis, 'failed')}.`);
+if (hasBaseline)
+  console.log(`redis-server passes ${count(onRedis, 'passed')} tests and fails ${count(onRedis, 'failed')}.`);
 console.log(
-    `PaxosKV passes ${count(onPaxosKV, 'passed')}. ` +
+  `PaxosKV passes ${count(onPaxosKV, 'passed')}. ` +
     `${failures.length} fail${hasBaseline ? ' only on PaxosKV' : ''}, ${unexplained.length} of them unexpectedly.`,
 );
 if (unexplained.length + repaired.length > 0) process.exitCode = 1;

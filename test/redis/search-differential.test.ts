@@ -59,6 +59,8 @@ function comparable(reply: Value, sortBy: string | undefined): { exact: object; 
     const { d: distance, ...fields } = (content ?? {}) as Fields;
     // Redis may return the folded text of a sortable field.
     if (typeof fields['s'] === 'string') fields['s'] = fields['s'].toLowerCase();
+    // A deletion reorders the members of an object in Redis.
+    if (typeof fields['$'] === 'string') fields['$'] = JSON.parse(fields['$']) as Value;
     documents.set(result['id'], { ...result, fields: content && fields });
     if (sortBy !== undefined) order.push(fields[sortBy]);
     if (distance !== undefined) distances.push(Number(distance));
@@ -67,7 +69,11 @@ function comparable(reply: Value, sortBy: string | undefined): { exact: object; 
   return { exact: { envelope, documents, order, distances: distances.length }, distances };
 }
 
-async function compare(redis: RespConnection, { definition, rounds }: SearchCase, protocol: 2 | 3): Promise<void> {
+async function compare(
+  redis: RespConnection,
+  { definition, rounds }: SearchCase,
+  protocol: 2 | 3,
+): Promise<void> {
   const caller = new Caller();
   const askBoth = async ([name = '', ...args]: readonly string[]): Promise<(string | undefined)[]> => [
     encodeReply(caller.words(name, ...args), protocol),
@@ -101,7 +107,10 @@ for (const keys of ['hashes', 'documents']) {
       const redis = await RespConnection.open(await startRedisProgram(t, PROGRAM as string));
       t.after(() => redis.close());
       const cases = searchCases(keys === 'documents', dialect);
-      await fc.assert(fc.asyncProperty(cases, fc.constantFrom(2, 3), (each, protocol) => compare(redis, each, protocol)), RUNS);
+      await fc.assert(
+        fc.asyncProperty(cases, fc.constantFrom(2, 3), (each, protocol) => compare(redis, each, protocol)),
+        RUNS,
+      );
     });
   }
 }

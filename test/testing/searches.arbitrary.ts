@@ -46,7 +46,8 @@ const VECTOR = fc.array(
 const FIELDS = fc.record(
   {
     t: several(fc.oneof(WORD, WORD, INFLECTED, oneOf('the and')), SEPARATOR, 8),
-    u: several(WORD, SEPARATOR, 4),
+    // The first word keeps Redis from finding a phrase across two fields.
+    u: joined('first ', several(WORD, SEPARATOR, 4)),
     g: several(TAG, oneOf(', ;'), 3),
     s: oneOf('apple Banana cherry Date'),
     n: fc.oneof({ arbitrary: NUMBER, weight: 20 }, fc.constant('wrong')),
@@ -82,7 +83,11 @@ function writeOf(isJson: boolean): fc.Arbitrary<Words> {
   const changes = isJson
     ? [joined('JSON.DEL ', KEY, ' $.', oneOf('u g n v')), joined('JSON.MERGE ', KEY, ' $ {"t":"blue","n":2}')]
     : [joined('HDEL ', KEY, ' ', oneOf('u g n v')), joined('HINCRBY ', KEY, ' n 1')];
-  const other = fc.oneof(...changes, joined('DEL ', KEY), joined('RENAME ', KEY, ' ', oneOf('d:7 outside')));
+  const other = fc.oneof(
+    ...changes,
+    joined('DEL ', KEY),
+    joined('RENAMENX ', KEY, ' ', oneOf('d:7 outside')),
+  );
   return fc.oneof(
     whole,
     whole,
@@ -93,14 +98,16 @@ function writeOf(isJson: boolean): fc.Arbitrary<Words> {
 function queryOf(dialect: number): fc.Arbitrary<string> {
   const parameter = (name: string): fc.Arbitrary<string>[] => (dialect === 2 ? [one(name)] : []);
   const affix = oneOf('re* gr* r* *ed *ue *ee* RUN*');
+  const phrase = joined('"', oneOf('red green'), ' ', oneOf('blue ad'), '"');
+  const word = oneOf('red Red green blue ad u_1 x\\-y');
+  // In dialect 2, Redis extends a preceding operator to these.
+  const special = fc.oneof(affix, one('42'), ...parameter('$word'));
   const term = fc.oneof(
-    WORD,
-    WORD,
+    word,
     INFLECTED,
     one('the'),
-    dialect === 1 ? affix : joined('(', affix, ')'),
-    joined('"', oneOf('red green'), ' ', oneOf('blue ad'), '"'),
-    ...parameter('$word'),
+    phrase,
+    dialect === 1 ? special : joined('(', special, ')'),
   );
   const tag = fc.oneof(
     one('red', 'Red', 'dark red', 'dark\\ red', 'a\\-b', 'the', '1\\.5', 'true'),
@@ -112,8 +119,12 @@ function queryOf(dialect: number): fc.Arbitrary<string> {
     fc.oneof(NUMBER.map(String), oneOf('-inf +inf'), ...parameter('$number')),
   );
   const combined = (operand: fc.Arbitrary<string>): fc.Arbitrary<string> =>
-    several(joined(one('', '', '', '-'), operand), one(' ', ' | '), 3);
+    several(operand, one(' ', ' | '), 3);
+  // Redis may miss a document in a negated union, and stems and prefixes expand to unions.
+  const simple = fc.oneof(word, phrase, joined('@t:', word), one('@g:{red}', '@n:[0 (2]'));
+  const negations = several(joined(one('-', '-', ''), simple), dialect === 1 ? one(' ') : one(' ', ' | '), 3);
   const clause = fc.oneof(
+    joined('(', negations, ')'),
     term,
     joined(oneOf('@t: @u: @t|u:'), fc.oneof(term, joined('(', combined(term), ')'))),
     joined(oneOf('@g:{ @m:{'), several(tag, one('|'), 3), '}'),

@@ -82,24 +82,24 @@ export const GO_REDIS_MODULES: Suite = {
 };
 
 async function runGinkgo(scratch: string, only: string | undefined, selection: string): Promise<Outcome[]> {
-    const file = path.join(scratch, 'ginkgo.json');
-    const args = [
-      '-test.run=^TestGinkgoSuite$',
-      '-ginkgo.no-color',
-      // The order of the tests is random otherwise, and some leave settings behind.
-      '-ginkgo.seed=1',
-      `-ginkgo.json-report=${file}`,
-selection,
-      `-ginkgo.skip=${OMITTED_TESTS.source}|${ENDLESS_TEST.source}`,
-      ...(only === undefined ? [] : [`-ginkgo.focus=${only}`]),
-    ];
-    // The suite skips the tests of later releases than this one.
-    const env = { REDIS_VERSION: REDIS_VERSION.split('.', 2).join('.') };
-    await runTests(PROGRAM, args, { cwd: SOURCES, env });
-    const [{ SpecReports }] = JSON.parse(readFileSync(file, 'utf8')) as [{ SpecReports: SpecReport[] }];
-    const outcomes = SpecReports.filter(({ LeafNodeType }) => LeafNodeType === 'It').map(outcomeOf);
-    // A few tests have the same name, and are told apart by their order.
-    return [...Map.groupBy(outcomes, ({ name }) => name).values()].flatMap((namesakes) =>
-      namesakes.map((each, index) => (index === 0 ? each : { ...each, name: `${each.name} (${index + 1})` })),
-    );
+  const file = path.join(scratch, 'ginkgo.json');
+  const args = [
+    '-test.run=^TestGinkgoSuite$',
+    '-ginkgo.no-color',
+    // The order of the tests is random otherwise, and some leave settings behind.
+    '-ginkgo.seed=1',
+    `-ginkgo.json-report=${file}`,
+    selection,
+    `-ginkgo.skip=${OMITTED_TESTS.source}|${ENDLESS_TEST.source}`,
+    ...(only === undefined ? [] : [`-ginkgo.focus=${only}`]),
+  ];
+  // The suite skips the tests of later releases than this one.
+  const env = { REDIS_VERSION: REDIS_VERSION.split('.', 2).join('.') };
+  await runTests(PROGRAM, args, { cwd: SOURCES, env });
+  const [{ SpecReports }] = JSON.parse(readFileSync(file, 'utf8')) as [{ SpecReports: SpecReport[] }];
+  const outcomes = SpecReports.filter(({ LeafNodeType }) => LeafNodeType === 'It').map(outcomeOf);
+  // A few tests have the same name, and are told apart by their order.
+  return [...Map.groupBy(outcomes, ({ name }) => name).values()].flatMap((namesakes) =>
+    namesakes.map((each, index) => (index === 0 ? each : { ...each, name: `${each.name} (${index + 1})` })),
+  );
 }

@@ -63,10 +63,17 @@ export const REDIS_PY: Suite = {
   },
 
   run: (scratch, only) =>
-    runPytest(scratch, only, ['tests', withoutMarks([...OMITTED_MARKS, 'redismod']), ...OMITTED_FILES.map((pattern) => `--ignore-glob=${pattern}`)]),
+    runPytest(scratch, only, [
+      'tests',
+      withoutMarks([...OMITTED_MARKS, 'redismod']),
+      ...OMITTED_FILES.map((pattern) => `--ignore-glob=${pattern}`),
+    ]),
 };
 
-const MODULE_FILES = ['tests', 'tests/test_asyncio'].flatMap((folder) => [`${folder}/test_json.py`, `${folder}/test_search.py`]);
+const MODULE_FILES = ['tests', 'tests/test_asyncio'].flatMap((folder) => [
+  `${folder}/test_json.py`,
+  `${folder}/test_search.py`,
+]);
 
 export const REDIS_PY_MODULES: Suite = {
   testsModules: true,
@@ -75,7 +82,15 @@ export const REDIS_PY_MODULES: Suite = {
 
   async run(scratch, only) {
     const outcomes: Outcome[] = [];
-    const selection = [...MODULE_FILES, withoutMarks(OMITTED_MARKS), `--redis-mod-url=redis://localhost:${SUITE_PORT}`];
+    const selection = [
+      ...MODULE_FILES,
+      // For each failure, the other styles parse the whole file of the test.
+      '--tb=native',
+      // These many tests all need FT.PROFILE.
+      '--deselect=tests/test_search.py::TestProfile',
+      withoutMarks(OMITTED_MARKS),
+      `--redis-mod-url=redis://localhost:${SUITE_PORT}`,
+    ];
     for (const protocol of [2, 3]) {
       for (const outcome of await runPytest(scratch, only, [...selection, `--protocol=${protocol}`]))
         outcomes.push({ ...outcome, name: `${outcome.name} in RESP${protocol}` });
@@ -88,20 +103,24 @@ function withoutMarks(marks: readonly string[]): string {
   return `-m=${marks.map((mark) => `not ${mark}`).join(' and ')}`;
 }
 
-async function runPytest(scratch: string, only: string | undefined, selection: readonly string[]): Promise<Outcome[]> {
-    const file = path.join(scratch, 'pytest.json');
-    const args = [
-      ...'-m pytest -p report_outcomes -p no:cacheprovider --quiet --tb=short'.split(' '),
-      `--basetemp=${path.join(scratch, 'tmp')}`,
-...selection,
-      ...(only === undefined ? [] : ['-k', only]),
-    ];
-    const env = {
-      PATH: process.env['PATH'],
-      PYTHONPATH: FOLDER,
-      PYTHONPYCACHEPREFIX: path.join(ENVIRONMENT, 'compiled'),
-      OUTCOMES_FILE: file,
-    };
-    await runTests(pythonOf(ENVIRONMENT), args, { cwd: SOURCES, env });
-    return JSON.parse(readFileSync(file, 'utf8')) as Outcome[];
+async function runPytest(
+  scratch: string,
+  only: string | undefined,
+  selection: readonly string[],
+): Promise<Outcome[]> {
+  const file = path.join(scratch, 'pytest.json');
+  const args = [
+    ...'-m pytest -p report_outcomes -p no:cacheprovider --quiet --tb=short'.split(' '),
+    `--basetemp=${path.join(scratch, 'tmp')}`,
+    ...selection,
+    ...(only === undefined ? [] : ['-k', only]),
+  ];
+  const env = {
+    PATH: process.env['PATH'],
+    PYTHONPATH: FOLDER,
+    PYTHONPYCACHEPREFIX: path.join(ENVIRONMENT, 'compiled'),
+    OUTCOMES_FILE: file,
+  };
+  await runTests(pythonOf(ENVIRONMENT), args, { cwd: SOURCES, env });
+  return JSON.parse(readFileSync(file, 'utf8')) as Outcome[];
 }
