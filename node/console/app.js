@@ -7,6 +7,7 @@ import { LiveChannel } from './live.js';
 import { LogBars } from './log-bars.js';
 import { Members } from './members.js';
 import { identityText, Overview } from './overview.js';
+import { SearchIndexes } from './search-indexes.js';
 import { forget } from './session.js';
 import { ShardCheck } from './shard-check.js';
 import { Shards } from './shards.js';
@@ -25,6 +26,7 @@ const panels = [
   new LogBars(),
   new LatencyPanel(),
   new Members(),
+  new SearchIndexes(),
   new EventList(),
   new ShardCheck(),
   new Keys(),

@@ -1,9 +1,11 @@
 /** The table of all shards. It is hidden unless the cluster is sharded. */
-import { byId, make, Rows, setAttribute, setHidden, setText } from './elements.js';
+import { byId, make, setHidden, setText } from './elements.js';
+import { addLiveTable } from './live-table.js';
 import { grouped, size } from './numbers.js';
 
 /** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
 /** @import {ShardHealth, ShownShard} from '../src/servers/admin/console/shard-meter.ts' */
+/** @import {Rows} from './elements.js' */
 /** @typedef {ShownShard & {isHere: boolean}} Line */
 
 /** Each cell has a value and an optional note. @type {Record<string, (line: Line) => string[]>} */
@@ -43,32 +45,7 @@ export class Shards {
   }
 
   #addTable() {
-    const body = make('tbody');
-    const heads = Object.keys(COLUMNS).map((column) => make('th', { scope: 'col' }, column));
-    this.#panel.append(
-      make('h2', {}, 'Shards', this.#note),
-      make('table', {}, make('thead', {}, make('tr', {}, ...heads)), body),
-    );
-    return new Rows(body, row);
+    this.#panel.append(make('h2', {}, 'Shards', this.#note));
+    return addLiveTable(this.#panel, COLUMNS, ({ health }) => TONES[health] ?? 'unsettled');
   }
-}
-
-function row() {
-  const badge = make('span.badge');
-  const cells = Object.entries(COLUMNS).map(([label, textsOf]) => {
-    const [value, note] = [label === 'State' ? badge : make('span'), make('small')];
-    return { element: make('td', { 'data-label': label }, value, note), value, note, textsOf };
-  });
-  return {
-    element: make('tr', {}, ...cells.map(({ element }) => element)),
-    /** @param {Line} next */
-    show(next) {
-      setAttribute(badge, 'data-tone', TONES[next.health] ?? 'unsettled');
-      for (const cell of cells) {
-        const [value = '–', note = ''] = cell.textsOf(next);
-        setText(cell.value, value);
-        setText(cell.note, note);
-      }
-    },
-  };
 }

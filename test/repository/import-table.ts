@@ -819,6 +819,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'test/testing/resp-connection.ts',
     'test/testing/own-cgroup.ts',
     'test/testing/standby-jobs.ts',
+    'test/testing/sample-documents.ts',
     'test/testing/standby-link.ts',
     'node:',
   ],

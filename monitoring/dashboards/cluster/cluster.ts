@@ -19,6 +19,7 @@ import { leadership } from './leadership.ts';
 import { messages } from './messages.ts';
 import { overview } from './overview.ts';
 import { replication } from './replication.ts';
+import { search } from './search.ts';
 import { shards } from './shards.ts';
 import { standby } from './standby.ts';
 import { leaderChangesPerStep } from './shared-queries.ts';
@@ -72,6 +73,7 @@ export const cluster: DashboardLayout = {
       clients,
       messages,
       data,
+      search,
       backups,
       standby,
       shards,

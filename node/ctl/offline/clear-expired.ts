@@ -1,7 +1,8 @@
 /**
  * After expiry has failed, a new cluster must not inherit any expired key, or it would halt on the same key.
  * Expired keys are left out of its snapshot. This runs none of the code that deletes them, and loses nothing
- * that a client could read.
+ * that a client could read. For the same reason, the search indexes that cover these keys are not updated.
+ * They are emptied, and the new cluster builds them again.
  */
 import { openHash } from '../../src/kv/collections/hash.ts';
 import { hashExpiries } from '../../src/kv/collections/named/hash-expiries.ts';
@@ -11,12 +12,15 @@ import type { Keyspace } from '../../src/kv/keyspace/keyspace.ts';
 import { qualifiedKey, splitQualifiedKey } from '../../src/kv/keyspace/qualified-key.ts';
 import type { Store } from '../../src/kv/store.ts';
 import type { ViewContent } from '../../src/kv/database/store-view.ts';
+import { coversKey, schemaOfIndex, SearchIndex } from '../../src/kv/search/storage/search-index.ts';
 
 /** The keys are qualified: see `qualifiedKey`. */
 export interface ClearedKeys {
   readonly omitted: ReadonlySet<string>;
   /** The omitted keys that had not expired: hashes whose expired fields cannot be deleted. */
   readonly unreadable: readonly string[];
+  /** The qualified names of the indexes that must be built again. */
+  readonly emptiedIndexes: readonly string[];
 }
 
 export function clearExpired(store: Store): ClearedKeys {
@@ -35,6 +39,7 @@ export function clearExpired(store: Store): ClearedKeys {
   scan(0, view);
   for (const database of view.otherDatabases) scan(database.header.index, database);
   view.close();
+  const dropped = dropIndexesOf(store, [...omitted, ...hashes]);
   const unreadable: string[] = [];
   for (const name of hashes) {
     const { database, key } = splitQualifiedKey(name);
@@ -48,7 +53,26 @@ export function clearExpired(store: Store): ClearedKeys {
     }
   }
   for (const key of unreadable) omitted.add(key);
-  return { omitted, unreadable };
+  for (const { keyspace, name, definition } of dropped)
+    SearchIndex.create(keyspace.indexes, name, definition).save(keyspace.indexes);
+  const emptiedIndexes = dropped.map(({ keyspace, name }) => qualifiedKey(keyspace.database, name));
+  return { omitted, unreadable, emptiedIndexes };
+}
+
+/** Drops the indexes that cover one of the qualified keys, and returns what is needed to create them again. */
+function dropIndexesOf({ databases }: Store, names: readonly string[]) {
+  return names.flatMap((name) => {
+    const { database, key } = splitQualifiedKey(name);
+    const keyspace = databases.keyspaceOf(database);
+    const { indexes } = keyspace;
+    return indexes.all
+      .filter((stored) => coversKey(indexes, stored, key))
+      .map((stored) => {
+        const { paths: _paths, ignoredWords: _words, ...definition } = schemaOfIndex(indexes, stored);
+        indexes.drop(stored);
+        return { keyspace, name: stored.name, definition };
+      });
+  });
 }
 
 function removeExpiredFields(keyspace: Keyspace, key: string, timeMs: number): boolean {

@@ -153,7 +153,7 @@ export class Omissions implements ApplyGate {
     const unlisted = this.dropped.length - LISTED_MAX;
     if (unlisted > 0) lines.push(`Dropped: ${unlisted} more commands, which --output json lists.`);
     if (this.#cleared !== undefined) {
-      const { omitted, unreadable } = this.#cleared;
+      const { omitted, unreadable, emptiedIndexes } = this.#cleared;
       lines.push(`Removed ${counted(omitted.size - unreadable.length, 'key')} whose TTL had already passed.`);
       for (const { database, key } of unreadable.map(splitQualifiedKey)) {
         const place = database === 0 ? '' : ` of database ${database}`;
@@ -161,6 +161,8 @@ export class Omissions implements ApplyGate {
           `Dropped: the hash ${JSON.stringify(key)}${place}, whose expired fields cannot be deleted.`,
         );
       }
+      for (const { database, key } of emptiedIndexes.map(splitQualifiedKey))
+        lines.push(`The search index ${JSON.stringify(key)} of database ${database} will be built again.`);
     }
     if (lines.length === 0) return lines;
     if (!this.hasStopped) {

@@ -57,6 +57,22 @@ const MEMBER = object({
 /** A member of the cluster, as the responding replica sees it. */
 export type MemberStatus = Parsed<typeof MEMBER>;
 
+const SEARCH_INDEX = object({
+  db: number,
+  /** The beginning of the name, read as UTF-8. */
+  name: text,
+  /** `hash` or `json`. */
+  keyType: text,
+  /** It is `ready`, `building`, or `paused` while a build waits for space. */
+  state: text,
+  documents: number,
+  /** The keys that are stored but not indexed, because a field has the wrong type or they are too large. */
+  failedDocuments: number,
+  /** The size of the index, as the quota counts it. */
+  bytes: number,
+});
+export type SearchIndexStatus = Parsed<typeof SEARCH_INDEX>;
+
 const DATABASE_SIZE = object({
   db: number,
   keys: number,
@@ -97,6 +113,8 @@ const REPLICA_STATUS = object({
   keys: number,
   /** The databases that have keys, in ascending order. Releases before 0.3.0 do not report this. */
   databases: optional(listOf(DATABASE_SIZE)),
+  /** The number of search indexes, and the first of them. Releases up to 0.4.0 do not report this. */
+  search: optional(object({ count: number, indexes: listOf(SEARCH_INDEX) })),
   /** The data quota in effect, or 0 if there is none. Releases before 0.3.0 do not report this. */
   dataQuotaBytes: optional(number),
   ...CAPACITY_FIELDS,

@@ -3,9 +3,12 @@ import { boolean, listOf, number, object, type Parsed, parseResponse, text } fro
 
 export const FINDINGS_ROUTE = '/v1/shard/findings';
 
+/** The reason of a finding that counts the indexes of database 0, and no requests. All replicas report it. */
+export const SEARCH_INDEX_REASON = 'search-index';
+
 /** A text that does not apply is empty. */
 const FINDING = object({
-  /** The label of `paxoskv_sharding_refusals_total`. */
+  /** The label of `paxoskv_sharding_refusals_total`, or `SEARCH_INDEX_REASON`. */
   reason: text,
   /** In lower case. It is `*` for all commands that use database 0. */
   command: text,
@@ -81,7 +84,7 @@ export function mergeFindings(answers: readonly FindingsAnswer[], notBeforeMs = 
 function sumOf(one: ShardingFinding, other: ShardingFinding): ShardingFinding {
   return {
     ...one,
-    count: one.count + other.count,
+    count: one.reason === SEARCH_INDEX_REASON ? Math.max(one.count, other.count) : one.count + other.count,
     firstAtMs: Math.min(one.firstAtMs, other.firstAtMs),
     lastAtMs: Math.max(one.lastAtMs, other.lastAtMs),
   };

@@ -4,6 +4,7 @@ import { replicaText } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
 import { ReplicationGauges } from './replication-gauges.ts';
+import { SearchGauges } from './search-gauges.ts';
 
 /** Gauges without labels: name, meaning, and where the number comes from. */
 const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => number])[] = [
@@ -103,6 +104,7 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
 
 export class StatusGauges {
   readonly #replication: ReplicationGauges;
+  readonly #search: SearchGauges;
   readonly #evicted: Counter;
   readonly #evictedKeys: Counter;
   readonly #plain: readonly (readonly [Gauge, (status: ReplicaStatus) => number])[];
@@ -118,6 +120,7 @@ export class StatusGauges {
   constructor(registry: Registry) {
     const registers = [registry];
     this.#replication = new ReplicationGauges(registry);
+    this.#search = new SearchGauges(registry);
     this.#evicted = new Counter({
       name: 'paxoskv_sessions_evicted_total',
       help: 'Sessions evicted because the session limit was reached',
@@ -131,7 +134,7 @@ export class StatusGauges {
     this.#plain = PLAIN.map(([name, help, numberOf]) => [new Gauge({ name, help, registers }), numberOf]);
     this.#keysByType = new Gauge({
       name: 'paxoskv_keys_by_type',
-      help: 'Keys in the store, by type (string, list, set, zset, hash, stream)',
+      help: 'Keys in the store, by type (string, list, set, zset, hash, stream, json)',
       labelNames: ['type'],
       registers,
     });
@@ -184,6 +187,7 @@ export class StatusGauges {
     for (const [type, keys] of Object.entries(status.keysByType)) this.#keysByType.set({ type }, keys);
     this.#collectDatabases(status);
     this.#replication.collect(status.replication);
+    this.#search.collect(status.searchIndexes);
     this.#evicted.reset();
     this.#evicted.inc(status.sessions.evicted);
     this.#evictedKeys.reset();

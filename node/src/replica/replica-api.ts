@@ -24,6 +24,7 @@ import type { ScriptFinding } from '../kv/execution/script-rehearsal.ts';
 import type { SnapshotFigures } from '../storage/snapshot/keeper.ts';
 import type { PendingPops } from './blocking/pending-pops.ts';
 import type { Rules } from '../kv/keyspace/keyspace.ts';
+import type { SearchIndexStatus } from '../../lib/admin-api/replica-status.ts';
 
 /**
  * `notDone` means that this request was not executed and never will be. `unknown` means that it may have been
@@ -412,6 +413,8 @@ export interface ReplicaStatus {
   readonly expiringKeys: number;
   /** The databases that have keys, in ascending order. */
   readonly databases: readonly DatabaseStatus[];
+  /** They are ordered by database and name. */
+  readonly searchIndexes: readonly SearchIndexStatus[];
   /** The number of keys that have expired since this process created or loaded its store. */
   readonly expiredKeys: number;
   /** The keys that this process has evicted. */

@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { folderOf, installAll } from '../../programs/testing/languages.ts';
 import { poll } from '../../testing/poll.ts';
 import { type RawReply, RespConnection } from '../../testing/resp-connection.ts';
+import { indexedStore } from './indexed-store.ts';
 import type { LimitedCluster } from './limited-cluster.ts';
 
 const MIB = 1024 * 1024;
@@ -139,4 +140,7 @@ export const GROWTH_CASES: Readonly<Record<string, (cluster: LimitedCluster) => 
       return ['XREAD', 'BLOCK', '0', 'STREAMS', ...streams, ...streams.map(() => '$')];
     }),
   'the subscriptions of all replicas together fit each of them': subscriptions,
+  'a store that is full of indexed documents serves searches, takes snapshots and builds an index': (
+    cluster,
+  ) => indexedStore(cluster, (replica) => connect(cluster, replica)),
 };

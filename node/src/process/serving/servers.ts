@@ -10,6 +10,7 @@ import type { LinkBinding } from '../peers/link-binding.ts';
 import type { Setup } from '../setup/setup.ts';
 import { makeAdminServer } from './admin-server.ts';
 import { makeClientServers } from './client-servers.ts';
+import { withIndexFinding } from '../../servers/sharding/index-finding.ts';
 
 export interface ServerParts {
   /** Receives the requests of clients. */
@@ -52,7 +53,8 @@ export function openServers(
     status: (): ReplicaStatus => (binding.guard ?? replica.clients).status(),
     shards,
     clientServers: clients,
-    shardingFindings: () => shardingRefusals.table.report(),
+    shardingFindings: () =>
+      withIndexFinding(shardingRefusals.table.report(), replica.clients.status(), Date.now()),
     limiter: limiterFor(access.descriptors.admin),
   });
   for (const server of [...clientServers, admin]) server.listen(exit.listeningOrEnd);

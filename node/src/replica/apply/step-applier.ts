@@ -43,6 +43,8 @@ import { AppliedLog } from './applied-log.ts';
 import type { BatchExecutor, StepHandler } from './batch-executor.ts';
 
 const HAS_TTLS = 'a key has a TTL, which the clock of the other cluster could end early';
+const HAS_INDEXES =
+  'database 0 has a search index, and a sharded database cannot have one. Remove each index of FT._LIST with FT.DROPINDEX, or move the application to another database';
 
 /** Its functions are called while the store holds exactly the replayed entry. */
 export interface ReplayListener {
@@ -97,6 +99,7 @@ export class StepApplier implements StepHandler {
     const { version, stampMs } = log;
     const refusal = refuseShardStep(before, step, { version, stampMs, revision: store.state.revision });
     if (refusal !== undefined) return refusal;
+    if (step.step === 'enable' && store.databases.keyspaceOf(0).indexes.all.length > 0) return HAS_INDEXES;
     if (!log.isOwn && this.#standby().target === null) {
       // A standby keeps the data from just before `enable`, so the rest of the entry must have no effect.
       log.setRole('fenced');

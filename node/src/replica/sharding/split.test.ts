@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ALL_SLOTS } from '../../../lib/sharding/ownership.ts';
 import { COUNTED_KEYS_MAX } from '../../kv/database/slot-counts.ts';
-import { AWAITS_JOIN, CROSS_SLOT, SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
+import { AWAITS_JOIN, CROSS_DATABASE, CROSS_SLOT, SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
 import { HIGH_IS_ELSEWHERE, LOW_IS_ELSEWHERE } from '../../kv/testing/shard-keys.ts';
 import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -64,6 +64,20 @@ test('sharding can be disabled until a split has moved hash slots', () => {
   const shards = openSplit();
   streamRead(...shards);
   for (const shard of shards) shard.refuses(disable, /cannot be merged/);
+});
+
+test('of an index in database 0 and the step enable, only the first in the log succeeds', () => {
+  const create = 'FT.CREATE notes SCHEMA title TEXT';
+  const [primary, standby] = primaryAndStandby();
+  const [created, enabled] = primary.write(create, ENABLE);
+  assert.equal(created, OK);
+  assert.match(refusalOf(enabled) ?? '', /database 0 has a search index.*FT.DROPINDEX/);
+  standby.follow(primary);
+  assert.deepEqual([primary.state.ownership, standby.state.problem], [null, null]);
+
+  const [swapped, accepted, late, swappedBack] = primary.write('SWAPDB 0 1', ENABLE, create, 'SWAPDB 0 1');
+  assert.deepEqual([swapped, accepted, swappedBack], [OK, OK, CROSS_DATABASE]);
+  assert.match(refusalOf(late) ?? '', /shard/);
 });
 
 test('give stops the range in the middle of its batch, and the target gets every earlier write', () => {

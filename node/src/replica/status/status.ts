@@ -19,6 +19,7 @@ import type { ReadonlyLifecycle } from '../health/lifecycle.ts';
 import { countServedKeys, dataStatus, gatewayStatus, keyCounts } from './data-status.ts';
 import type { Readiness } from '../health/readiness.ts';
 import { writeRefusal } from './write-refusal.ts';
+import { searchStatus } from './search-status.ts';
 
 export interface StatusSources {
   readonly self: ReplicaId;
@@ -100,6 +101,7 @@ function statusOf(
     changeUnderWay: core.leadership?.changeUnderWay,
     revision: store.state.revision,
     ...keyCounts(store),
+    searchIndexes: searchStatus(store),
     data: dataStatus(store),
     refusal: writeRefusal(store, sources.disk, sources.memoryPressure, applier.isPrimary),
     scriptMemory: {

@@ -24,6 +24,7 @@ import { EvictionProposer } from '../eviction/eviction-proposer.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { ResumableSessions } from '../resumable/resumable-sessions.ts';
 import type { WriteSink } from '../bundles/pending-writes.ts';
+import { searchStatus } from '../status/search-status.ts';
 
 export const SELF = 0x3f9a00c1d2e4;
 export const OTHER = 0x0000000000aa;
@@ -129,6 +130,7 @@ export class StoreReplica implements ReplicaApi {
       changeUnderWay: false,
       revision: this.store.state.revision,
       ...keyCounts(this.store),
+      searchIndexes: searchStatus(this.store),
       data: dataStatus(this.store),
       scriptMemory: { budgetBytes: this.store.units.memoryBudgetBytes, affordableBytes: 2 ** 30 },
       sessions: { open: this.store.state.sessions.size, evicted: this.store.state.sessions.evicted },

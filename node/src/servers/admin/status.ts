@@ -3,6 +3,9 @@ import type { Capacity } from '../../../lib/admin-api/capacity.ts';
 import { ballotText, replicaText } from '../../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../../replica/replica-api.ts';
 
+/** The operator and the console read the status of every replica all the time, so it must stay small. */
+const LISTED_INDEXES_MAX = 32;
+
 export interface ProbeAnswer {
   /** The HTTP status code. */
   readonly code: number;
@@ -47,6 +50,10 @@ export function statusRecord(
     revision: status.revision,
     keys: status.keys,
     databases: status.databases.map(({ index, keys, bytes }) => ({ db: index, keys, bytes })),
+    search: {
+      count: status.searchIndexes.length,
+      indexes: status.searchIndexes.slice(0, LISTED_INDEXES_MAX),
+    },
     dataBytes: status.data.bytes,
     dataQuotaBytes: status.data.quotaBytes,
     ...capacityOf(status),

@@ -22,7 +22,7 @@ export interface FoundRequest extends Pick<ShardingFinding, 'command' | 'script'
   readonly cause: Cause;
 }
 
-const NO_SENDER: Sender = { via: '', user: '', clientName: '', library: '', host: '' };
+export const NO_SENDER: Sender = { via: '', user: '', clientName: '', library: '', host: '' };
 
 /** A connection may keep a row and count in it for as long as it is listed. */
 export class FindingRow {

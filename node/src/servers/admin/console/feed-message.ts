@@ -24,7 +24,7 @@ export interface ShownEvent extends RecentEvent {
 /** A status without the fields that the page does not show. */
 export type ShownStatus = Omit<
   ConsoleStatus,
-  'members' | 'removed' | 'recentEvents' | 'databases' | 'writesRefused' | 'slowedGateways'
+  'members' | 'removed' | 'recentEvents' | 'databases' | 'search' | 'writesRefused' | 'slowedGateways'
 >;
 
 export type ShownReplica = Omit<ReplicaView, 'status'> & {
@@ -48,6 +48,7 @@ export interface FeedMessage extends Pick<ClusterView, 'votersAnswering' | 'vote
   readonly keys: KeyTerms;
   /** The first databases that have keys at the replica that serves the page. Absent before release 0.3.0. */
   readonly databases?: readonly DatabaseSize[];
+  readonly search?: ConsoleStatus['search'];
 }
 
 export function feedMessageOf(view: ClusterView, keys: KeyTerms, atMs: number): FeedMessage {
@@ -74,6 +75,7 @@ export function feedMessageOf(view: ClusterView, keys: KeyTerms, atMs: number): 
       .slice(0, EVENTS_SHOWN_MAX),
     keys,
     databases: (here.databases ?? []).slice(0, DATABASES_SHOWN_MAX),
+    search: here.search,
   };
 }
 
@@ -82,6 +84,7 @@ function shown({
   removed: _removed,
   recentEvents: _events,
   databases: _databases,
+  search: _search,
   writesRefused: _refused,
   slowedGateways: _slowed,
   ...status
