@@ -23,6 +23,8 @@ import { measureScenarios, type ScenarioFigures } from './overload/scenarios.ts'
 import { QUEUE_PROGRAMS } from './queues.ts';
 import { ratiosOf } from './ratios.ts';
 import { describeResults, plain, resultsRecord } from './report.ts';
+import { SearchBenchmark } from './search/benchmark.ts';
+import { describeSearch, type SearchFigures } from './search/figures.ts';
 import { ShardsBenchmark } from './shards/benchmark.ts';
 import { describeScaling, type ScalingFigures } from './shards/figures.ts';
 import { describePipelines, type PipelineFigures, PipelinesBenchmark } from './shards/pipelines.ts';
@@ -43,6 +45,7 @@ interface Figures {
   startCosts?: StartCosts;
   zones?: ZoneFigures | undefined;
   idle?: IdleFigures | undefined;
+  search?: SearchFigures | undefined;
   standby?: StandbyFigures | undefined;
   scaling?: readonly ScalingFigures[];
   pipelines?: readonly PipelineFigures[];
@@ -55,6 +58,7 @@ const directory = mkdtempSync(path.join(dataFolder, 'bench-'));
 const lineup = new Lineup(options, directory, progress);
 const zonesBenchmark = new ZonesBenchmark(options, directory, progress);
 const idleBenchmark = new IdleBenchmark(options, directory, progress);
+const searchBenchmark = new SearchBenchmark(options, directory, progress);
 const standbyBenchmark = new StandbyBenchmark(options, directory, progress);
 const shardsBenchmark = new ShardsBenchmark(options, directory, progress);
 const pipelinesBenchmark = new PipelinesBenchmark(options.rounds, directory, progress);
@@ -126,6 +130,7 @@ async function measureAll(): Promise<Figures> {
     figures.pipelines = await pipelinesBenchmark.measure().catch(withoutResults('pipelines'));
   await pipelinesBenchmark.stop();
   if (options.shards) figures.scaling = await shardsBenchmark.measure().catch(withoutResults('shards'));
+  if (options.search) figures.search = await measureGroup('search', searchBenchmark);
   return figures;
 }
 
@@ -155,7 +160,7 @@ function withoutResults(name: string): (error: unknown) => never[] {
 
 async function report(figures: Figures): Promise<void> {
   const { measurements, outageTimes, scenarioFigures, startCosts, standby, scaling, pipelines } = figures;
-  const { zones, idle } = figures;
+  const { zones, idle, search } = figures;
   const { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds } = options;
   const { settings } = lineup;
   const loads = [...options.loads, ...options.queues.flatMap(queueLoads)];
@@ -169,6 +174,7 @@ async function report(figures: Figures): Promise<void> {
     startCpuMs: startCosts,
     zones,
     idle,
+    search,
     standby,
     scaling,
     pipelines,
@@ -189,6 +195,7 @@ async function report(figures: Figures): Promise<void> {
     zones === undefined ? '' : describeZones(zones),
     idle === undefined ? '' : describeIdle(idle),
     standby === undefined ? '' : describeStandby(standby),
+    describeSearch(search ?? {}),
     describeScaling(scaling ?? []),
     describePipelines(pipelines ?? []),
   ];
@@ -228,6 +235,7 @@ async function stopAll(): Promise<void> {
     lineup.stop(),
     zonesBenchmark.stop(),
     idleBenchmark.stop(),
+    searchBenchmark.stop(),
     standbyBenchmark.stop(),
     shardsBenchmark.stop(),
     pipelinesBenchmark.stop(),

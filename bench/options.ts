@@ -40,6 +40,10 @@ export interface BenchOptions {
   readonly idle: boolean;
   /** How long the idle clusters are observed in each round. */
   readonly idleSeconds: number;
+  /** Measures JSON documents and search. */
+  readonly search: boolean;
+  /** The larger of the two numbers of documents that are compared. */
+  readonly searchDocuments: number;
   readonly queues: readonly Queue[];
   /** The number of jobs in one run of a queue. */
   readonly jobs: number;
@@ -84,6 +88,7 @@ const SEPARATE_GROUPS: readonly string[] = ['zones', 'idle'];
 const RUN_SECONDS_MAX = 600;
 const RUN_SECONDS_MIN = 0.1;
 const RESTART_KEYS = 1_000_000;
+const SEARCH_DOCUMENTS = 100_000;
 const JOBS_MAX = 1_000_000;
 const ROUNDS_MAX = 100;
 /** The largest key range that redis-benchmark supports. */
@@ -97,6 +102,7 @@ type Group =
   | 'start'
   | 'zones'
   | 'idle'
+  | 'search'
   | 'standby'
   | 'shards'
   | 'pipelines';
@@ -118,6 +124,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
   failover: 'the leader is killed: time until a write is acknowledged',
   zones: 'writes, reads, leases and job queues with 2 ms between three zones; needs root (6 minutes)',
   idle: 'the CPU time of the leader and of a follower in a cluster without clients (1 minute)',
+  search: 'JSON and search: CPU time, growth up to 100,000 documents, delays of other clients (4 minutes)',
   standby: 'a standby cluster under BullMQ: lag, outages, CPU time of the leader, switchovers (3 minutes)',
   shards: 'two and four shards compared with one, under equal CPU quotas; needs root (15 minutes)',
   pipelines: 'pipelines through a gateway to shards: unrelated keys compared with a hash tag (2 minutes)',
@@ -245,6 +252,8 @@ export function parseBenchOptions(
     zoneJobs: line.has('jobs') ? jobs : ZONE_JOBS,
     idle: names.includes('idle'),
     idleSeconds: line.has('seconds') ? runSeconds : IDLE_SECONDS,
+    search: names.includes('search'),
+    searchDocuments: line.has('keys') ? keys : SEARCH_DOCUMENTS,
     start: names.includes('start'),
     standby: names.includes('standby'),
     standbySeconds: secondsOf(line.text('seconds')),

@@ -1,4 +1,4 @@
-/** The elements of a hash, list, set, sorted set or stream as a table, page by page. */
+/** The elements of a collection, or the text of a JSON document, as a table, page by page. */
 import { keyText } from './byte-text.js';
 import { make } from './elements.js';
 import { bytesIn } from './key-store.js';
@@ -9,7 +9,14 @@ import { grouped } from './numbers.js';
 /** @typedef {(element: Item, position: number) => (string | Node)[]} Cell */
 
 /** @type {Record<CollectionPage['type'], string>} */
-export const TYPE_NAMES = { list: 'list', set: 'set', zset: 'sorted set', hash: 'hash', stream: 'stream' };
+export const TYPE_NAMES = {
+  list: 'list',
+  set: 'set',
+  zset: 'sorted set',
+  hash: 'hash',
+  stream: 'stream',
+  json: 'JSON document',
+};
 
 /** @param {Item} element @param {string} name */
 const text = (element, name) => keyText(bytesIn(element, name));
@@ -21,6 +28,7 @@ const positionCell = (_, position) => [grouped(position)];
 /** The columns of each type, by heading. @type {Record<CollectionPage['type'], Record<string, Cell>>} */
 const COLUMNS = {
   list: { Index: positionCell, Value: (element) => [text(element, 'value')] },
+  json: { Document: (element) => [text(element, 'value')] },
   set: { Member: (element) => [text(element, 'member')] },
   zset: {
     Rank: positionCell,
@@ -55,7 +63,12 @@ export function untilText(expiresAtMs) {
 export function collectionView(page, cursors, turn) {
   const { type, length, revision, expiresAtMs, stream, next } = page;
   const count = `${grouped(length)} ${length === 1 ? 'element' : 'elements'}`;
-  const facts = [TYPE_NAMES[type], count, `revision ${revision}`, ...untilText(expiresAtMs)];
+  const facts = [
+    TYPE_NAMES[type],
+    ...(type === 'json' ? [] : [count]),
+    `revision ${revision}`,
+    ...untilText(expiresAtMs),
+  ];
   const groups = items(stream?.['groups']).map((group) =>
     make('p.quiet', {}, `Group ${text(group, 'name')} has read up to ${String(group['lastId'])}`),
   );

@@ -13,6 +13,8 @@ import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Command } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { exportRdb, RDB_OPTIONS, refuseOptions } from '../export/rdb-export.ts';
+import { liveIndexes } from '../export/live-indexes.ts';
+import { createCommand, createText, type IndexCommand } from '../records/index-command.ts';
 import { parseRecord } from '../records/import-lines.ts';
 import { KeyCommands } from '../records/key-commands.ts';
 import { encodeCommands } from '../../lib/redis/encode-commands.ts';
@@ -29,7 +31,7 @@ const BUFFER_LENGTH_MAX = 1024 * 1024;
 
 interface Format {
   readonly encoding: BufferEncoding;
-  /** `record` is a string or a part of a collection, as in a JSON line. */
+  /** `record` is a string, a part of a collection or an index, as in a JSON line. */
   textOf(record: object): string;
 }
 
@@ -71,6 +73,12 @@ class Exporter {
         if (reader === undefined || first !== undefined) this.keys += 1;
       }
     }
+    await this.#flush();
+  }
+
+  async addIndexes(indexes: readonly IndexCommand[]): Promise<void> {
+    for (const index of indexes)
+      this.#buffer += this.#format.textOf({ db: index.database || undefined, index: createText(index) });
     await this.#flush();
   }
 
@@ -135,7 +143,9 @@ export const EXPORT: Command = {
     'that are not UTF-8. A line for a collection has "type" and "elements", as in the HTTP API. If the ' +
     'collection continues on the next line, the line also has "more":true. A stream is exported with its ' +
     'groups and pending entries. The export omits consumers that have no pending entries. It also omits ' +
-    'pending entries whose stream entry was deleted.',
+    'pending entries whose stream entry was deleted.\n' +
+    'Search indexes follow the keys as FT.CREATE commands, unless --prefix is given. In JSON, such a line is ' +
+    '{"index":"FT.CREATE …"}. With --format rdb, the commands go to FILE.indexes.',
   options: [
     ...FILTER_OPTIONS,
     { name: 'format', value: 'FORMAT', help: 'json, rdb, or resp for redis-cli --pipe', fallback: 'json' },
@@ -164,6 +174,7 @@ export const EXPORT: Command = {
           progress.show(undefined, counted(exporter.keys, 'key'));
         }
       }
+      if (!line.has('prefix')) await exporter.addIndexes(await liveIndexes(invocation, chosen));
       await target.finish();
     } catch (error) {
       await target.discard();
@@ -213,7 +224,10 @@ function formatNamed(name: string | undefined): Format {
     const { database = 0 } = imported;
     const select = database === selected ? [] : [['SELECT', String(database)]];
     selected = database;
-    return encodeCommands([...select, ...commands.of(imported)]);
+    return encodeCommands([
+      ...select,
+      ...('key' in imported ? commands.of(imported) : [createCommand(imported)]),
+    ]);
   };
   return { encoding: 'latin1', textOf };
 }

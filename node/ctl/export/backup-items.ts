@@ -12,7 +12,7 @@ import type { LocatedRecord } from '../../src/kv/heap/key-record.ts';
 import { RecordHeap } from '../../src/kv/heap/record-heap.ts';
 import { keyItem, libraryItems, type StoredKey } from '../../src/kv/rdb-items.ts';
 import type { DefinitionImage } from '../../src/kv/state/definitions.ts';
-import { StoreRestorer } from '../../src/kv/store-restorer.ts';
+import { FIRST_INDEX_SEQUENCE, type PiecePlace, StoreRestorer } from '../../src/kv/store-restorer.ts';
 import { Store } from '../../src/kv/store.ts';
 import type { FileItem } from '../../lib/redis/rdb/encoder/file.ts';
 import { KIND_DATABASE } from '../../src/storage/snapshot/format/database-marker.ts';
@@ -21,6 +21,7 @@ import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts
 import { KIND_RECORDS } from '../../src/storage/snapshot/format/records-section.ts';
 import { readSection, SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
 import { KIND_DEFINITIONS } from '../../src/storage/snapshot/format/texts-sections.ts';
+import { IndexCollector } from './index-collector.ts';
 
 const EXPORTED_KINDS: ReadonlySet<number> = new Set([
   KIND_DATABASE,
@@ -35,6 +36,7 @@ const HEAP_BYTES = 2 * 1024 * 1024;
 /** Yields the items in batches. Throws `Corruption`. */
 export async function* backupItems(
   bytes: AsyncIterable<Buffer> | Iterable<Buffer>,
+  indexes = new IndexCollector(),
 ): AsyncGenerator<FileItem[]> {
   const verifier = new SnapshotVerifier();
   let collector: ItemCollector | undefined;
@@ -42,7 +44,10 @@ export async function* backupItems(
     verifier.push(part);
     for (let chunk = verifier.next(); chunk !== undefined; chunk = verifier.next()) {
       const header = verifier.header as SnapshotHeader;
-      collector ??= new ItemCollector(header.applier.replication?.data.timeMs ?? header.applier.stampMs);
+      collector ??= new ItemCollector(
+        header.applier.replication?.data.timeMs ?? header.applier.stampMs,
+        indexes,
+      );
       if (EXPORTED_KINDS.has(chunk.kind)) readSection(chunk, header, collector);
       yield collector.items.splice(0);
     }
@@ -55,6 +60,7 @@ export async function* backupItems(
 class ItemCollector extends StoreRestorer {
   readonly items: FileItem[] = [];
   readonly #atMs: number;
+  readonly #indexes: IndexCollector;
   #database = 0;
   /** The records of this database whose elements have not begun. */
   readonly #waiting = new Map<string, StoredKey>();
@@ -64,9 +70,10 @@ class ItemCollector extends StoreRestorer {
   #open = temporarySequences();
   #heapBytes = 0;
 
-  constructor(atMs: number) {
+  constructor(atMs: number, indexes: IndexCollector) {
     super(new Store());
     this.#atMs = atMs;
+    this.#indexes = indexes;
   }
 
   override beginDatabase({ index }: DatabaseHeader): void {
@@ -77,6 +84,17 @@ class ItemCollector extends StoreRestorer {
   endDatabase(): void {
     for (const key of this.#waiting.keys()) this.#beginValue(key);
     this.#endValue();
+    this.#indexes.add(this.#database, this.store.keyspace);
+    this.store.keyspace.clear();
+  }
+
+  /** Of a search index, only the first sequence is loaded, which has its definition. */
+  override restoreElements(key: string, sequence: number, entries: string): void {
+    if (sequence <= FIRST_INDEX_SEQUENCE) super.restoreElements(key, sequence, entries);
+  }
+
+  override restorePiece(place: PiecePlace, piece: string): void {
+    if (place.sequence <= FIRST_INDEX_SEQUENCE) super.restorePiece(place, piece);
   }
 
   override restoreStrings(records: readonly LocatedRecord[], source: Buffer): void {

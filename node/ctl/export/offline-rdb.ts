@@ -11,15 +11,20 @@ import type { PastState } from '../archive/point-in-time.ts';
 import { readBackupHeader } from '../backup/backup-stream.ts';
 import { backupItems } from './backup-items.ts';
 import { type Batches, ownedItems, type Part } from './shard-parts.ts';
+import { IndexCollector } from './index-collector.ts';
 
 /**
  * `files` has the backup of each shard, in ascending order, or a single backup. All of them are verified
  * before the first byte is yielded. Throws `CommandFailure`.
  */
-export function rdbOfBackups(files: readonly string[], target: RdbTarget): AsyncGenerator<Buffer> {
+export function rdbOfBackups(
+  files: readonly string[],
+  target: RdbTarget,
+  indexes = new IndexCollector(),
+): AsyncGenerator<Buffer> {
   const parts = files
     .toReversed()
-    .map((file) => async () => ({ state: await stateOfBackup(file), batches: itemsOfBackup(file) }));
+    .map((file) => async () => ({ state: await stateOfBackup(file), batches: itemsOfBackup(file, indexes) }));
   return encodeFile(() => ownedItems(parts), target);
 }
 
@@ -27,9 +32,12 @@ export function rdbOfBackups(files: readonly string[], target: RdbTarget): Async
 export function rdbOfArchives(
   shards: readonly (() => Promise<PastState>)[],
   target: RdbTarget,
+  indexes: IndexCollector,
 ): AsyncGenerator<Buffer> {
   const parts = shards.toReversed().map((load) => async () => {
     const past = await load();
+    for (const { keyspace } of past.state.applier.store.databases.all)
+      indexes.add(keyspace.database, keyspace);
     return { state: past.state.applier.replication, batches: itemsOfState(past) };
   });
   return encodeFile(() => ownedItems(parts), target);
@@ -44,9 +52,9 @@ export async function stateOfBackup(file: string): Promise<Part['state']> {
   }
 }
 
-async function* itemsOfBackup(file: string): AsyncGenerator<FileItem[]> {
+async function* itemsOfBackup(file: string, indexes: IndexCollector): AsyncGenerator<FileItem[]> {
   try {
-    yield* backupItems(createReadStream(file));
+    yield* backupItems(createReadStream(file), indexes);
   } catch (error) {
     throw explained(file, error);
   }

@@ -3,8 +3,8 @@ import { existsSync, statSync } from 'node:fs';
 import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { throwIfInterrupted } from '../../lib/cli/failure.ts';
-import { checkOutputFile, openOutputFile, printSummary } from '../../lib/cli/output-file.ts';
-import { bytesText } from '../../lib/cli/output.ts';
+import { checkOutputFile, openOutputFile, printSummary, STANDARD_STREAM } from '../../lib/cli/output-file.ts';
+import { bytesText, type Output } from '../../lib/cli/output.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { rdbTargetOf } from '../../src/kv/dump/dump-format.ts';
@@ -18,9 +18,13 @@ import { RetryingClient } from '../client/retrying-client.ts';
 import { replicationOf } from '../cluster/cluster-shards.ts';
 import { survey } from '../client/cluster-status.ts';
 import { SKIP_OPTIONS } from '../offline/skip-rules.ts';
+import { createText, type IndexCommand } from '../records/index-command.ts';
+import { liveIndexes } from './live-indexes.ts';
 import { rdbOfCluster } from './live-rdb.ts';
 import { serversThatLoad } from './rdb-servers.ts';
 import type { RdbSource } from './stored-sources.ts';
+
+const INDEX_SUFFIX = '.indexes';
 
 const ARCHIVE_OPTIONS = [...TARGET_OPTIONS, ...SKIP_OPTIONS, ...S3_OPTIONS];
 
@@ -44,13 +48,15 @@ export async function exportRdb(invocation: Invocation, file: string): Promise<E
   if (target === undefined)
     throw new InvalidInput('--target', line.text('target'), `must be one of ${RDB_TARGETS.join(', ')}`);
   checkOutputFile(file);
+  if (file !== STANDARD_STREAM) checkOutputFile(file + INDEX_SUFFIX);
   const progress = new Progress(output.streams, 'export');
-  const { chunks, origin, time } = await openSource(invocation, file, target, progress).finally(() =>
+  const { chunks, indexes, origin, time } = await openSource(invocation, file, target, progress).finally(() =>
     progress.end(),
   );
   const written = await openOutputFile(file);
   let header = '';
   let bytes = 0;
+  let indexFile: string | undefined;
   try {
     for await (const chunk of chunks) {
       throwIfInterrupted(signal);
@@ -59,6 +65,7 @@ export async function exportRdb(invocation: Invocation, file: string): Promise<E
       await written.write(chunk);
       progress.show(undefined, bytesText(bytes));
     }
+    indexFile = await exportIndexes(await indexes(), file, output);
     await written.finish();
   } catch (error) {
     await written.discard();
@@ -70,10 +77,38 @@ export async function exportRdb(invocation: Invocation, file: string): Promise<E
   printSummary(
     output,
     file,
-    { file, bytes, rdbVersion, time },
+    { file, bytes, rdbVersion, time, indexFile },
     `exported ${bytesText(bytes)} from ${origin}; the file needs ${serversThatLoad(rdbVersion, target)}`,
   );
   return EXIT.ok;
+}
+
+/** RDB has no shared format for search indexes. Returns the name of the file with their commands, if any. */
+async function exportIndexes(
+  indexes: readonly IndexCommand[],
+  file: string,
+  output: Output,
+): Promise<string | undefined> {
+  if (indexes.length === 0) return undefined;
+  const commands = [...Map.groupBy(indexes, ({ database }) => database)]
+    .flatMap(([database, own]) => [`SELECT ${database}`, ...own.map(createText)])
+    .join('\n');
+  const advice = 'an RDB file has no search indexes: after loading it, run';
+  if (file === STANDARD_STREAM) {
+    output.warn(`${advice} these commands:\n${commands}`);
+    return undefined;
+  }
+  const name = file + INDEX_SUFFIX;
+  const written = await openOutputFile(name);
+  try {
+    await written.write(Buffer.from(`${commands}\n`));
+    await written.finish();
+  } catch (error) {
+    await written.discard();
+    throw error;
+  }
+  output.warn(`${advice} the commands in ${name}`);
+  return name;
 }
 
 /** Throws `InvalidInput` if one of the options is given. */
@@ -103,9 +138,13 @@ async function openSource(
     await new RetryingClient(connections, signal).repeat(() => survey(connections, signal)),
   );
   if (own === undefined || own.ownership === null)
-    return { chunks: rdbOfCluster(connections, target, signal), origin: 'the cluster' };
-  const { rdbOfShards } = await import('./stored-sources.ts');
-  return { chunks: rdbOfShards(invocation, own, file, target), origin: 'all shards' };
+    return {
+      chunks: rdbOfCluster(connections, target, signal),
+      indexes: () => liveIndexes(invocation),
+      origin: 'the cluster',
+    };
+  const { shardsSource } = await import('./stored-sources.ts');
+  return shardsSource(invocation, own, file, target);
 }
 
 /** A backup is read twice, so it cannot come from a pipe. */

@@ -19,11 +19,15 @@ import type { Invocation } from '../cli/command.ts';
 import { namedShards, type ShardState } from '../cluster/cluster-shards.ts';
 import { stalenessNotes } from '../offline/replicated-data.ts';
 import { skipRulesOf } from '../offline/skip-rules.ts';
+import type { IndexCommand } from '../records/index-command.ts';
+import { IndexCollector } from './index-collector.ts';
 import { rdbOfArchives, rdbOfBackups, stateOfBackup } from './offline-rdb.ts';
 
 export interface RdbSource {
   readonly chunks: AsyncIterable<Buffer>;
   readonly origin: string;
+  /** Must be called after the last chunk. */
+  readonly indexes: () => IndexCommand[] | Promise<IndexCommand[]>;
   /** The moment of an archive. */
   readonly time?: string;
 }
@@ -34,11 +38,12 @@ export async function backupSource(
   file: string,
   target: RdbTarget,
 ): Promise<RdbSource> {
+  const collector = new IndexCollector();
   if (existsSync(file)) {
     const shard = shardOf(await stateOfBackup(file));
     if (shard !== undefined)
       output.warn(`${file} has only shard ${shard}: to export all shards, omit the suffix .shard-${shard}`);
-    return { chunks: rdbOfBackups([file], target), origin: file };
+    return { chunks: rdbOfBackups([file], target, collector), indexes: collector.all, origin: file };
   }
   const shards = new Set([0]);
   for (const shard of shards) {
@@ -52,7 +57,7 @@ export async function backupSource(
     for (const named of namedShards(state)) shards.add(named.shard);
   }
   const files = [...shards].toSorted((a, b) => a - b).map((shard) => shardFile(file, shard));
-  return { chunks: rdbOfBackups(files, target), origin: files.join(', ') };
+  return { chunks: rdbOfBackups(files, target, collector), indexes: collector.all, origin: files.join(', ') };
 }
 
 export async function archiveSource(
@@ -81,12 +86,13 @@ export async function archiveSource(
     for (const paragraph of [...stalenessNotes(replication), ...past.omissions.report]) warn(paragraph);
     return past;
   };
+  const collector = new IndexCollector();
   const [first, second] = sources;
   if (second === undefined) {
     const past = await load(first as ShardSource);
     const { cluster, time } = past;
-    const chunks = rdbOfArchives([() => Promise.resolve(past)], target);
-    return { chunks, origin: `cluster ${cluster} as it was at ${time}`, time };
+    const chunks = rdbOfArchives([() => Promise.resolve(past)], target, collector);
+    return { chunks, indexes: collector.all, origin: `cluster ${cluster} as it was at ${time}`, time };
   }
   if (line.has('skip'))
     throw refused(
@@ -98,16 +104,29 @@ export async function archiveSource(
   const chunks = rdbOfArchives(
     sources.map((source) => () => load(source)),
     target,
+    collector,
   );
-  return { chunks, origin: `${sources.length} shards as they were at ${time}`, time };
+  return { chunks, indexes: collector.all, origin: `${sources.length} shards as they were at ${time}`, time };
 }
 
-/** An RDB file begins with a version that depends on all shards, so their backups are stored first. */
-export async function* rdbOfShards(
+export function shardsSource(
   invocation: Invocation,
   own: ShardState,
   file: string,
   target: RdbTarget,
+): RdbSource {
+  const collector = new IndexCollector();
+  const chunks = rdbOfShards(invocation, own, file, target, collector);
+  return { chunks, indexes: collector.all, origin: 'all shards' };
+}
+
+/** An RDB file begins with a version that depends on all shards, so their backups are stored first. */
+async function* rdbOfShards(
+  invocation: Invocation,
+  own: ShardState,
+  file: string,
+  target: RdbTarget,
+  collector: IndexCollector,
 ): AsyncGenerator<Buffer> {
   const parent = file === STANDARD_STREAM ? tmpdir() : path.dirname(file);
   const directory = await mkdtemp(path.join(parent, 'paxosctl-export-'));
@@ -117,6 +136,7 @@ export async function* rdbOfShards(
     yield* rdbOfBackups(
       downloads.map((each) => each.file),
       target,
+      collector,
     );
   } finally {
     await rm(directory, { recursive: true, force: true });

@@ -191,3 +191,13 @@ test('a command that can not be executed is refused by line and reason', async (
   ];
   for (const [content, reason] of cases) await assert.rejects(read(content), reason);
 });
+
+test('an invalid document or index is refused with its line and the rule', async () => {
+  for (const [line, error] of [
+    ['{"key":"a","type":"json","elements":[]}', /line 2 .*exactly one element/],
+    ['{"key":"a","type":"json","elements":[{"value":"{"}]}', /line 2 .*text of a JSON document/],
+    ['{"index":"FLUSHALL SYNC"}', /line 2 .*must be an FT.CREATE command/],
+    ['{"index":"FT.CREATE places SCHEMA at GEO"}', /line 2 .*does not support .*GEO/],
+  ] as const)
+    await assert.rejects(read(`{"index":"FT.CREATE notes SCHEMA title TEXT"}\n${line}`), error);
+});

@@ -5,10 +5,13 @@ import { type FileCommand, fileTransactions } from './command-file.ts';
 import type { DatabaseChoice } from '../records/database-choice.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import { type ImportedData, type ImportedKey, importedKeys } from '../records/import-lines.ts';
+import { type ImportedData, type ImportedKey, importedLines } from '../records/import-lines.ts';
 import { badLine } from '../records/line-fields.ts';
 import type { WarnOfLine } from '../records/line-warnings.ts';
 import { RDB_HEADER, RdbReader } from '../rdb/rdb-reader.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
+import type { IndexCommand } from '../records/index-command.ts';
+import { canonicalArguments } from '../search/index-info.ts';
 
 export type ImportFile =
   | { readonly format: 'commands'; readonly items: AsyncIterable<readonly FileCommand[]> }
@@ -52,8 +55,11 @@ export async function openImportFile(
       1,
       'the object spans several lines, but each must be on one line: jq -c . FILE | paxosctl import',
     );
-  if (/^\s*(?:\{|$)/.test(start))
-    return { format: 'json', items: importedKeys(input.rest(), warn, choice), libraries: [] };
+  if (/^\s*(?:\{|$)/.test(start)) {
+    const indexes: IndexCommand[] = [];
+    const items = keysOf(importedLines(input.rest(), warn, choice), indexes);
+    return { format: 'json', items, libraries: [], indexes };
+  }
   if (choice !== 'all' && choice.source !== undefined)
     throw new CommandFailure(
       EXIT.usage,
@@ -66,6 +72,21 @@ export async function openImportFile(
   };
 }
 
+/** Yields the keys, and adds the indexes to the list once they are validated. */
+async function* keysOf(
+  lines: AsyncIterable<ImportedKey | IndexCommand>,
+  indexes: IndexCommand[],
+): AsyncGenerator<ImportedKey> {
+  for await (const item of lines) {
+    if ('key' in item) yield item;
+    else {
+      const checked = canonicalArguments(item.args);
+      if (checked instanceof ErrorReply) throw badLine(item.line ?? 0, checked.message);
+      indexes.push(item);
+    }
+  }
+}
+
 async function* wholeFile(
   reader: RdbReader,
   input: ByteInput,
@@ -73,6 +94,10 @@ async function* wholeFile(
 ): AsyncGenerator<ImportedKey> {
   yield* reader.keys();
   if (reader.properties.get('aof-base') === '1') warnings.push(BASE_FILE_WARNING);
+  if (reader.searchIndexes > 0)
+    warnings.push(
+      `the file defines search indexes (${reader.searchIndexes}), which are not imported, because only their module can read them: create them with FT.CREATE, or copy the running server with --from`,
+    );
   // `redis-cli --rdb -` leaves the end-of-transfer marker in the file.
   if (/^(?:[0-9a-f]{40})?$/.test(await input.peek(41))) return;
   throw new CommandFailure(

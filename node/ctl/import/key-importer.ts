@@ -13,6 +13,7 @@ import { identityOf, type ImportedData, type ImportedKey } from '../records/impo
 import { quoted } from '../keys/json-bytes.ts';
 import { loadCommand, setCommand } from '../records/key-commands.ts';
 import { ImportSessions } from './import-sessions.ts';
+import { importIndex } from './index-importer.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 import { Refusal } from '../client/problem.ts';
@@ -182,7 +183,7 @@ class RdbImporter {
 
 /** Imports the keys and prints the result. Throws a `CommandFailure` that says how far the import got. */
 export async function importKeys(
-  { format, items, libraries, highestDatabase = 0, warnings = [] }: ImportedData,
+  { format, items, libraries, indexes = [], highestDatabase = 0, warnings = [] }: ImportedData,
   replaces: boolean,
   { connections, signal, output }: Invocation,
 ): Promise<void> {
@@ -199,6 +200,7 @@ export async function importKeys(
     `${counted(counts.created, 'key')} created, ${counts.replaced} replaced, ${counts.skipped} skipped, ${counts.expired} expired`;
   for (const warning of warnings) output.note(warning);
   const shownWarnings = warnings.length;
+  const indexProblems: string[] = [];
   try {
     await cluster.require(highestDatabase);
     for await (const imported of items) {
@@ -211,6 +213,15 @@ export async function importKeys(
     for (const session of sessions.sessionsFor('everywhere'))
       for (const library of libraries) await loadLibrary(session, library, replaces);
     if (libraries.length > 0) await sessions.requireSameShards();
+    for (const index of indexes) {
+      await cluster.require(index.database);
+      const problem = await importIndex(sessions, index, replaces);
+      if (problem === undefined) continue;
+      // A line can be removed from a file, but a running Redis still needs its index.
+      if (format === 'json')
+        throw new CommandFailure(EXIT.no, problem, `remove the cause, or line ${index.line}`);
+      indexProblems.push(problem);
+    }
     await importer.close();
   } catch (error) {
     await importer.close();
@@ -223,8 +234,9 @@ export async function importKeys(
   } finally {
     progress.end();
   }
-  for (const warning of warnings.slice(shownWarnings)) output.warn(warning);
-  output.result({ ...counts, ...(warnings.length > 0 ? { warnings } : {}) }, summary());
+  const all = [...warnings, ...indexProblems];
+  for (const warning of all.slice(shownWarnings)) output.warn(warning);
+  output.result({ ...counts, ...(all.length > 0 ? { warnings: all } : {}) }, summary());
 }
 
 async function loadLibrary(session: RedisSession, library: string, replaces: boolean): Promise<void> {

@@ -101,14 +101,15 @@ async function* commandsIn(file: string, choice: DatabaseChoice): AsyncGenerator
 }
 
 /** Reads the whole file, which throws at its first flaw. Returns the highest database that it needs. */
-async function checkFile({ items }: ImportFile, signal: AbortSignal): Promise<number> {
+async function checkFile(file: ImportFile, signal: AbortSignal): Promise<number> {
   let highest = 0;
-  for await (const item of items) {
+  for await (const item of file.items) {
     throwIfInterrupted(signal);
     const used = 'key' in item ? [item.database ?? 0] : item.flatMap(({ words }) => databasesUsedBy(words));
     for (const database of used) highest = Math.max(highest, database);
   }
-  return highest;
+  const indexes = file.format === 'commands' ? [] : (file.indexes ?? []);
+  return indexes.reduce((max, { database }) => Math.max(max, database), highest);
 }
 
 /** Without a source, finishes the cluster's current copy as it is. */

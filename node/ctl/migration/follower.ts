@@ -15,9 +15,10 @@ import { type Checkpoint, choiceOf, type Copy, STATE_KEY } from './copy.ts';
 import { ReplicationLink, SILENCE_MS_MAX } from './replication-link.ts';
 import type { Reporter } from './reporter.ts';
 import { canContinue, checkSource, isFailingOver, isShard, requireMaster } from './source-checks.ts';
+import { indexChanges, indexesOfSource } from './source-indexes.ts';
 import { type Source, SourceConnection, SourceLost } from './source.ts';
 import type { TargetDatabases } from './target-databases.ts';
-import { START_OVER, Translator } from './translator.ts';
+import { mayChangeIndexes, START_OVER, Translator } from './translator.ts';
 
 /**
  * The interval between acknowledgements, and between polls of the source's offset. The switch requires one
@@ -61,6 +62,7 @@ export class Follower {
   #writes = 0;
   /** The offset after the last write that certainly came from a client. */
   #writtenOffset = 0;
+  #areIndexesCurrent = false;
 
   constructor(parts: FollowerParts) {
     this.#parts = parts;
@@ -201,6 +203,7 @@ export class Follower {
     // After sending a snapshot, the source waits for this acknowledgement.
     link.acknowledge(link.position);
     for (let before: Sample | undefined; ;) {
+      await this.#copyIndexes(link, observer);
       const info = await observer.info();
       // A failover also stops writes on this server, but they continue on the new master.
       if (this.#parts.switches) requireMaster(this.#parts.source, info);
@@ -212,9 +215,24 @@ export class Follower {
       this.#report(link, sample, isPaused);
       do await this.#applySome(link);
       while (performance.now() < sample.atMs + TICK_MS && !isDone());
-      if (isDone()) return;
+      if (isDone()) return await this.#copyIndexes(link, observer);
       before = isPaused ? undefined : sample;
     }
+  }
+
+  async #copyIndexes(link: ReplicationLink, observer: SourceConnection): Promise<void> {
+    if (this.#areIndexesCurrent) return;
+    const { copy, targets, reporter } = this.#parts;
+    const wanted = await indexesOfSource(observer, this.#choice, reporter.warn);
+    this.#areIndexesCurrent = true;
+    if (wanted === undefined) return;
+    const existing = await targets.indexes(this.#choice);
+    if (existing instanceof ErrorReply) {
+      if (wanted.indexes.length > 0) reporter.warn(`search indexes are not copied: ${existing.message}`);
+      return;
+    }
+    for (const command of indexChanges(existing, wanted)) await copy.add([command], this.#checkpoint(link));
+    await copy.flush();
   }
 
   /** Applies the commands that have arrived, or waits briefly. */
@@ -224,7 +242,10 @@ export class Follower {
     const startMs = performance.now();
     do {
       const translated: DatabaseCommand[][] = [];
-      for (const words of await link.next()) translated.push(await this.#translator.translate(words));
+      for (const words of await link.next()) {
+        if (mayChangeIndexes(words)) this.#areIndexesCurrent = false;
+        translated.push(await this.#translator.translate(words));
+      }
       const commands = await this.#admitted(translated.flat());
       if (commands.some(([name]) => !DELETIONS.has(name))) this.#writtenOffset = link.position.offset;
       this.#writes += commands.length;

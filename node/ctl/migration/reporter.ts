@@ -18,6 +18,7 @@ export type Phase =
 export class Reporter {
   readonly #output: Output;
   readonly #progress: Progress;
+  readonly #warnings = new Set<string>();
   #last: { readonly phase: Phase; readonly text: string; readonly atMs: number } | undefined;
 
   constructor(output: Output) {
@@ -38,6 +39,14 @@ export class Reporter {
     this.end();
     this.#output.row({ phase, ...fields }, `${phase}: ${text}`);
   }
+
+  /** Prints each message only once. */
+  readonly warn = (message: string): void => {
+    if (this.#warnings.has(message)) return;
+    this.#warnings.add(message);
+    this.end();
+    this.#output.warn(message);
+  };
 
   end(): void {
     this.#progress.end();

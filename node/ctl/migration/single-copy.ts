@@ -8,6 +8,7 @@ import { librariesIn, RdbReader } from '../rdb/rdb-reader.ts';
 import { payloadParts } from '../rdb/values.ts';
 import { ReplicationLink } from './replication-link.ts';
 import { checkSource, type CopiedDatabase, isShard } from './source-checks.ts';
+import { indexesOfSource } from './source-indexes.ts';
 import type { Source, SourceConnection } from './source.ts';
 
 /** The source holds the payloads of a page in memory until we have read them. */
@@ -21,6 +22,8 @@ export async function readOnce(source: Source, connection: SourceConnection): Pr
   const warnings = isShard(info)
     ? [`${source.name} is a node of a Redis Cluster: copy the other masters, too`]
     : [];
+  const listed = await indexesOfSource(connection, source.choice, (message) => warnings.push(message));
+  const indexes = listed?.indexes ?? [];
   const link = await ReplicationLink.open(connection);
   if (!(link instanceof ErrorReply)) {
     const reader = new RdbReader(connection.input, source.choice);
@@ -28,6 +31,7 @@ export async function readOnce(source: Source, connection: SourceConnection): Pr
       format: 'rdb',
       items: link.snapshot(reader),
       libraries: reader.libraries,
+      indexes,
       highestDatabase,
       warnings,
     };
@@ -39,7 +43,7 @@ export async function readOnce(source: Source, connection: SourceConnection): Pr
   if (functions instanceof ErrorReply) warnings.push(`functions are not copied: ${functions.message}`);
   const libraries = typeof functions === 'string' ? librariesIn(functions) : [];
   const items = scannedDatabases(connection, databasesToScan(source, databases));
-  return { format: 'rdb', items, libraries, highestDatabase, warnings };
+  return { format: 'rdb', items, libraries, indexes, highestDatabase, warnings };
 }
 
 type ScannedDatabase = Pick<CopiedDatabase, 'source' | 'target'>;

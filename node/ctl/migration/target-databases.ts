@@ -5,6 +5,9 @@ import type { DatabaseChoice } from '../records/database-choice.ts';
 import { ClusterDatabases } from '../keys/cluster-databases.ts';
 import { commandIn } from '../redis/database-commands.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
+import { ErrorReply } from '../../lib/redis/reply.ts';
+import type { IndexCommand } from '../records/index-command.ts';
+import { indexesOfCluster } from '../search/listed-indexes.ts';
 
 export class TargetDatabases {
   readonly #session: RedisSession;
@@ -35,6 +38,17 @@ export class TargetDatabases {
       if (keys > 0) counts.set(database, keys);
     }
     return counts;
+  }
+
+  /** Returns the search indexes of these databases, or the error of a cluster that offers no search. */
+  async indexes(choice: DatabaseChoice): Promise<IndexCommand[] | ErrorReply> {
+    const indexes: IndexCommand[] = [];
+    for (const database of await this.of(choice)) {
+      const listed = await indexesOfCluster(this.#session, database);
+      if (listed instanceof ErrorReply) return listed;
+      indexes.push(...listed.indexes);
+    }
+    return indexes;
   }
 
   /** Throws `CommandFailure` unless the database exists. */

@@ -154,3 +154,14 @@ test('a copy of one database changes no other database of the cluster', async ()
     /keys in database 1/,
   );
 });
+
+test('the commands of indexes are left out, unless their effects would be lost', async () => {
+  const ask = await copied(
+    'FT._CREATEIFNX DD SCHEMA at GEO',
+    'JSON.SET a $ [1]',
+    'FT._DROPINDEXIFX DD _FORCEKEEPDOCS',
+  );
+  assert.equal(ask('JSON.GET a'), '[1]');
+  await assert.rejects(copied('FT.DROPINDEX notes dd'), /did not send the deletion/);
+  await assert.rejects(copied('FT._ALIASADDIFNX other notes'), /does not support/);
+});

@@ -26,6 +26,8 @@ type Unit = keyof typeof EXPIRY_KINDS;
 
 /** These commands do not change the copied data. `PFCOUNT` only caches its estimate. */
 const IGNORED = /^(?:PING|REPLCONF|S?PUBLISH|SCRIPT|PFCOUNT|XCFGSET|XIDMPRECORD)$/;
+/** These commands change the definition of an index, which `source-indexes.ts` copies. */
+const INDEX_COMMANDS = /^_?FT\._?(?:CREATE|ALTER|DROPINDEX)(?:IFN?X)?$/;
 const EXPIRE_UNITS: Readonly<Record<string, Unit>> = {
   EXPIRE: 'EX',
   PEXPIRE: 'PX',
@@ -71,6 +73,10 @@ export class Translator {
     const [name = '', key = ''] = words;
     if (name === 'SELECT') this.select(Number(key));
     if (name === 'SELECT' || IGNORED.test(name)) return [];
+    if (INDEX_COMMANDS.test(name)) {
+      if (!name.includes('DROP') || indexOfWord(words.slice(2), 'DD') < 0) return [];
+      throw unfollowable(words, 'the source did not send the deletion of each document');
+    }
     if (name === 'FUNCTION') return functionCommands(words);
     const choice = this.#choice;
     const { selected } = this.state;
@@ -185,6 +191,11 @@ export class Translator {
       throw unfollowable(words, 'it takes keys from a database that is not copied');
     return name === 'MOVE' ? [['DEL', first]] : [];
   }
+}
+
+/** Redis drops all its indexes at the flush of any database, and a swap moves those of the cluster. */
+export function mayChangeIndexes([name = '']: RedisCommand): boolean {
+  return INDEX_COMMANDS.test(name) || name.startsWith('FLUSH') || name === 'SWAPDB';
 }
 
 function functionCommands(words: RedisCommand): RedisCommand[] {

@@ -14,7 +14,7 @@ import {
   textOfStored,
 } from '../../lib/redis/rdb/encodings.ts';
 import { LIBRARY_OPCODE, storedLibraries } from '../../lib/redis/rdb/libraries.ts';
-import { KEY_METADATA, skipKeyMetadata, skipModuleData } from '../../lib/redis/rdb/module-data.ts';
+import { KEY_METADATA, skipAuxiliaryData, skipKeyMetadata } from '../../lib/redis/rdb/module-data.ts';
 import { decodeWhole } from './decoding.ts';
 import { keyParts, skipValue } from './values.ts';
 
@@ -42,9 +42,14 @@ const OPCODE = {
 } as const;
 const OPCODE_MIN = 240;
 
+/** Which of the leading integers counts the indexes, in the data of the search modules of Redis and Valkey. */
+const INDEX_COUNT_POSITIONS: Readonly<Record<string, number>> = { ft_index0: 1, 'Vk-Search': 2 };
+
 export class RdbReader {
   /** The code of function libraries; complete once the keys are read. */
   readonly libraries: string[] = [];
+  /** The number of search indexes, whose definitions are skipped. */
+  searchIndexes = 0;
   /** Such as `redis-ver`. */
   readonly properties = new Map<string, string>();
   readonly #input: ByteInput;
@@ -93,12 +98,18 @@ export class RdbReader {
     if (code === OPCODE.library) this.libraries.push(await input.read(readString));
     else if (code === OPCODE.property)
       this.properties.set(await input.read(readString), await input.read(readString));
-    else if (code === OPCODE.moduleData) await decodeWhole(input, skipModuleData());
+    else if (code === OPCODE.moduleData) await this.#skipModuleData();
     else if (code === OPCODE.frequency) await input.read(readByte);
     else if (code === OPCODE.idleTime) await input.read(readLength);
     else if (code === OPCODE.sizes) await input.list(2, readLength);
     else if (code === OPCODE.slotSizes) await input.list(3, readLength);
     else throw unreadable(code);
+  }
+
+  async #skipModuleData(): Promise<void> {
+    const { name, integers } = await decodeWhole(this.#input, skipAuxiliaryData());
+    const position = INDEX_COUNT_POSITIONS[name];
+    if (position !== undefined) this.searchIndexes += integers[position] ?? 0;
   }
 }
 

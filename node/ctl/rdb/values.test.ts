@@ -30,7 +30,7 @@ test('a value with a changed byte is read or refused with a message, and causes 
 
 test('a value of a module is refused by key and type', async () => {
   await assert.rejects(
-    commandsOf('\x07\x81\x45\xe2\x52\x38\xdf\x91\x2c\x03'),
-    /key "k" .* ReJSON-RL belongs to a module/,
+    commandsOf('\x07\x81\x30\x10\x65\xa2\x89\xbe\xf8\x04'),
+    /key "k" .* MBBloom-- belongs to a module/,
   );
 });

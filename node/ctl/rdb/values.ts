@@ -6,7 +6,7 @@ import { CREATED_KEY_BYTES_MAX } from '../../src/kv/limits.ts';
 import { BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';
 import type { CollectionType } from '../../src/kv/heap/value-type.ts';
 import { ByteInput, type Cursor } from '../redis/byte-input.ts';
-import { fieldSteps, type Step } from '../records/collection-line.ts';
+import { documentStep, fieldSteps, type Step } from '../records/collection-line.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { type ImportedKey, originOf } from '../records/import-lines.ts';
@@ -17,30 +17,34 @@ import {
   readString,
   readUnsigned,
 } from '../../lib/redis/rdb/encodings.ts';
-import {
-  KEY_METADATA,
-  readModuleName,
-  skipKeyMetadata,
-  skipModuleData,
-} from '../../lib/redis/rdb/module-data.ts';
+import { KEY_METADATA, skipKeyMetadata, skipModuleData } from '../../lib/redis/rdb/module-data.ts';
 import {
   type Element,
   ENCODINGS,
   type Encoding,
   STRING_ENCODING,
 } from '../../lib/redis/rdb/value-encodings.ts';
+import type { Decoder } from '../../lib/redis/rdb/decoder.ts';
+import {
+  decodeDocument,
+  JSON_TYPE_NAME,
+  MODULE_ENCODING,
+  UnknownModuleType,
+} from '../../lib/redis/rdb/json-module.ts';
 import { decodeInBatches, decodeWhole } from './decoding.ts';
 import { streamSteps } from './stream-value.ts';
 
 type Named = Pick<ImportedKey, 'database' | 'key' | 'expiresAtMs'>;
 
-const MODULE = 7;
+const DOCUMENT = { type: 'json' } as const;
 const ARRAY = 28;
 /** Kinds of array elements that are eight bytes instead of a string: integers and floats. */
 const ARRAY_NUMBERS: ReadonlySet<number> = new Set([1, 2]);
 const NO_GROUPS: ReadonlyMap<string, Step> = new Map();
 
-const STEPS_OF_ELEMENT: Readonly<Record<Exclude<CollectionType, 'stream'>, (element: Element) => Step[]>> = {
+const STEPS_OF_ELEMENT: Readonly<
+  Record<Exclude<CollectionType, 'stream' | 'json'>, (element: Element) => Step[]>
+> = {
   list: ([value = '']) => [['RPUSH', value]],
   set: ([member = '']) => [['SADD', member]],
   zset: ([member = '', score = '']) => [['ZADD', score, member]],
@@ -75,9 +79,7 @@ export async function* keyParts(
       yield { database, key, value, expiresAtMs };
       return;
     }
-    if (encoding === MODULE)
-      throw unsupported(`its type ${await input.read(readModuleName)} belongs to a module`);
-    const found = encodingOf(encoding);
+    const found = encoding === MODULE_ENCODING ? DOCUMENT : encodingOf(encoding);
     const part = (steps: Step[], more: boolean): ImportedKey => ({
       database,
       key,
@@ -108,7 +110,7 @@ export async function* payloadParts(payload: string, named: Named): AsyncGenerat
 export async function skipValue(input: ByteInput, encoding: number, key: string): Promise<void> {
   try {
     if (encoding === STRING_ENCODING) await input.read(readStoredString);
-    else if (encoding === MODULE) await decodeWhole(input, skipModuleData());
+    else if (encoding === MODULE_ENCODING) await decodeWhole(input, skipModuleData());
     else if (encoding === ARRAY) await skipArray(input);
     else for await (const _ of stepsOf(input, encodingOf(encoding)));
   } catch (error) {
@@ -152,9 +154,20 @@ function requireLength(what: string, text: string, bytesMax: number): void {
     throw unsupported(`${what} has ${text.length} bytes, and the limit is ${bytesMax}`);
 }
 
-async function* stepsOf(input: ByteInput, encoding: Encoding): AsyncGenerator<Step[]> {
-  if (encoding.type === 'stream') yield* streamSteps(input, encoding.layout);
+async function* stepsOf(input: ByteInput, encoding: Encoding | typeof DOCUMENT): AsyncGenerator<Step[]> {
+  if (encoding.type === 'json') yield [documentStep(await decodeWhole(input, moduleValue()))];
+  else if (encoding.type === 'stream') yield* streamSteps(input, encoding.layout);
   else
     for await (const batch of decodeInBatches(input, encoding.decode()))
       yield batch.flatMap(STEPS_OF_ELEMENT[encoding.type]);
+}
+
+function* moduleValue(): Decoder<never, string> {
+  try {
+    return yield* decodeDocument();
+  } catch (error) {
+    if (!(error instanceof UnknownModuleType)) throw error;
+    const { typeName, message } = error;
+    throw unsupported(typeName === JSON_TYPE_NAME ? message : `its type ${typeName} belongs to a module`);
+  }
 }

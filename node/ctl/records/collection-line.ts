@@ -52,6 +52,16 @@ const STEPS: Readonly<Record<CollectionType, (element: LineFields) => Step[]>> =
     return [['ZADD', String(score), element.bytes('member')]];
   },
   hash: (element) => fieldSteps(element.bytes('field'), element.bytes('value'), element.expiry() ?? 0),
+  json(element) {
+    const text = element.bytes('value');
+    try {
+      // The result is not used, because it would lose the order of names and the precision of numbers.
+      JSON.parse(text);
+    } catch (error) {
+      throw element.bad('value', `must be the text of a JSON document (${(error as Error).message})`);
+    }
+    return [documentStep(text)];
+  },
   stream(entry) {
     const id = idIn(entry, 'id');
     const pairs = entry.list('fields', (pair) => [pair.bytes('field'), pair.bytes('value')]);
@@ -71,7 +81,17 @@ export function parseCollection(fields: LineFields): CollectionPart {
     type === 'stream' && fields.has('stream')
       ? fields.object('stream', parseStream)
       : { groups: new Map<string, Step>(), lastSteps: [] };
-  return { type, more, steps: fields.list('elements', STEPS[type]).flat(), ...state };
+  const steps = fields.list('elements', STEPS[type]).flat();
+  if (type === 'json' && (more || steps.length !== 1))
+    throw fields.bad(
+      'elements',
+      'must have exactly one element for a JSON document, on a line without "more"',
+    );
+  return { type, more, steps, ...state };
+}
+
+export function documentStep(text: string): Step {
+  return ['JSON.SET', '$', text];
 }
 
 /** Formats an integer in decimal. JSON rounds the largest 64-bit integers up to 2^63, so that is clamped. */

@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { type CollectionPart, parseCollection } from './collection-line.ts';
 import { type DatabaseChoice, targetOf } from './database-choice.ts';
 import { quoted } from '../keys/json-bytes.ts';
+import { type IndexCommand, parseIndex } from './index-command.ts';
 import { badLine, LineFields } from './line-fields.ts';
 import type { WarnOfLine } from './line-warnings.ts';
 
@@ -23,6 +24,8 @@ export interface ImportedData {
   readonly items: AsyncIterable<ImportedKey>;
   /** The source code of the function libraries. The list is complete once all items have been read. */
   readonly libraries: readonly string[];
+  /** The search indexes. This list, too, is complete once all items have been read. */
+  readonly indexes?: readonly IndexCommand[];
   /** The highest database of the cluster that will get keys, if that is known in advance. */
   readonly highestDatabase?: number;
   /** Reading the items may add more. */
@@ -51,11 +54,11 @@ export function identityOf({ database = 0, key }: ImportedKey): string {
 }
 
 /** Throws `CommandFailure` at the first invalid line. */
-export async function* importedKeys(
+export async function* importedLines(
   chunks: AsyncIterable<Buffer>,
   warn: WarnOfLine,
   choice: DatabaseChoice,
-): AsyncGenerator<ImportedKey> {
+): AsyncGenerator<ImportedKey | IndexCommand> {
   let line = 0;
   /** The type and key of the collection that the next line must continue. */
   let open: string | undefined;
@@ -63,8 +66,8 @@ export async function* importedKeys(
     line += 1;
     if (bytes.every((byte) => BLANKS.includes(byte))) continue;
     const imported = parseLine(line, bytes, warn);
-    const part = typeof imported.value === 'string' ? undefined : imported.value;
-    const name = `${part?.type} ${identityOf(imported)}`;
+    const part = 'key' in imported && typeof imported.value !== 'string' ? imported.value : undefined;
+    const name = 'key' in imported ? `${part?.type} ${identityOf(imported)}` : undefined;
     if (open !== undefined && open !== name)
       throw badLine(line, 'it must have the key and type of the line before, which has "more"');
     open = part?.more === true ? name : undefined;
@@ -95,7 +98,7 @@ async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   if (bytes > 0) yield Buffer.concat(begun);
 }
 
-function parseLine(line: number, bytes: Buffer, warn: WarnOfLine): ImportedKey {
+function parseLine(line: number, bytes: Buffer, warn: WarnOfLine): ImportedKey | IndexCommand {
   if (!isUtf8(bytes)) throw badLine(line, 'it is not valid UTF-8');
   let record: unknown;
   try {
@@ -106,13 +109,18 @@ function parseLine(line: number, bytes: Buffer, warn: WarnOfLine): ImportedKey {
   return parseRecord(line, record, warn);
 }
 
-export function parseRecord(line: number, record: unknown, warn: WarnOfLine = () => undefined): ImportedKey {
+export function parseRecord(
+  line: number,
+  record: unknown,
+  warn: WarnOfLine = () => undefined,
+): ImportedKey | IndexCommand {
   return LineFields.read(line, record, warn, (fields) => {
     // The output of `paxosctl list` has this field, which is ignored.
     fields.get('revision');
     const database = fields.has('db') ? fields.get('db') : 0;
     if (typeof database !== 'number' || !Number.isSafeInteger(database) || database < 0)
       throw fields.bad('db', 'must be the number of a database');
+    if (!fields.has('key') && fields.has('index')) return parseIndex(fields, database);
     const key = fields.bytes('key');
     const value = fields.has('type') ? parseCollection(fields) : fields.bytes('value');
     return { line, database, key, value, expiresAtMs: fields.expiry() };

@@ -4,6 +4,15 @@
  */
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
+const WRITTEN_ESCAPES: Readonly<Record<string, string>> = {
+  '"': '\\"',
+  '\\': '\\\\',
+  '\n': '\\n',
+  '\r': '\\r',
+  '\t': '\\t',
+  '\u0007': '\\a',
+  '\b': '\\b',
+};
 const HEXADECIMAL_PAIR = /^[0-9a-fA-F]{2}$/;
 const BLANKS = ' \n\r\t\v\f\0';
 
@@ -27,6 +36,20 @@ export function splitInlineCommand(line: string): string[] | undefined {
     }
     words.push(pieces.join(''));
   }
+}
+
+/** The inverse of `splitInlineCommand`. The result is printable ASCII. */
+export function joinInlineCommand(words: readonly string[]): string {
+  return words.map((word) => (/^[\w$.:*[\]-]+$/.test(word) ? word : `"${escapeBytes(word)}"`)).join(' ');
+}
+
+/** Returns the form that a word has between double quotes. */
+export function escapeBytes(word: string): string {
+  return word.replaceAll(/["\\]|[^ -~]/g, escapeByte);
+}
+
+function escapeByte(byte: string): string {
+  return WRITTEN_ESCAPES[byte] ?? `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`;
 }
 
 /** Returns the offset after the closing quote, or -1 if there is none. */

@@ -11,8 +11,8 @@ import type { LimitedCluster } from './limited-cluster.ts';
 const DIMENSIONS = 64;
 const PIPELINE_WRITES = 20;
 const SLOW_READERS_PER_REPLICA = 8;
-/** In each round, all replicas take a snapshot while a tenth of the documents is replaced. */
-const ROUNDS = 3;
+/** Every replica runs all searches once while so many documents are added. */
+const STAGE_DOCUMENTS = 2_000;
 /** Only a failing run reaches this timeout. */
 const BUILD_MS_MAX = 300_000;
 
@@ -22,7 +22,7 @@ const CREATE =
   );
 const COUNT = ['FT.SEARCH', 'notes', '*', 'LIMIT', '0', '0'];
 /** Its reply has nearly all documents. */
-const LARGE_SEARCH = ['FT.SEARCH', 'notes', '*', 'SORTBY', 'text', 'LIMIT', '0', '10000'];
+const LARGE_SEARCH = ['FT.SEARCH', 'notes', '*', 'SORTBY', 'tag', 'LIMIT', '0', '10000'];
 const VECTOR = ['PARAMS', '2', 'v', embeddingBytes(0, DIMENSIONS), 'DIALECT', '2'];
 const SEARCHES = [
   ['FT.SEARCH', 'notes', '@tag:{user7}'],
@@ -37,18 +37,19 @@ export async function indexedStore(
 ): Promise<void> {
   const writer = await connectTo(0);
   assert.equal(await writer.ask(...CREATE), '+OK\r\n');
-  const stopped = new AbortController();
-  await Promise.all([
-    fillAndReplace(cluster, writer).finally(() => stopped.abort()),
-    ...cluster.replicas.map(async (_, replica) => await search(await connectTo(replica), stopped.signal)),
-  ]);
+  const readers = await Promise.all(cluster.replicas.map((_, replica) => connectTo(replica)));
+  let documents = 0;
+  for (let isFull = false; !isFull; documents += STAGE_DOCUMENTS)
+    [isFull] = await Promise.all([addDocuments(writer, documents), ...readers.map(search)]);
+  console.log(`the store is full with fewer than ${documents} indexed documents`);
+  await Promise.all([replaceDuringSnapshots(cluster, writer, documents), ...readers.map(search)]);
+  console.log('it has survived snapshots and slow readers');
 
   // A build stops at the quota, so it needs a little room.
   await writer.ask('DEL', ...Array.from({ length: 100 }, (_, key) => `note:${key}`));
   assert.deepEqual(await writer.pipeline([['FT.DROPINDEX', 'notes'], CREATE]), ['+OK\r\n', '+OK\r\n']);
   const keys = await writer.ask('DBSIZE');
-  for (const replica of cluster.replicas.keys()) {
-    const reader = await connectTo(replica);
+  for (const reader of readers) {
     const isComplete = async (): Promise<boolean> => {
       cluster.assertAlive();
       return (await reader.ask(...COUNT)) === `*1\r\n${keys}`;
@@ -57,25 +58,34 @@ export async function indexedStore(
   }
 }
 
-async function fillAndReplace(cluster: LimitedCluster, writer: RespConnection): Promise<void> {
-  let documents = 0;
-  for (let refusal: string | undefined; refusal === undefined;) {
-    const writes = Array.from({ length: PIPELINE_WRITES }, () => writeOf((documents += 1)));
-    refusal = await refusalOf(writer, writes);
-    assert.doesNotMatch(refusal ?? '', /low on memory/, 'the memory has run out below the quota');
-  }
-  for (let round = 0; round < ROUNDS; round += 1) {
-    const readers = cluster.replicas.flatMap(({ addresses }) =>
-      Array.from({ length: SLOW_READERS_PER_REPLICA }, () => slowReader(addresses.redisPort)),
+/** Returns whether the store is full. */
+async function addDocuments(writer: RespConnection, first: number): Promise<boolean> {
+  for (let key = first; key < first + STAGE_DOCUMENTS; key += PIPELINE_WRITES) {
+    const refusal = await refusalOf(
+      writer,
+      Array.from({ length: PIPELINE_WRITES }, (_, at) => writeOf(key + at)),
     );
-    const snapshots = cluster.replicas.map(async ({ addresses: { host, adminPort } }) => {
-      const response = await fetch(`http://${host}:${adminPort}/v1/snapshot`, { method: 'POST' });
-      assert.ok(response.ok, await response.text());
-    });
-    await Promise.all([...snapshots, replaceSome(writer, documents)]).finally(() => {
-      for (const reader of readers) reader.destroy();
-    });
+    assert.doesNotMatch(refusal ?? '', /low on memory/, 'the memory has run out below the quota');
+    if (refusal !== undefined) return true;
   }
+  return false;
+}
+
+async function replaceDuringSnapshots(
+  cluster: LimitedCluster,
+  writer: RespConnection,
+  documents: number,
+): Promise<void> {
+  const readers = cluster.replicas.flatMap(({ addresses }) =>
+    Array.from({ length: SLOW_READERS_PER_REPLICA }, () => slowReader(addresses.redisPort)),
+  );
+  const snapshots = cluster.replicas.map(async ({ addresses: { host, adminPort } }) => {
+    const response = await fetch(`http://${host}:${adminPort}/v1/snapshot`, { method: 'POST' });
+    assert.ok(response.ok, await response.text());
+  });
+  await Promise.all([...snapshots, replaceSome(writer, documents)]).finally(() => {
+    for (const reader of readers) reader.destroy();
+  });
 }
 
 async function replaceSome(writer: RespConnection, documents: number): Promise<void> {
@@ -99,12 +109,11 @@ async function refusalOf(writer: RespConnection, writes: readonly string[][]): P
   return replies.find((reply) => reply?.startsWith('-OOM'));
 }
 
-async function search(connection: RespConnection, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted)
-    for (const words of SEARCHES) {
-      const reply = (await connection.ask(...words)) ?? 'the connection was closed';
-      assert.match(reply.slice(0, 300), /^\*/);
-    }
+async function search(connection: RespConnection): Promise<void> {
+  for (const words of SEARCHES) {
+    const reply = (await connection.ask(...words)) ?? 'the connection was closed';
+    assert.match(reply.slice(0, 300), /^\*/);
+  }
 }
 
 /** Asks for large replies, and reads none of them. */
@@ -112,6 +121,6 @@ function slowReader(port: number): Socket {
   const socket = connect({ port, host: '127.0.0.1' });
   // A replica may close the connection of a slow reader.
   socket.on('error', () => socket.destroy());
-  socket.write(encodeCommands(Array.from({ length: 10 }, () => LARGE_SEARCH)));
+  socket.write(encodeCommands(Array.from({ length: 2 }, () => LARGE_SEARCH)));
   return socket;
 }

@@ -17,6 +17,20 @@ export function* skipModuleData(): Decoder<never> {
   yield* skipItems();
 }
 
+/**
+ * Skips the data that a module stores apart from keys. Returns the name of its type, and up to three leading
+ * integers, of which the first says whether it precedes or follows the keys.
+ */
+export function* skipAuxiliaryData(): Decoder<never, { name: string; integers: number[] }> {
+  const name = yield* read(readModuleName);
+  const integers: number[] = [];
+  let kind = yield* read(readLength);
+  for (; kind === 2 && integers.length < 3; kind = yield* read(readLength))
+    integers.push(Number(yield* read(readUnsigned)));
+  yield* skipItems(kind);
+  return { name, integers };
+}
+
 /** What follows `KEY_METADATA`: a count, then classes with their items. */
 export function* skipKeyMetadata(): Decoder<never> {
   for (let left = yield* read(readLength); left > 0; left -= 1) {
@@ -25,7 +39,7 @@ export function* skipKeyMetadata(): Decoder<never> {
   }
 }
 
-export function readModuleName(cursor: ByteCursor): string {
+function readModuleName(cursor: ByteCursor): string {
   return moduleNameOf(BigInt(readUnsigned(cursor)));
 }
 
@@ -37,8 +51,8 @@ export function moduleNameOf(id: bigint): string {
 }
 
 /** Items begin with their kind: 1 and 2 integers, 3 float, 4 double, 5 string, 0 the end. */
-function* skipItems(): Decoder<never> {
-  for (let kind = yield* read(readLength); kind !== 0; kind = yield* read(readLength)) {
+function* skipItems(firstKind?: number): Decoder<never> {
+  for (let kind = firstKind ?? (yield* read(readLength)); kind !== 0; kind = yield* read(readLength)) {
     if (kind <= 2) yield* read(readUnsigned);
     else if (kind === 5) yield* read(readStoredString);
     else yield* read((cursor) => cursor.skip(kind === 3 ? 4 : 8));

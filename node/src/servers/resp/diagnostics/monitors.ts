@@ -6,21 +6,12 @@ import { type Call, shownWords } from './call.ts';
 import { knownCommand } from '../../../kv/execution/registry.ts';
 import { runsScript } from '../../../kv/wrappers/internal-codes.ts';
 import { SCRIPT_NAMES } from '../../../kv/commands/client-commands.ts';
+import { escapeBytes } from '../../../../lib/redis/inline-command.ts';
 
 /** A longer request is truncated, because escaping megabytes would delay all clients. */
 const SHOWN_BYTES_MAX = 64 * 1024;
 /** Each word adds a space and two quotes. */
 const WORD_BYTES = 3;
-
-const ESCAPES: Readonly<Record<string, string>> = {
-  '"': '\\"',
-  '\\': '\\\\',
-  '\n': '\\n',
-  '\r': '\\r',
-  '\t': '\\t',
-  '\u0007': '\\a',
-  '\b': '\\b',
-};
 
 export class Monitors {
   readonly #connections = new Set<ClientHandle>();
@@ -87,12 +78,8 @@ function monitorLine(nowMs: number, source: string, words: readonly string[]): s
   for (const [index, word] of words.entries()) {
     if (room <= 0) return `${line} "... (${words.length - index} more arguments)"\r\n`;
     const rest = word.length > room ? `... (${word.length - room} more bytes)` : '';
-    line += ` "${word.slice(0, room).replaceAll(/["\\]|[^ -~]/g, escaped)}${rest}"`;
+    line += ` "${escapeBytes(word.slice(0, room))}${rest}"`;
     room -= word.length + WORD_BYTES;
   }
   return `${line}\r\n`;
-}
-
-function escaped(byte: string): string {
-  return ESCAPES[byte] ?? `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`;
 }

@@ -1,0 +1,45 @@
+/** Reads the definitions of the search indexes of a running cluster. */
+import { ErrorReply } from '../../lib/redis/reply.ts';
+import type { Invocation } from '../cli/command.ts';
+import { survey } from '../client/cluster-status.ts';
+import { RetryingClient } from '../client/retrying-client.ts';
+import { shardsOf } from '../cluster/cluster-shards.ts';
+import { ClusterDatabases } from '../keys/cluster-databases.ts';
+import { type IndexCommand, indexLabel } from '../records/index-command.ts';
+import { RedisSession } from '../redis/redis-session.ts';
+
+/**
+ * Uses the Redis port only if a replica reports an index. Call it after reading the keys, because a replica
+ * has then applied all earlier writes. Throws `CommandFailure`.
+ */
+export async function liveIndexes(
+  { connections: given, output, signal }: Invocation,
+  chosen?: readonly number[],
+): Promise<IndexCommand[]> {
+  const [firstShard] = await shardsOf(given, signal);
+  const connections = firstShard?.connections ?? given;
+  const client = new RetryingClient(connections, signal);
+  const { reached } = await client.repeat(() => survey(connections, signal));
+  if (reached.every(({ status }) => (status.search?.count ?? 0) === 0)) return [];
+  // The parser of definitions would slow down the start of every other command.
+  const { indexesOfCluster } = await import('../search/listed-indexes.ts');
+  const session = new RedisSession(connections, client);
+  const indexes: IndexCommand[] = [];
+  try {
+    for (const database of chosen ??
+      (await new ClusterDatabases((each) => session.hasDatabase(each)).all())) {
+      if (database === 0 && firstShard !== undefined) continue;
+      const listed = await indexesOfCluster(session, database);
+      if (listed instanceof ErrorReply) {
+        output.warn(`the search indexes of database ${database} are not exported: ${listed.message}`);
+        continue;
+      }
+      for (const [name, problem] of listed.problems)
+        output.warn(`${indexLabel({ database, name })} is not exported: ${problem}`);
+      indexes.push(...listed.indexes);
+    }
+  } finally {
+    await session.close([]);
+  }
+  return indexes;
+}

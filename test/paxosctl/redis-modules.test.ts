@@ -1,0 +1,118 @@
+/** Moves documents and indexes from and to a Redis with both modules: PAXOSKV_TEST_REDIS_MODULES. */
+import assert from 'node:assert/strict';
+import { type ChildProcess, execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { eventually } from '../../node/lib/testing/eventually.ts';
+import { startRedisProgram } from '../../node/src/servers/resp/testing/redis-server.ts';
+import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
+import {
+  assertDocuments,
+  assertNotRebuilt,
+  assertSearchable,
+  markIndex,
+  run,
+  writeDocuments,
+} from '../testing/indexed-documents.ts';
+import { paxosctlAt, type RunOptions, succeeded } from '../testing/paxosctl.ts';
+import { RealCluster } from '../testing/real-cluster.ts';
+import { call, connectTo } from '../testing/redis-contents.ts';
+
+const PROGRAM = process.env['PAXOSKV_TEST_REDIS_MODULES'] ?? '';
+const skip = PROGRAM === '' && 'PAXOSKV_TEST_REDIS_MODULES is not set';
+
+const WRITES = [
+  'JSON.MSET a $ {"n":1,"s":"x","l":[1,2],"b":true,"o":{"p":1},"d":1} b $ 1',
+  'JSON.NUMINCRBY a $.n 0.1',
+  'JSON.NUMMULTBY a .n 3',
+  'JSON.STRAPPEND a $.s "y"',
+  'JSON.ARRAPPEND a $.l 3 4 5',
+  'JSON.ARRINSERT a $.l 0 0',
+  'JSON.ARRPOP a $.l',
+  'JSON.ARRTRIM a $.l 1 3',
+  'JSON.TOGGLE a $.b',
+  'JSON.CLEAR a $.o',
+  'JSON.DEL a $.d',
+  'JSON.MERGE a $.o {"q":[]}',
+  'JSON.FORGET b',
+];
+
+async function start(t: TestContext) {
+  const cwd = temporaryDirectory(t, 'modules');
+  const cluster = await RealCluster.start(t, 1);
+  const port = await startRedisProgram(t, PROGRAM, ['--dir', cwd, '--repl-diskless-sync-delay', '0']);
+  const [redis, ours] = [await connectTo(t, port), await connectTo(t, cluster.address(0).redisPort)];
+  await writeDocuments(redis);
+  await run(redis, 'FT.CREATE places PREFIX 1 place: SCHEMA at GEO');
+  const ctl = async (line: string, options?: RunOptions) =>
+    succeeded(await paxosctlAt(cluster, [0], line.split(' '), { cwd, ...options }));
+  return { cwd, redis, ours, ctl, copy: `import --from redis://127.0.0.1:${port}` };
+}
+
+test('documents and indexes make a round trip through files and single copies', { skip }, async (t) => {
+  const { cwd, redis, ours, ctl, copy } = await start(t);
+  await run(redis, 'SAVE');
+  assert.match((await ctl('import dump.rdb')).error, /search indexes \(2\), which are not imported/);
+  await assertDocuments(ours);
+
+  for (const permission of ['+psync', '-psync']) {
+    await run(redis, `ACL SETUSER default ${permission}`);
+    await run(ours, 'FLUSHALL');
+    assert.match((await ctl(`${copy} --once`)).error, /index "places" is not copied: .*GEO/);
+    await assertSearchable(ours);
+  }
+
+  await ctl('export ours.rdb --format rdb');
+  const port = await startRedisProgram(t, PROGRAM, ['--dir', cwd, '--dbfilename', 'ours.rdb']);
+  const loaded = await connectTo(t, port);
+  await eventually('the file is loaded', async () => (await call(loaded, 'PING')) === 'PONG');
+  const send = (file: string, ...options: string[]): Buffer =>
+    execFileSync('redis-cli', ['-p', String(port), ...options], {
+      input: readFileSync(path.join(cwd, file)),
+    });
+  send('ours.rdb.indexes');
+  await assertSearchable(loaded);
+
+  await ctl('export commands --format resp');
+  await run(loaded, 'FLUSHALL');
+  send('commands', '--pipe');
+  await assertSearchable(loaded);
+});
+
+test(
+  'a live migration follows documents and indexes, and the switch rebuilds nothing',
+  { skip },
+  async (t) => {
+    const { redis, ours, ctl, copy } = await start(t);
+    let child: ChildProcess | undefined;
+    const following = ctl(copy, { onStart: (started) => (child = started) });
+    t.after(() => void child?.kill('SIGKILL'));
+    const answers = (line: string, pattern: RegExp) =>
+      eventually(`${line} returns ${pattern}`, async () =>
+        pattern.test((await ours.ask(...line.split(' '))) ?? ''),
+      );
+    await answers('FT.SEARCH notes w42', /note:42/);
+    await markIndex(redis);
+
+    await run(
+      redis,
+      ...WRITES,
+      'FT.CREATE users PREFIX 1 user: SCHEMA name TAG',
+      'HSET user:1 name ada age 36',
+    );
+    await call(redis, 'RESTORE', 'restored', '0', (await run(redis, 'DUMP a')) as string);
+    await answers('FT.SEARCH users @name:{ada}', /user:1/);
+    await run(redis, 'FT.ALTER users SCHEMA ADD age TAG');
+    await answers('FT.SEARCH users @age:{36}', /user:1/);
+    child?.kill('SIGINT');
+    assert.equal((await following).error.match(/"places" is not copied/g)?.length, 1);
+
+    await run(redis, 'FT.DROPINDEX users DD', 'FT.CREATE late SCHEMA name TEXT');
+    await ctl(`${copy} --switch`);
+    assert.deepEqual(await run(ours, 'FT._LIST'), ['late', 'notes']);
+    for (const line of ['JSON.MGET a b restored $', 'EXISTS user:1', 'DBSIZE'])
+      assert.deepEqual(await run(ours, line), await run(redis, line));
+    await assertNotRebuilt(ours);
+  },
+);
