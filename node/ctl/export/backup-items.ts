@@ -12,7 +12,7 @@ import type { LocatedRecord } from '../../src/kv/heap/key-record.ts';
 import { RecordHeap } from '../../src/kv/heap/record-heap.ts';
 import { keyItem, libraryItems, type StoredKey } from '../../src/kv/rdb-items.ts';
 import type { DefinitionImage } from '../../src/kv/state/definitions.ts';
-import { FIRST_INDEX_SEQUENCE, type PiecePlace, StoreRestorer } from '../../src/kv/store-restorer.ts';
+import { FIRST_INDEX_SEQUENCE, StoreRestorer } from '../../src/kv/store-restorer.ts';
 import { Store } from '../../src/kv/store.ts';
 import type { FileItem } from '../../lib/redis/rdb/encoder/file.ts';
 import { KIND_DATABASE } from '../../src/storage/snapshot/format/database-marker.ts';
@@ -93,7 +93,7 @@ class ItemCollector extends StoreRestorer {
     if (sequence <= FIRST_INDEX_SEQUENCE) super.restoreElements(key, sequence, entries);
   }
 
-  override restorePiece(place: PiecePlace, piece: string): void {
+  override restorePiece(...[place, piece]: Parameters<StoreRestorer['restorePiece']>): void {
     if (place.sequence <= FIRST_INDEX_SEQUENCE) super.restorePiece(place, piece);
   }
 
