@@ -45,7 +45,8 @@ const MEETING_MS = 3_000;
 export function runGatewaySeed(seed: number, readable?: (line: string) => void): CountedResult {
   const random = new Random(seed).fork('gateways');
   const zones = drawZones(random.fork('zones'));
-  const options = { ...drawGatewayRunOptions(random.fork('options')), zones };
+  const searchingConnections = random.fork('options').fork('searches').pick([0, 0, 0, 6]);
+  const options = { ...drawGatewayRunOptions(random.fork('options')), zones, searchingConnections };
   const context = beginRun(readable);
   const clusterWorld = drawClusterWorld(random, context, {
     version: VERSION,

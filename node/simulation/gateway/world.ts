@@ -51,7 +51,6 @@ export function drawGatewayRunOptions(random: Random): GatewayRunOptions {
     faultGapMeanMs: random.pick([200, 600, 2_000]),
     keyPrefixes: [''],
     popTimeoutsSeconds: [0.05, 0.3, 1.5],
-    searchingConnections: random.fork('searches').pick([0, 0, 0, 6]),
   };
 }
 
