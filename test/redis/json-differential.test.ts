@@ -52,34 +52,52 @@ function decoded(reply: string): unknown {
 
 const PLACEHOLDERS: Readonly<Record<string, fc.Arbitrary<string>>> = {
   key: fc.oneof({ weight: 20, arbitrary: fc.constant('k') }, fc.constantFrom('absent', 'text')),
-  path: fc
-    .tuple(path, fc.nat(2))
-    .map(([{ text }, form]) => (form === 0 ? text.slice(1) || '.' : text))
-    .filter((text) => !text.includes('..[?') && text.length < 100),
+  another: fc.constantFrom('$', '$.*', '.', 'a', '[0]'),
   value: value.map((each) => JSON.stringify(each)),
   number: fc.constantFrom('0', '2', '3', '2.0', '"a"'),
   index: fc.integer({ min: -5, max: 5 }).map(String),
 };
 
 const FORMS = `SET key path value; SET key path value NX; SET key path value XX; MERGE key path value
-  MSET key path value other $ value; GET key; GET key path; GET key path path; MGET key key path
+  MSET key path value other $ value; GET key; GET key path; GET key path another; MGET key key path
   GET key INDENT _ NEWLINE | SPACE ~ path; DEL key path; FORGET key; CLEAR key path; TOGGLE key path
   NUMINCRBY key path number; NUMMULTBY key path number; NUMPOWBY key path number; STRLEN key path
   STRAPPEND key path "\\n"; ARRAPPEND key path value value; ARRINSERT key path index value; ARRPOP key path
   ARRPOP key path index; ARRTRIM key path index index; ARRLEN key path; ARRINDEX key path value
   ARRINDEX key path number index index; OBJLEN key path; OBJKEYS key path; TYPE key path; RESP key path`;
 
-/** The matches of a write may overlap, or occur twice. */
-const OVERLAPS =
-  /^JSON\.(?:(?:M?SET|MERGE|ARR(?:INSERT|POP|TRIM)) |(?:DEL|CLEAR|TOG|NUM|...APP).*\.\.).*\.\./;
+const READS = /^JSON\.(?:M?GET|...LEN|ARRINDEX|OBJKEYS|TYPE|RESP)$/;
+/** These writes can move or replace a match that lies inside another match. */
+const MOVES_MATCHES = /^JSON\.(?:M?SET|MERGE|ARRINSERT|ARRPOP|ARRTRIM)$/;
 
-const request = fc
-  .oneof(
-    ...FORMS.split(/[;\n]\s*/).map((form) =>
-      fc.tuple(...`JSON.${form}`.split(' ').map((word) => PLACEHOLDERS[word] ?? fc.constant(word))),
-    ),
-  )
-  .filter((words) => !OVERLAPS.test(words.join(' ')));
+function differsOnPurpose(name: string, text: string, stored: unknown): boolean {
+  // Errors quote only the beginning of a long path.
+  if (text.includes('..[?') || text.length > 100) return true;
+  if (READS.test(name)) return false;
+  const descents = text.split('..').length - 1;
+  if (descents > (MOVES_MATCHES.test(name) ? 0 : 1)) return true;
+  const filtersOnlyRootArray = Array.isArray(stored) && text.lastIndexOf('[?') === 1;
+  return text.includes('[?') && !filtersOnlyRootArray;
+}
+
+const form = fc.oneof(
+  ...FORMS.split(/[;\n]\s*/).map((each) =>
+    fc.tuple(...`JSON.${each}`.split(' ').map((word) => PLACEHOLDERS[word] ?? fc.constant(word))),
+  ),
+);
+
+/** Most paths that match only the root, or nothing, are rejected. */
+const target = fc
+  .tuple(document, path, fc.nat(7))
+  .filter(([stored, { text, select }, lot]) => lot === 3 || (text !== '$' && select(stored).length > 0));
+
+const documentAndRequest = fc
+  .tuple(form, target, fc.boolean())
+  .filter(([[name = ''], [stored, { text }]]) => !differsOnPurpose(name, text, stored))
+  .map(([words, [stored, { text }], isLegacy]) => {
+    const spelled = isLegacy ? text.slice(1) || '.' : text;
+    return [stored, words.map((word) => (word === 'path' ? spelled : word))] as const;
+  });
 
 function agree([name, ...args]: Words, [ours, theirs]: Replies): boolean {
   if (ours === theirs) return true;
@@ -102,7 +120,7 @@ for (const protocol of [2, 3]) {
   test(`random commands have the same replies and effects in RESP${protocol}`, OPTIONS, async (t) => {
     const ask = await connectToBoth(t, protocol);
     const differences = [];
-    for (const [stored, words] of fc.sample(fc.tuple(document, request), CASES)) {
+    for (const [stored, words] of fc.sample(documentAndRequest, CASES)) {
       const replies = await ask(['DEL', 'absent'], ['JSON.SET', 'k', '$', JSON.stringify(stored)], words, [
         'JSON.GET',
         words[1] as string,
@@ -134,12 +152,15 @@ test('damaged documents get the same errors', OPTIONS, async (t) => {
   assertNone(differences);
 });
 
+/** An index before the start of an array, and an operand with mixed selectors that has several matches. */
+const DIFFERENT_PATHS = new Set(['$[-9007199254740992]', "$[?@[0, 0, 'a']]"]);
+
 test('each path of the compliance suite selects what Redis or the standard selects', OPTIONS, async (t) => {
   const ask = await connectToBoth(t);
   const differences = [];
   for (const { selector, document: stored = [0, 1], result, results = [result] } of await complianceCases()) {
     // An index beyond 64 bits ends some releases of Redis.
-    if (/\d{19}/.test(selector)) continue;
+    if (/\d{19}/.test(selector) || DIFFERENT_PATHS.has(selector)) continue;
     const replies = await ask(
       ['JSON.SET', 'k', '$', utf8(JSON.stringify(stored))],
       ['JSON.GET', 'k', utf8(selector)],

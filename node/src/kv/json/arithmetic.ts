@@ -32,7 +32,7 @@ const NOT_FINITE = new RefusedCommand(new ErrorReply('ERR result is not a number
 const OVERFLOW = new RefusedCommand(
   new ErrorReply(
     'ERR numeric overflow: the result is not a signed 64-bit integer; ' +
-'write the operand with a decimal point to get a float',
+      'write the operand with a decimal point to get a float',
   ),
 );
 

@@ -18,7 +18,7 @@ const REMEMBERED_NAME_BYTES_MAX = 256;
 const TOO_MANY_MATCHES = new RefusedCommand(
   limitError(
     `ERR the paths match too many values: the matches in one document may take ` +
-`${MATCH_BYTES_MAX} bytes more than the document; use narrower paths`,
+      `${MATCH_BYTES_MAX} bytes more than the document; use narrower paths`,
   ),
 );
 
