@@ -36,7 +36,8 @@ def request(number: int) -> str:
     store.put(("records",), str(number), {"text": "rain", "number": number})
     Customer(pk=str(number), number=number).save()
     for each in range(number + 1):
-        expect([store.get(("records",), str(each)).value["number"], Customer.get(each).number], [each, each])
+        expect(store.get(("records",), str(each)).value["number"], each)
+        expect(Customer.get(str(each)).number, each)
     scores = {item.key: item.score for item in store.search(("u1",), query="tea")}
     return json.dumps({"scores": scores, "customers": count_by_query()})
 
