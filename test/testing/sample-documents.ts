@@ -1,4 +1,4 @@
-/** JSON documents like those of agent frameworks, for benchmarks and memory tests. A number determines each. */
+/** Documents like those of agent frameworks, for benchmarks and memory tests. A number determines each. */
 
 /** The vocabulary of a large collection of English texts has about this size. */
 const WORDS = 30_000;

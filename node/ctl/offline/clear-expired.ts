@@ -59,7 +59,7 @@ export function clearExpired(store: Store): ClearedKeys {
   return { omitted, unreadable, emptiedIndexes };
 }
 
-/** Drops the indexes that cover one of the qualified keys, and returns what is needed to create them again. */
+/** Drops the indexes that cover one of the qualified keys, and returns their definitions. */
 function dropIndexesOf({ databases }: Store, names: readonly string[]) {
   return names.flatMap((name) => {
     const { database, key } = splitQualifiedKey(name);

@@ -42,7 +42,7 @@ const OPCODE = {
 } as const;
 const OPCODE_MIN = 240;
 
-/** Which of the leading integers counts the indexes, in the data of the search modules of Redis and Valkey. */
+/** Which leading integer counts the indexes, in the data of the search modules of Redis and Valkey. */
 const INDEX_COUNT_POSITIONS: Readonly<Record<string, number>> = { ft_index0: 1, 'Vk-Search': 2 };
 
 export class RdbReader {
