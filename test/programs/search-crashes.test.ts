@@ -30,9 +30,9 @@ test(`twenty LangGraph threads with interrupts lose nothing in ${KILLS} kills`, 
       assert.equal((await operator.ask(leader, 'POST', '/v1/snapshot'))?.status, 200);
     const moves = await gateway.metric('moves_total');
     // Each request writes at least 40 checkpoints, so the kill comes at a different point within it.
-    const killAt = (await operator.status(leader)).revision + 1 + (kill % 40);
+    const killAt = (await operator.status(leader)).keys + 1 + (kill % 40);
     const crash = async (): Promise<void> => {
-      await eventually('the threads write', async () => (await operator.status(leader)).revision >= killAt);
+      await eventually('the threads write', async () => (await operator.status(leader)).keys >= killAt);
       await cluster.kill(leader);
     };
     await Promise.all([threads.ask(kill), crash()]);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { folderOf } from '../programs/testing/languages.ts';
+import { folderOf, TOOLCHAINS } from '../programs/testing/languages.ts';
 import { PROGRAMS } from '../programs/testing/program-list.ts';
 import { SCALE_CASES } from '../programs/testing/scale-cases.ts';
 
@@ -22,7 +22,7 @@ test('docs/develop/programs.md names each tested program with the version that i
     const version = rows.find((row) => row.startsWith(`| ${name}`))?.split(' | ')[1];
     assert(version !== undefined, `${name} is missing`);
     if (language === 'ruby') continue;
-    const list = readFileSync(path.join(folderOf(language), VERSION_LISTS[language]), 'utf8');
+    const list = readFileSync(path.join(folderOf(language), VERSION_LISTS[TOOLCHAINS[language]]), 'utf8');
     assert.match(list, new RegExp(`${name}.*(?:\\s*<version>)?${version}\\b`, 'i'));
   }
 });

@@ -7,7 +7,7 @@ import { CACHE, installPythonPackages, pythonOf, runIn, whenChanged } from '../.
 type Toolchain = 'node' | 'python' | 'go' | 'ruby' | 'java';
 
 /** The toolchain of each folder. Programs whose dependencies conflict are in separate folders. */
-const TOOLCHAINS = {
+export const TOOLCHAINS = {
   node: 'node',
   'search-node': 'node',
   python: 'python',
