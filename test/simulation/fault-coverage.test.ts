@@ -71,7 +71,6 @@ const SHARD_EVENTS = [
   'scan refused',
   'scan through a gateway',
   'search after a handover',
-  'search of an unfinished index',
   'indexing over its budget',
   'connection moved (redirected)',
   'job delivered',
