@@ -1,4 +1,4 @@
-/** What `FT.CREATE` defines. An index stores it as JSON, so names, order and values are part of the format. */
+/** An index stores its definition as JSON, so its names and order are part of the format. */
 
 export interface IndexDefinition {
   readonly keyType: 'hash' | 'json';
@@ -18,7 +18,7 @@ interface FieldBasics {
   readonly source: string;
   /** The name that queries use. */
   readonly name: string;
-  /** Every field can be sorted by. With `SORTABLE` its text is `folded` first, unless `UNF` keeps it `exact`. */
+  /** With `SORTABLE`, a text is `folded` before it is sorted, unless `UNF` keeps it `exact`. */
   readonly sorting: 'undeclared' | 'folded' | 'exact';
 }
 
