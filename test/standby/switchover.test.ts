@@ -11,7 +11,7 @@ import { RespConnection } from '../testing/resp-connection.ts';
 import { type Site, StandbyPair } from '../testing/standby.ts';
 import { assertFails } from './testing/replicator-checks.ts';
 import { assertRefusesWrites, replyOf } from './testing/single-requests.ts';
-import { assertNotRebuilt, markIndex, run, writeDocuments } from '../testing/indexed-documents.ts';
+import { assertNotRebuilt, markIndex, run as send, writeDocuments } from '../testing/indexed-documents.ts';
 import { connectTo } from '../testing/redis-contents.ts';
 
 /** `anywhere` kills the command and the replicators while they are at work. */
@@ -220,10 +220,10 @@ test('documents and indexes from the seed and from the log survive a switchover'
   });
   const before = await connectTo(t, pair.first.cluster.address(0).redisPort);
   await markIndex(before);
-  await run(before, 'FT.CREATE later ON JSON SCHEMA $.text TEXT');
+  await send(before, 'FT.CREATE later ON JSON SCHEMA $.text TEXT');
   await switchOver(await pair.roles());
   const after = await connectTo(t, pair.second.cluster.address(0).redisPort);
   await assertNotRebuilt(after);
-  assert.deepEqual(await run(after, 'JSON.SET new $ {"text":"w99"}', 'FT.SEARCH later w99 LIMIT 0 0'), [2]);
+  assert.deepEqual(await send(after, 'JSON.SET new $ {"text":"w99"}', 'FT.SEARCH later w99 LIMIT 0 0'), [2]);
   await pair.assertSameContent();
 });
