@@ -414,6 +414,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The driver: the only loop.
   'node/src/replica': [
+    'type node/lib/admin-api/replica-status.ts',
     'node/lib/import-state.ts',
     'node/lib/sharding/',
     'node/lib/shard-status/displacement.ts',
@@ -506,7 +507,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/servers/sharding': [
     ...REDIS_SERVER_BASICS,
-    'type node/lib/admin-api/sharding-findings.ts',
+    'node/lib/admin-api/sharding-findings.ts',
     'node/lib/gateway-protocol/shard-rules.ts',
     'node/lib/sharding/',
     'node/src/kv/',
@@ -649,6 +650,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/observe': [
+    'type node/lib/admin-api/replica-status.ts',
     'node/lib/admin-api/handover-age.ts',
     'node/lib/sharding/ownership.ts',
     'node/lib/admin-api/replication.ts',
