@@ -24,6 +24,7 @@ const HEADINGS: Readonly<Record<Exclude<CommandGroup, 'internal'>, string>> = {
   hyperloglog: 'HyperLogLog',
   geo: 'Geospatial indexes',
   json: 'JSON documents',
+  search: 'Search',
   scripting: 'Scripts and functions',
   pubsub: 'Pub/sub',
   transactions: 'Transactions and sessions',

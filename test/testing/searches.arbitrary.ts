@@ -102,13 +102,7 @@ function queryOf(dialect: number): fc.Arbitrary<string> {
   const word = oneOf('red Red green blue ad u_1 x\\-y');
   // In dialect 2, Redis extends a preceding operator to these.
   const special = fc.oneof(affix, one('42'), ...parameter('$word'));
-  const term = fc.oneof(
-    word,
-    INFLECTED,
-    one('the'),
-    phrase,
-    dialect === 1 ? special : joined('(', special, ')'),
-  );
+  const term = fc.oneof(word, one('the'), phrase, dialect === 1 ? special : joined('(', special, ')'));
   const tag = fc.oneof(
     one('red', 'Red', 'dark red', 'dark\\ red', 'a\\-b', 'the', '1\\.5', 'true'),
     affix,
@@ -122,16 +116,24 @@ function queryOf(dialect: number): fc.Arbitrary<string> {
     several(operand, one(' ', ' | '), 3);
   // Redis may miss a document in a negated union, and stems and prefixes expand to unions.
   const simple = fc.oneof(word, phrase, joined('@t:', word), one('@g:{red}', '@n:[0 (2]'));
-  const negations = several(joined(one('-', '-', ''), simple), dialect === 1 ? one(' ') : one(' ', ' | '), 3);
+  // It also loses matches in intersections of negations, and in unions with stems.
+  const negation = joined(one('', 'red '), '-', simple, one('', ' blue', ' "red blue"', ' @g:{red}'));
   const clause = fc.oneof(
-    joined('(', negations, ')'),
+    joined('(', negation, ')'),
     term,
     joined(oneOf('@t: @u: @t|u:'), fc.oneof(term, joined('(', combined(term), ')'))),
     joined(oneOf('@g:{ @m:{'), several(tag, one('|'), 3), '}'),
     joined('@n:[', bound, ' ', bound, ']'),
   );
   const nested = combined(fc.oneof(clause, clause, joined('(', combined(clause), ')')));
-  return fc.oneof(one('*'), clause, nested, nested, joined('(', clause, ') ~', clause));
+  return fc.oneof(
+    one('*'),
+    joined(one('', '@t:'), INFLECTED),
+    clause,
+    nested,
+    nested,
+    joined('(', clause, ') ~', clause),
+  );
 }
 
 function searchOf(dialect: number): fc.Arbitrary<Words> {
@@ -142,7 +144,13 @@ function searchOf(dialect: number): fc.Arbitrary<Words> {
   );
   const byVector = fc.tuple(
     fc.oneof(
-      joined('(', filter, ')=>[KNN ', oneOf('1 3 $number'), ' @v $vector AS d]'),
+      joined(
+        '(',
+        one('*', 'red', 'run', '@g:{red}', '-@g:{red}', 'red @n:[0 2]'),
+        ')=>[KNN ',
+        oneOf('1 3 $number'),
+        ' @v $vector AS d]',
+      ),
       joined(
         '@v:[VECTOR_RANGE ',
         oneOf('0.5 $number'),

@@ -47,6 +47,14 @@ export const REDIS_PY_FAILURES: Readonly<Record<string, string>> = Object.fromEn
 ]);
 
 export const GO_REDIS_FAILURES: Readonly<Record<string, string>> = {
+  'RediSearch commands Resp 2 should FTSearch WithScores (2)': OLD_SCORES,
+  'RediSearch commands Resp 2 should FTCreate WithSuffixtrie': SUFFIX_TRIE,
+  'RediSearch commands Resp 2 should FTCreate VECTOR with dialect 1 ':
+    'It sorts by the bytes of a vector, which PaxosKV leaves out.',
+  'RediSearch commands Resp 2 should return special float scores in FT.SEARCH vecsim':
+    'It expects distances to overflow in single precision. PaxosKV computes them as doubles.',
+  'RediSearch commands Resp 2 should parse FTInfo response with vector fields':
+    'It expects the statistics of the structures of Redis, which PaxosKV leaves out.',
   'JSON Commands Misc should JSONDel with $': MEMBER_ORDER,
   'JSON Commands Misc should JSONDel with $ (2)': MEMBER_ORDER,
   'JSON Commands Misc should JSONForget with $': MEMBER_ORDER,
