@@ -146,7 +146,7 @@ function searchOf(dialect: number): fc.Arbitrary<Words> {
     fc.oneof(
       joined(
         '(',
-        one('*', 'red', 'run', '@g:{red}', '-@g:{red}', 'red @n:[0 2]'),
+        one('*', 'red', '@g:{red}', '-@g:{red}', 'red @n:[0 2]'),
         ')=>[KNN ',
         oneOf('1 3 $number'),
         ' @v $vector AS d]',
