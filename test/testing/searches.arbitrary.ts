@@ -102,7 +102,12 @@ function queryOf(dialect: number): fc.Arbitrary<string> {
   const word = oneOf('red Red green blue ad u_1 x\\-y');
   // In dialect 2, Redis extends a preceding operator to these.
   const special = fc.oneof(affix, one('42'), ...parameter('$word'));
-  const term = fc.oneof(word, one('the'), phrase, dialect === 1 ? special : joined('(', special, ')'));
+  const term = fc.oneof(
+    word,
+    one('(the red)', '(blue the)'),
+    phrase,
+    dialect === 1 ? special : joined('(', special, ')'),
+  );
   const tag = fc.oneof(
     one('red', 'Red', 'dark red', 'dark\\ red', 'a\\-b', 'the', '1\\.5', 'true'),
     affix,
