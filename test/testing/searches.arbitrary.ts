@@ -127,7 +127,8 @@ function queryOf(dialect: number): fc.Arbitrary<string> {
     joined('(', negation, ')'),
     term,
     joined(oneOf('@t: @u: @t|u:'), fc.oneof(term, joined('(', combined(term), ')'))),
-    joined(oneOf('@g:{ @m:{'), several(tag, one('|'), 3), '}'),
+    // In dialect 1, Redis loses the matches of `y` in `@g:{x} | y`.
+    joined(oneOf('(@g:{ (@m:{'), several(tag, one('|'), 3), '})'),
     joined('@n:[', bound, ' ', bound, ']'),
   );
   const nested = combined(fc.oneof(clause, clause, joined('(', combined(clause), ')')));
