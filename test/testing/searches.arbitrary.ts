@@ -120,8 +120,8 @@ function queryOf(dialect: number): fc.Arbitrary<string> {
   const combined = (operand: fc.Arbitrary<string>): fc.Arbitrary<string> =>
     several(operand, one(' ', ' | '), 3);
   // Redis may miss a document in a negated union, and stems and prefixes expand to unions.
-  const simple = fc.oneof(word, phrase, joined('@t:', word), one('@g:{red}', '@n:[0 (2]'));
-  // It also loses matches in intersections of negations, and in unions with stems.
+  const simple = fc.oneof(word, phrase, one('@g:{red}', '@n:[0 (2]'));
+  // It also loses matches of `-@t:word` if another field has the word.
   const negation = joined(one('', 'red '), '-', simple, one('', ' blue', ' "red blue"', ' @g:{red}'));
   const clause = fc.oneof(
     joined('(', negation, ')'),
