@@ -121,7 +121,7 @@ function queryOf(dialect: number): fc.Arbitrary<string> {
     several(operand, one(' ', ' | '), 3);
   // Redis may miss a document in a negated union, and stems and prefixes expand to unions.
   const simple = fc.oneof(word, phrase, one('@g:{red}', '@n:[0 (2]'));
-  // It also loses matches of `-@t:word` if another field has the word.
+  // It also loses matches of `-@t:word` if another field has the word, and likewise with `INFIELDS`.
   const negation = joined(one('', 'red '), '-', simple, one('', ' blue', ' "red blue"', ' @g:{red}'));
   const clause = fc.oneof(
     joined('(', negation, ')'),
@@ -172,6 +172,7 @@ function searchOf(dialect: number): fc.Arbitrary<Words> {
   );
   return fc
     .tuple(dialect === 1 ? plain : fc.oneof(plain, plain, byVector), options, fc.noShrink(VECTOR))
+    .filter(([[query], others]) => !(others.includes('INFIELDS') && query.includes('-')))
     .map(([[query, order], others, vector]) => [
       query,
       ...`DIALECT ${dialect} LIMIT 0 20${order}${others}`.split(' '),
