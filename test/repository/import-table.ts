@@ -95,6 +95,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/work/',
   ],
   'node/src/kv/json': [
+    'node:crypto',
     ...KV_BASICS,
     'node/src/kv/pages/',
     'type node/src/kv/keyspace/',

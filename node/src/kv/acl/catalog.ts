@@ -81,6 +81,13 @@ export function isCommandNameIn(supports: Supports, name: string): boolean {
   return OTHERS.has(name) || (isCommandName(name) && (declared === undefined || supports(declared)));
 }
 
+/** Whether the category is known at the agreed cluster version, which it is if one of its commands is. */
+export function isCategoryIn(supports: Supports, category: string): boolean {
+  return ENTRIES.entries().some(
+    ([name, { categories }]) => categories.includes(category) && isCommandNameIn(supports, name),
+  );
+}
+
 export function hasSubcommands(name: string): boolean {
   return CONTAINERS.has(name);
 }

@@ -7,8 +7,7 @@ import { parseInteger } from '../../../lib/redis/integer.ts';
 import { quotable } from '../error-replies.ts';
 import { ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { Supports } from '../keyspace/data-rules.ts';
-import { hasSubcommands, isCommandNameIn } from './catalog.ts';
-import { CATEGORIES, versionOfCategory } from '../declaration/categories.ts';
+import { hasSubcommands, isCategoryIn, isCommandNameIn } from './catalog.ts';
 
 /** Each rule is compared with all of the user's rules, so this limit keeps a change within milliseconds. */
 export const RULES_MAX = 1024;
@@ -199,10 +198,7 @@ function patternAfterAll(what: string, items: string): string {
 function addCommands(selector: SelectorRecord, rule: string, supports: Supports): string | undefined {
   const name = rule.slice(1);
   const isValid = name.startsWith('@')
-    ? name === '@all' ||
-      CATEGORIES.some(
-        (category) => name === `@${category}` && supports({ since: versionOfCategory(category) }),
-      )
+    ? name === '@all' || isCategoryIn(supports, name.slice(1))
     : isCommandNameIn(supports, name);
   const fault = isValid ? undefined : faultOfFirstArgument(rule, supports);
   if (fault !== undefined) return fault;

@@ -64,7 +64,7 @@ export class StoredIndexes implements IndexStorage {
     this.#takeRevision();
   }
 
-  /** Views find the pages that they must copy by their revisions, so a change needs one even without a key. */
+  /** Views find the pages to copy by their revisions, so a change needs one even without a key. */
   #takeRevision(): void {
     const { state, changes } = this.#shared;
     if (state.revision === state.pendingRevision) return;

@@ -1,5 +1,4 @@
 /** Groups, flags and ACL categories of commands, as Redis defines them. */
-import { SINCE, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
 
 // oxfmt-ignore
 export const CATEGORIES = [
@@ -9,11 +8,6 @@ export const CATEGORIES = [
 ] as const;
 
 export type Category = (typeof CATEGORIES)[number];
-
-/** The first cluster version whose ACL rules may name the category. */
-export function versionOfCategory(category: Category): number {
-  return category === 'json' || category === 'search' ? SINCE.documents : VERSION_OLDEST;
-}
 
 /** The groups in the order of the reference, each with the ACL category that its commands have. */
 const CATEGORY_OF_GROUP = {

@@ -5,8 +5,8 @@ export type ValueType = (typeof VALUE_TYPES)[number];
 export type CollectionType = Exclude<ValueType, 'string'>;
 
 /**
- * How a record holds its value. `pieces` is a long string, whose record only points to its pieces. Records and
- * snapshots store a type as its index here, so the order must never change.
+ * How a record holds its value. `pieces` is a long string, whose record only points to its pieces. Records
+ * and snapshots store a type as its index here, so the order must never change.
  */
 export const STORED_TYPES = ['string', 'list', 'set', 'zset', 'hash', 'stream', 'pieces', 'json'] as const;
 

@@ -44,15 +44,15 @@ export class Regex {
     const parser = new RegexParser(source);
     this.#ignoresCase = parser.ignoresCase;
     this.#start = this.#compile(parser.parse(), stateOf([]));
-    effort.hold(this.#heldBytes);
+    effort.hold(this.#heldBytes());
   }
 
-  get #heldBytes(): number {
+  #heldBytes(): number {
     return (this.#parts + this.source.length) * 2 * HEAP_BYTES.pair;
   }
 
   release(): void {
-    this.#effort.release(this.#heldBytes);
+    this.#effort.release(this.#heldBytes());
   }
 
   /** `text` must be valid UTF-8. */

@@ -32,7 +32,7 @@ export interface IndexStorage {
   /** Adds or replaces an index, of which `changedEntries` have changed. */
   save(index: StoredIndex, changedEntries: number): void;
   drop(index: StoredIndex): void;
-  /** Ends a reversible command if its changes so far exceed the work budget, the memory budget or the quota. */
+  /** Ends a reversible command if its changes exceed the work budget, the memory budget or the quota. */
   checkBudgets(): void;
   openView(): DocumentView;
 }

@@ -1,4 +1,4 @@
-/** Proposes the steps that add existing keys to new search indexes, one at a time, to leave room for clients. */
+/** Proposes the steps that add existing keys to new indexes, one at a time, to leave room for clients. */
 import type { NumberedDatabase } from '../../kv/database/databases.ts';
 import { isBuilding } from '../../kv/search/storage/search-index.ts';
 import { inDatabase } from '../../kv/wrappers/in-database.ts';

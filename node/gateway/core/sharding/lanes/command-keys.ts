@@ -57,10 +57,10 @@ export class CommandKeys {
 
   /** The bytes of the words that all parts repeat, in total. */
   get repeatedBytes(): number {
-    return this.#trailingWords === 0 ? 0 : this.#tail.length * new Set(this.slots).size;
+    return this.#trailingWords === 0 ? 0 : this.#tail().length * new Set(this.slots).size;
   }
 
-  get #tail(): string {
+  #tail(): string {
     return this.#text.slice(this.#starts.at(-1));
   }
 
@@ -76,7 +76,7 @@ export class CommandKeys {
           Array.from(joined, (key) => text.slice(this.#starts[key], this.#starts[key + 1])).join(''),
         );
       }
-      chunks.push(this.#tail);
+      chunks.push(this.#tail());
       yield { slot, text: chunks.join('') };
     }
   }

@@ -52,7 +52,7 @@ export class DividedCommand extends LaneRequest {
     return this.#unanswered === 0;
   }
 
-  get #setsValues(): boolean {
+  #setsValues(): boolean {
     return this.#division === 'pairs' || this.#division === 'triples';
   }
 
@@ -73,7 +73,7 @@ export class DividedCommand extends LaneRequest {
     if (this.#isSilent) return [];
     if (failure !== undefined) return [this.#mayHaveWritten ? unknownOutcome(failure) : failure];
     if (this.#slots !== undefined) return this.#values(this.#slots);
-    return [this.#setsValues ? '+OK\r\n' : `:${this.#sum}\r\n`];
+    return [this.#setsValues() ? '+OK\r\n' : `:${this.#sum}\r\n`];
   }
 
   #review(reply: string): void {
@@ -82,7 +82,7 @@ export class DividedCommand extends LaneRequest {
       return this.#fail(reply);
     }
     if (reply.startsWith(':')) this.#sum += numberAt(reply, 0);
-    this.#mayHaveWritten ||= this.#setsValues || (this.#division === 'removal' && this.#sum > 0);
+    this.#mayHaveWritten ||= this.#setsValues() || (this.#division === 'removal' && this.#sum > 0);
   }
 
   #fail(error: string): void {

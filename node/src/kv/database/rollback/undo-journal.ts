@@ -118,7 +118,7 @@ export class UndoJournal implements PageJournal {
     if (createRevision <= this.#revision) this.countPagesOf(createSequence, sizeBytes, bytes);
   }
 
-  /** Like `countPages`. `owner` is the creation sequence number of a key, or the identity of a search index. */
+  /** Like `countPages`. `owner` is the creation sequence number of a key, or the identity of an index. */
   countPagesOf(owner: number | object, sizeBytes: number, bytes: number): void {
     const uncopiedBytes = this.#uncopied?.get(owner) ?? sizeBytes;
     const copiedBytes = Math.min(uncopiedBytes, bytes);

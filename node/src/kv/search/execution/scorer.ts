@@ -1,4 +1,4 @@
-/** Scores the words of a query. Scores enter the digest, so the logarithm must not depend on the processor. */
+/** Scores the words of a query. Scores enter the digest, so the logarithm must not depend on the CPU. */
 import { log } from '../../lua/math/elementary-functions.ts';
 import type { Row } from '../storage/row.ts';
 import { type SearchContext, SEEK_COST } from './search-context.ts';

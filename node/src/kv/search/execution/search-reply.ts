@@ -1,4 +1,4 @@
-/** Builds the reply of a search in both protocols: as a whole if it is short, and otherwise while it is sent. */
+/** Builds the reply of a search in both protocols. A long one is built while it is sent. */
 import { Double, MapReply, mapOf, ProtocolReply, type Reply, Status } from '../../../../lib/redis/reply.ts';
 import { LazyByProtocol, LazyKeyed, LazyList } from '../../keyspace/lazy-reply.ts';
 import { PART_BYTES } from '../../work/long-reads.ts';

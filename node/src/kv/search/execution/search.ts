@@ -1,4 +1,4 @@
-/** Runs a search. Its cost is not known in advance, so it pauses only if its first step does not finish it. */
+/** Runs a search. Its cost is unknown in advance, so it pauses only if its first step does not finish it. */
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { INDEX_IS_BUILDING, quotable } from '../../error-replies.ts';
 import type { StoredIndex } from '../../keyspace/index-storage.ts';
