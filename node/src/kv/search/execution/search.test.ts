@@ -110,3 +110,12 @@ test('texts with a long common beginning are sorted by all their bytes, and miss
   assert.deepEqual(foundKeys(caller, '*', 'SORTBY', 'id'), ['a', 'b', 'c', 'none']);
   assert.deepEqual(foundKeys(caller, '*', 'SORTBY', 'id', 'DESC'), ['c', 'b', 'a', 'none']);
 });
+
+test('the filter of a search for neighbours does not match other words of the same stem', () => {
+  const caller = new Caller();
+  caller.call('FT.CREATE idx SCHEMA user TEXT v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2');
+  for (const user of ['william', 'williams']) caller.words('HSET', user, 'user', user, 'v', vector(1));
+  assert.deepEqual(foundKeys(caller, '@user:william=>[KNN 9 @v $q]', 'PARAMS', '2', 'q', vector(1)), [
+    'william',
+  ]);
+});

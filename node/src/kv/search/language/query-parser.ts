@@ -30,14 +30,22 @@ const OPERAND_ENDS = { '~': [...ENDS, '~'], '-': [...ENDS, '~', '-', 'quoted'] }
 
 export function parseQuery(query: string, settings: QuerySettings): Query {
   const reader = new QueryReader(query, settings);
-  const condition = reader.isAt('end') ? undefined : new ConditionParser(reader).expression(undefined);
+  let condition = reader.isAt('end') ? undefined : new ConditionParser(reader).expression(undefined);
   let nearest: Query['nearest'];
   if (reader.accept('=>')) {
     reader.expect('[');
     nearest = readNearest(reader);
+    condition &&= withoutStemming(condition);
   }
   if (!reader.isAt('end')) reader.refuse('the end of the query');
   return { condition: condition ?? NOTHING, nearest, distanceNames: reader.distanceNames };
+}
+
+/** Redis does not stem the filter of `KNN`. A looser match could return the memories of another user. */
+function withoutStemming(condition: Condition): Condition {
+  if ('parts' in condition) return { ...condition, parts: condition.parts.map(withoutStemming) };
+  if ('part' in condition) return { ...condition, part: withoutStemming(condition.part) };
+  return condition.kind === 'word' ? { ...condition, isStemmed: false } : condition;
 }
 
 class ConditionParser {
