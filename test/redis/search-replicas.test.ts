@@ -6,6 +6,8 @@ import { RealCluster } from '../testing/real-cluster.ts';
 
 const DOCUMENTS = 4_000;
 
+const create = (name: string) => `FT.CREATE ${name} ON JSON PREFIX 1 doc: SCHEMA $.n AS n NUMERIC`;
+
 test('search on three replicas', async (suite) => {
   const cluster = await RealCluster.start(suite);
   const leader = await cluster.leader();
@@ -17,7 +19,6 @@ test('search on three replicas', async (suite) => {
   await connection.pipeline(
     Array.from({ length: DOCUMENTS }, (_, index) => ['JSON.SET', `doc:${index}`, '$', `{"n":${index}}`]),
   );
-  const create = (name: string) => `FT.CREATE ${name} ON JSON PREFIX 1 doc: SCHEMA $.n AS n NUMERIC`;
   const everything = `*1\r\n:${DOCUMENTS}\r\n`;
 
   await suite.test('a search waits for the build, except in a transaction', async () => {

@@ -5,6 +5,7 @@ import { COMMAND_TABLE } from '../../../src/servers/resp/commands/command-table.
 import { describeRequest } from './request-keys.ts';
 
 const ARGUMENTS: Readonly<Record<string, string>> = {
+  'json.debug': 'memory k',
   memory: 'usage k',
   object: 'encoding k',
   xgroup: 'destroy k g',

@@ -1,6 +1,6 @@
 /** The commands that open a session, end it, and execute a command in it exactly once. */
 import type { Command, Context } from '../../declaration/command.ts';
-import { isGrowthRefusal, OVER_CEILING } from '../../error-replies.ts';
+import { IndexingRefusal, isGrowthRefusal, OVER_CEILING } from '../../error-replies.ts';
 import { codeInDatabase } from '../../wrappers/in-database.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { commandOfOnce } from '../../wrappers/session-command.ts';
@@ -86,7 +86,7 @@ function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   const refusal = store.admission.refuseGrowth(inner.code, inner.args);
   if (refusal !== undefined) return refusal;
   const reply = store.executor.executeWithin(inner.code, inner.args, context);
-  if (reply === OVER_CEILING || isShardRefusal(reply)) return reply;
+  if (reply === OVER_CEILING || reply instanceof IndexingRefusal || isShardRefusal(reply)) return reply;
   // A transaction with a script detects a lack of space only while it runs, and is then rolled back.
   if (codeInDatabase(inner.code, inner.args) === INTERNAL.exec && isGrowthRefusal(reply)) return reply;
   const kept = replyText(reply, sessions.limits.replyBytesMax);

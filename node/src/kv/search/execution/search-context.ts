@@ -13,6 +13,9 @@ import { SearchIndex } from '../storage/search-index.ts';
 /** The cost of finding an entry of an index. */
 export const SEEK_COST = 2 * COST.lookup;
 
+/** A field is scanned for this many words of a query. For more, it is cheaper to build a table. */
+const SCANS_MAX = 8;
+
 export class SearchContext {
   readonly request: SearchRequest;
   readonly view: DocumentView;
@@ -21,6 +24,9 @@ export class SearchContext {
   readonly atMs: number;
   readonly #keyspace: Keyspace;
   readonly #costMax: number;
+  /** The row that is being tested, and for each field its lookups so far or a table of its words. */
+  #row: Row | undefined;
+  #lookups: (number | Map<string, number> | undefined)[] = [];
   #cost = 0;
   #heldBytes = 0;
   #stepEnd = STEP_COST;
@@ -65,6 +71,21 @@ export class SearchContext {
   valuesOf(row: Row, field: number, patterns = 1): readonly string[] {
     this.spend(patterns * (COST.read + 2 * row.cellText(field).length * COST.hashedByte));
     return row.valuesOf(field);
+  }
+
+  /** Returns the position of a word among the values of a field, or −1. */
+  positionOf(row: Row, field: number, word: string): number {
+    if (row !== this.#row) this.#lookups = [];
+    this.#row = row;
+    let known = this.#lookups[field] ?? 0;
+    if (typeof known === 'number') {
+      this.#lookups[field] = known + 1;
+      if (known < SCANS_MAX) return this.valuesOf(row, field).indexOf(word);
+      known = new Map(this.valuesOf(row, field).map((value, position) => [value, position]));
+      this.#lookups[field] = known;
+    }
+    this.spend(COST.read);
+    return known.get(word) ?? -1;
   }
 
   /** Ends the search unless it may also build something of this size. */

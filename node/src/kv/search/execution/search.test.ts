@@ -119,3 +119,19 @@ test('the filter of a search for neighbours does not match other words of the sa
     'william',
   ]);
 });
+
+test('an empty first value sorts first', () => {
+  const caller = new Caller();
+  caller.call('FT.CREATE idx ON JSON SCHEMA $.t AS t TAG');
+  caller.call('JSON.MSET second $ {"t":"b"} first $ {"t":["","z"]}');
+  assert.deepEqual(foundKeys(caller, '*', 'SORTBY', 't'), ['first', 'second']);
+});
+
+test('the work for many words is not multiplied by the length of a document', () => {
+  const caller = new Caller();
+  const words = Array.from({ length: 1_000 }, (_, index) => `word${index}`);
+  caller.call('FT.CREATE idx SCHEMA note TEXT');
+  caller.words('HSET', 'all', 'note', words.join(' '));
+  caller.words('HSET', 'most', 'note', words.toSpliced(400, 1).join(' '));
+  assert.deepEqual(foundKeys(caller.setWorkBudget(5_000_000), words.slice(0, 500).join(' ')), ['all']);
+});

@@ -24,7 +24,8 @@ import { type SearchContext, SEEK_COST } from './search-context.ts';
 interface FieldMatch {
   readonly field: number;
   readonly postings: Postings | undefined;
-  readonly matches: (word: string) => boolean;
+  /** Returns the positions of the matching words in a row. */
+  readonly find: (row: Row) => number[];
 }
 
 export function* matchWord(context: SearchContext, scorer: Scorer, condition: WordCondition): Steps<Matcher> {
@@ -40,10 +41,9 @@ export function* matchWord(context: SearchContext, scorer: Scorer, condition: Wo
     isSlow: false,
     test({ row }) {
       let frequency: number | undefined;
-      for (const { field, matches } of parts) {
-        const words = context.valuesOf(row, field);
-        for (let index = 0; index < words.length; index += 1) {
-          if (!matches(words[index] as string)) continue;
+      for (const { field, find } of parts) {
+        context.spend(COST.read);
+        for (const index of find(row)) {
           const { weight } = context.index.schema.fields[field] as TextField;
           frequency = (frequency ?? 0) + weight * (row.cell(field)?.frequencies.charCodeAt(index) ?? 0);
         }
@@ -57,13 +57,20 @@ function* matchInField(context: SearchContext, condition: WordCondition, field: 
   const { pattern } = condition;
   const { schema, terms, postings } = context.index;
   const matches = (word: string): boolean => matchesPattern(pattern, word);
+  const find = (row: Row): number[] => {
+    const positions: number[] = [];
+    context.valuesOf(row, field).forEach((word, position) => {
+      if (matches(word)) positions.push(position);
+    });
+    return positions;
+  };
   const postingsAt = (beginning: string, areDistinct: boolean): Postings => {
     context.spend(2 * SEEK_COST);
     context.hold(HEAP_BYTES.record);
     return postingsIn(postings.spanOf(beginning), areDistinct);
   };
   if (pattern.place === 'prefix')
-    return { field, matches, postings: postingsAt(postingsFrom(field, pattern.text), false) };
+    return { field, find, postings: postingsAt(postingsFrom(field, pattern.text), false) };
   if (pattern.place === 'whole') {
     let words = [pattern.text];
     if (condition.isStemmed && (schema.fields[field] as TextField).isStemmed) {
@@ -74,7 +81,11 @@ function* matchInField(context: SearchContext, condition: WordCondition, field: 
       words = [...new Set([pattern.text, stem, ...listed])];
     }
     const found = words.map((word) => postingsAt(postingsOf(field, word), true));
-    return { field, matches: (word) => words.includes(word), postings: unionOf(found) };
+    return {
+      field,
+      find: (row) => words.map((word) => context.positionOf(row, field, word)).filter((at) => at >= 0),
+      postings: unionOf(found),
+    };
   }
   const found: Postings[] = [];
   context.hold(HEAP_BYTES.record);
@@ -84,7 +95,7 @@ function* matchInField(context: SearchContext, condition: WordCondition, field: 
     if (matches(word) && found.push(postingsAt(postingsOf(field, word), true)) > SPANS_MAX) break;
     if (context.endsStep()) yield;
   }
-  return { field, matches, postings: unionOf(found) };
+  return { field, find, postings: unionOf(found) };
 }
 
 /** The index has no positions, so a document with all the words is read to check their order. */

@@ -100,6 +100,7 @@ class Extraction {
         refuseSize(`its indexed fields have more than ${INDEXED_BYTES_MAX} bytes`);
       const text = textOf(value);
       this.#add(field, position, text, counts);
+      if (field.type === 'NUMERIC') sortText ??= text;
       const isText = field.type === 'TAG' || field.type === 'TEXT';
       sortText ??= isText ? sortTextOf(field, text).slice(0, SORT_TEXT_BYTES_MAX) : '';
     }

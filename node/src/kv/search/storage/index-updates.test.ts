@@ -8,6 +8,8 @@ import {
   snapshotOf,
 } from '../../../storage/snapshot/format/testing/store-snapshots.ts';
 import { TrialLoad } from '../../../storage/snapshot/trial-load.ts';
+import { commandByName } from '../../execution/registry.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { Caller } from '../../testing/caller.ts';
 import { foundKeys, takeBuildStep } from '../../testing/searches.ts';
 
@@ -110,6 +112,21 @@ test('a write that is too large for an index changes nothing, also in a script',
   assert.deepEqual(foundKeys(caller, '@colour:{red}'), ['a:1']);
   assert.equal(caller.call('EXISTS c:1'), 1);
   assert.equal(caller.store.databases.usedBytes, usedBytes);
+});
+
+test('a write that indexing refuses is rolled back within PXKV.ONCE behind a gateway', () => {
+  const caller = callerAfter(CREATE, 'HSET a:1 colour red');
+  caller.words('HSET', 'a:1', 'note', TOO_MANY_WORDS.slice(0, 4_000));
+  const { executor } = caller.setWorkBudget(1_000_000).store;
+  executor.execute(INTERNAL.openConnection, ['gateway', '1', '1', 'default', '1', '1'], caller);
+  executor.execute(INTERNAL.openSession, ['session'], caller);
+  const args = `session 1 fingerprint ${commandByName('HGETDEL')?.code} a:1 FIELDS 1 note`.split(' ');
+  const tag = { handle: 1, position: 1, previous: 0, confirmed: 0 };
+  const reply = executor.beginInSession(tag, INTERNAL.once, args, caller);
+  assert(reply instanceof ErrorReply);
+  assert.match(reply.message, /indexing exceeds the work budget/);
+  assert.equal(caller.call('HEXISTS a:1 note'), 1);
+  assert.deepEqual(foundKeys(caller, 'w7'), ['a:1']);
 });
 
 test('a build continues from a snapshot, and includes the writes between its steps', () => {

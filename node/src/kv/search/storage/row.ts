@@ -5,7 +5,8 @@
  *     cell    sort text · frequencies, one byte for each word · distinct values
  *
  * Everything after the outcome has its length in front. There is a cell for each field of the schema, and it
- * is empty if the document lacks the field. The sort text is empty if it equals the first value.
+ * is empty if the document lacks the field. The sort text is empty if it equals the first value, and
+ * otherwise begins with the byte 0.
  */
 import { integerAt, integerText } from '../../pages/collection-value.ts';
 import { EntryReader, textsIn, withLength } from '../../pages/entry-text.ts';
@@ -24,6 +25,8 @@ const TIME_MS_MAX = 2 ** 48 - 1;
 export const SORT_TEXT_BYTES_MAX = 64;
 /** Further repetitions of a word in one field do not raise its score. */
 export const FREQUENCY_MAX = 255;
+
+const OWN_SORT_TEXT = '\0';
 
 const OUTCOMES = ['indexed', 'wrongType', 'tooLarge'] as const;
 
@@ -115,7 +118,7 @@ function timeText(timeMs: number): string {
 }
 
 function encodeCell({ sortText, frequencies, values }: Cell): string {
-  let text = withLength(sortText === values[0] ? '' : sortText) + withLength(frequencies);
+  let text = withLength(sortText === values[0] ? '' : OWN_SORT_TEXT + sortText) + withLength(frequencies);
   for (const value of values) text += withLength(value);
   return text;
 }
@@ -126,5 +129,9 @@ function decodeCell(text: string): Cell | undefined {
   const sortText = reader.next();
   const frequencies = reader.next();
   const values = textsIn(reader.rest());
-  return { sortText: sortText || (values[0] ?? ''), frequencies, values };
+  return {
+    sortText: sortText === '' ? (values[0] ?? '') : sortText.slice(OWN_SORT_TEXT.length),
+    frequencies,
+    values,
+  };
 }
