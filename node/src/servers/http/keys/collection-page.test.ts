@@ -147,6 +147,7 @@ test('keys are counted by type while they come, change their type and go', async
     zset: 1,
     hash: 0,
     stream: 0,
+    json: 0,
   });
   run('FLUSHALL');
   assert.deepEqual(new Set(Object.values(store.storage.records.sizeByType)), new Set([0]));
