@@ -8,7 +8,8 @@ export interface Values {
   readonly vector: readonly number[] | undefined;
 }
 
-type Meaning = (values: Values) => boolean;
+/** The words in the filter of `KNN` are not stemmed. */
+type Meaning = (values: Values & { readonly isStemmed: boolean }) => boolean;
 type Query = readonly [text: string, meaning: Meaning];
 
 export const TAGS = ['red', 'Red', 'rest', 'green', 'blue'];
@@ -26,7 +27,8 @@ const SIMPLE: readonly Query[] = [
   ['@rank:[(0.5 +inf]', ({ rank = NaN }) => rank > 0.5],
   ...STEMS.map((forms): Query => [
     `@text:${forms.at(-1)}`,
-    ({ words }) => words.some((word) => forms.includes(word)),
+    ({ words, isStemmed }) =>
+      words.some((word) => (isStemmed ? forms.includes(word) : word === forms.at(-1))),
   ]),
   ['wal*', ({ words }) => words.some((word) => word.startsWith('wal'))],
   ['*ing', ({ words }) => words.some((word) => word.endsWith('ing'))],

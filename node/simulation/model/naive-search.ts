@@ -41,7 +41,7 @@ export function searchByScan(documents: readonly NaiveDocument[], args: readonly
   let matches = documents
     .filter(isIndexable)
     .map((document, position) => matchOf(document, position, target))
-    .filter(meaning);
+    .filter((match) => meaning({ ...match, isStemmed: nearest === undefined }));
   if (nearest !== undefined)
     matches = sortedBy(matches, 'distance', 1)
       .filter(({ vector }) => vector !== undefined)
