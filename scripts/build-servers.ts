@@ -48,6 +48,23 @@ const LAZY_HTTP: Plugin = {
   },
 };
 
+/**
+ * V8 assumes that the functions and classes at the top level of a module may be reassigned, so it loads and
+ * checks them at each use. Within a function, they are constants. No line moves, so the source map holds.
+ */
+const FUNCTION_SCOPE: Plugin = {
+  name: 'function-scope',
+  generateBundle(_options, files) {
+    for (const file of Object.values(files)) {
+      if (file.type !== 'chunk' || file.exports.length > 0) continue;
+      const [, imports, body, rest] = /^((?:\n?import .*)+)([^]*\n)export \{\};([^]*)/.exec(file.code) ?? [];
+      if (body === undefined)
+        throw new Error(`cannot wrap ${file.fileName}: it must begin with imports and end with "export {}"`);
+      file.code = `${imports} await (async function () {${body}})();${rest}`;
+    }
+  },
+};
+
 /** Each file gets the path that its entry has below `node`. */
 async function buildServers(directory: string): Promise<void> {
   const modules = await Promise.all(ENTRIES.map((entry) => bundle(entry, directory)));
@@ -71,7 +88,7 @@ async function bundle(entry: string, directory: string): Promise<string[]> {
     platform: 'node',
     external: OPTIONAL_PACKAGES,
     makeAbsoluteExternalsRelative: false,
-    plugins: [OPTIONAL_TRACING, LAZY_HTTP],
+    plugins: [OPTIONAL_TRACING, LAZY_HTTP, FUNCTION_SCOPE],
     // Types are removed as Node.js removes them, whether or not `tsconfig.json` is present.
     tsconfig: false,
     transform: { typescript: { onlyRemoveTypeImports: true } },
