@@ -1,14 +1,15 @@
 /**
- * The tests short of Kubernetes, through Node's own runner.
+ * Runs the tests that need no Kubernetes, with the runner of Node.js.
  *
- *     npm test                                     the quick ones: units, properties, some seeds of the
- * simulator, documents     npm run test:cluster                         those that start clusters, browsers
- * and other programs     npm test -- test/durability                  the tests of one area     npm test --
- * test/programs/scale              a long suite or a part of it, which only its path selects     npm test --
- * paxos local/options              the files whose path holds one of these, quick or not     npm test --
- * paxos --test-reporter=spec       lists every test with its output, not only the failures     npm test --
- * paxos --fail-on-skip             fails if a test is skipped, for example for a missing program     npm test
- * -- paxos --test-name-pattern=quorum any other option goes to the process of each test file
+ *     npm test                                  units, properties, documents and some simulator seeds
+ *     npm run test:cluster                      tests that start clusters, browsers and other programs
+ *     npm test -- test/durability               the tests of one area
+ *     npm test -- test/programs/scale           a long suite, which only its path selects
+ *     npm test -- paxos local/options           the files whose path contains one of these words
+ *     npm test -- paxos --test-reporter=spec    lists every test with its output, not only the failures
+ *     npm test -- paxos --fail-on-skip          fails if a test is skipped, as for a missing program
+ *
+ * Any other option, such as `--test-name-pattern`, goes to the process of each test file.
  */
 import path from 'node:path';
 import { run } from 'node:test';

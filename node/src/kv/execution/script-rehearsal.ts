@@ -26,6 +26,8 @@ const SAMPLE_INTERVAL = 17;
 const SCRIPTS_MAX = 1024;
 
 export class ScriptRehearsal implements ScriptObserver {
+  /** Only the replica that has received a request reports its findings. */
+  isRequestLocal = true;
   readonly #store: Pick<StoreScope, 'state' | 'keyspace'>;
   /** The number of runs of each script in this period. */
   readonly #runs = new Map<string, number>();
@@ -69,7 +71,8 @@ export class ScriptRehearsal implements ScriptObserver {
   beginScript(name: string, keys: readonly string[], nowMs: number): void {
     this.#script = name;
     this.#isExamining = false;
-    if (this.#store.state.shard !== undefined || !this.#isSampled(name, nowMs)) return;
+    if (!this.isRequestLocal || this.#store.state.shard !== undefined) return;
+    if (!this.#isSampled(name, nowMs)) return;
     this.#reach = this.#declaredReach(keys);
     this.#reach.isInScript = true;
     this.#isExamining = this.#reach.conflict === undefined;

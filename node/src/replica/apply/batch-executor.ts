@@ -216,7 +216,7 @@ export class BatchExecutor {
           const bytesBefore = this.store.quota.usedBytes;
           let reply = isRead
             ? readGuard.begin(this.store, batch.code, batch.args, context)
-            : this.#beginWrite(batch);
+            : this.#beginWrite(batch, pending !== undefined);
           if (reply instanceof PausedWrite) reply = yield* this.#complete(reply, pending, index);
           answered = index + 1;
           if (pending !== undefined)
@@ -256,10 +256,15 @@ export class BatchExecutor {
     return refusal === undefined ? OK : new ErrorReply(refusal);
   }
 
-  #beginWrite({ sessionTag, code, args, longArgument }: BatchReader): Reply | PausedRead | PausedWrite {
+  #beginWrite(
+    { sessionTag, code, args, longArgument }: BatchReader,
+    isLocal: boolean,
+  ): Reply | PausedRead | PausedWrite {
     const store = this.store;
     store.longArgument = longArgument;
+    store.rehearsal.isRequestLocal = isLocal;
     const begun = store.executor.begin(code, args, this.#context, sessionTag);
+    store.rehearsal.isRequestLocal = true;
     store.longArgument = undefined;
     return begun;
   }

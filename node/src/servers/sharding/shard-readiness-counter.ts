@@ -71,6 +71,7 @@ export class ShardReadinessCounter {
   /** Like `note`, for a request whose place is known. */
   notePlaced(entry: CommandEntry, args: readonly string[], own: Place): void {
     this.#pipeline?.advance();
+    this.#hasSentScript ||= isScript(entry);
     this.#notePlaced(entry, args, own);
   }
 
@@ -91,11 +92,12 @@ export class ShardReadinessCounter {
   #examine(entry: CommandEntry, args: readonly string[]): void {
     const inner = innerRequestOf(entry, args);
     if (inner !== undefined) return this.#examine(...inner);
+    this.#hasSentScript ||= isScript(entry);
     const database = currentDatabase(this.#parts);
-    const hasOneKey = entry.reach === 'key' || (args.length === 1 && entry.data?.keys.first === 1);
+    const key = onlyKeyOf(entry, args);
     const isCompared = this.#transaction.open && this.#transactionPlace !== 'several';
-    if (!hasOneKey || isCompared) this.#notePlaced(entry, args, placeOf(entry, args, database));
-    else if (database === 0) this.#noteKey(entry, args[0] as string);
+    if (key === undefined || isCompared) this.#notePlaced(entry, args, placeOf(entry, args, database));
+    else if (database === 0) this.#noteKey(entry, key);
   }
 
   #noteKey(entry: CommandEntry, key: string): void {
@@ -114,7 +116,6 @@ export class ShardReadinessCounter {
   #notePlaced(entry: CommandEntry, args: readonly string[], own: Place): void {
     const { open, isWatching } = this.#transaction;
     if (!open && !isWatching) this.#transactionPlace = undefined;
-    this.#hasSentScript ||= entry.data !== undefined && runsScript(entry.data.code);
     const place = open || entry.transaction === 'watch' ? this.#addToTransaction(own) : own;
     if (place instanceof ErrorReply) return this.#noteConflict(entry, args, place);
     const usesShards =
@@ -174,9 +175,19 @@ export class ShardReadinessCounter {
   }
 }
 
-function scriptOf({ name, data }: CommandEntry, [first = '']: readonly string[]): string {
-  if (data === undefined || !runsScript(data.code)) return '';
-  return name === 'eval' || name === 'eval_ro' ? sha1(first) : shownScript(first);
+function isScript({ data }: CommandEntry): boolean {
+  return data !== undefined && runsScript(data.code);
+}
+
+/** Returns the key of a request that evidently names exactly one. */
+function onlyKeyOf(entry: CommandEntry, args: readonly string[]): string | undefined {
+  if (entry.reach === 'key' || (args.length === 1 && entry.data?.keys.first === 1)) return args[0];
+  return args[1] === '1' && isScript(entry) ? args[2] : undefined;
+}
+
+function scriptOf(entry: CommandEntry, [first = '']: readonly string[]): string {
+  if (!isScript(entry)) return '';
+  return entry.name === 'eval' || entry.name === 'eval_ro' ? sha1(first) : shownScript(first);
 }
 
 /** Any other text names no script or function, and might be a value. */
