@@ -252,12 +252,11 @@ export class Machine {
   #overheard(self: ReplicaId, links: Links): Links {
     const send = (frame: Uint8Array, pass: () => boolean): boolean => {
       // The process crashed in the middle of this turn, although the turn still runs to its end.
-      if (this.#mute) return true;
-      const isSent = pass();
+      const isSent = !this.#mute && pass();
       const kind = sentKind(frame);
       // A follower counts its own vote even if it cannot send it.
       if (isSent || kind === 'accepted') this.#owner.sends(self, frame, this.replica?.core.chosen ?? 0);
-      if (!isSent) return false;
+      if (!isSent) return this.#mute;
       if (kind !== undefined) this.#trigger?.note(kind);
       return true;
     };
