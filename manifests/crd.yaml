@@ -1419,7 +1419,7 @@ spec:
                   default:
                     type: ClusterIP
                 writeService:
-                  description: Settings of the Service <name>-leader, which always exists. It routes to the leader, where writes are fastest.
+                  description: Settings of the Service <name>-leader, which always exists. It routes to the leader.
                   type: object
                   properties:
                     type:

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 4bf6e959bce1fe9a55654ea6adca70aae5efc9da6646664ca52c3b9c1aa6161a
+# sha256 of the chart's files: caf0d58a9f7690f13bd17da142bba798a52f8e173e4bf9ac38d4f36b806384f8
 ---
 apiVersion: v1
 kind: Namespace
@@ -1493,7 +1493,7 @@ spec:
                   default:
                     type: ClusterIP
                 writeService:
-                  description: Settings of the Service <name>-leader, which always exists. It routes to the leader, where writes are fastest.
+                  description: Settings of the Service <name>-leader, which always exists. It routes to the leader.
                   type: object
                   properties:
                     type:

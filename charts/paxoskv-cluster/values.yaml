@@ -82,7 +82,7 @@ service:
   loadBalancerSourceRanges: null
   # -- The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart. Fields: host, redisPort, clusterPort.
   external: null
-# -- Settings of the Service <name>-leader, which always exists. It routes to the leader, where writes are fastest. Fields: type, labels, annotations, nodePorts, trafficDistribution, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
+# -- Settings of the Service <name>-leader, which always exists. It routes to the leader. Fields: type, labels, annotations, nodePorts, trafficDistribution, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
 writeService: null
 # -- Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable. Fields: type, labels, annotations, nodePorts, trafficDistribution, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
 readService: null

@@ -114,7 +114,7 @@ export class VoteChecker {
   }
 
   /**
-   * The last slot that `id` has reported accepting, in any ballot. A leader reports its own vote only by
+   * The last slot that `id` has reported accepting, in any ballot. A leader may report its own vote only by
    * announcing that the slot is chosen.
    */
   lastAccepted(id: ReplicaId): Slot {
@@ -155,7 +155,7 @@ export class VoteChecker {
       if (id !== owner && (marks.get(ballot) ?? 0) >= slot) votes.add(id);
     }
     if (isMajority(configuration, votes)) return;
-    // The leader does not send its own vote, but the quorum needed it, so it is binding like any other.
+    // The leader may not have sent its own vote, but the quorum needed it, so it binds like any other.
     this.#toldBy(owner).accepted.set(slot, entry.ballot);
     if (isMajority(configuration, votes.add(owner))) return;
     const voters = votersOf(configuration);

@@ -135,8 +135,7 @@ export const SERVICE = record(
 
 export const WRITE_SERVICE: typeof SERVICE = {
   ...SERVICE,
-  meaning:
-    'Settings of the Service <name>-leader, which always exists. It routes to the leader, where writes are fastest.',
+  meaning: 'Settings of the Service <name>-leader, which always exists. It routes to the leader.',
 };
 
 export const READ_SERVICE: typeof SERVICE = {
