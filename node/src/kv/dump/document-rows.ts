@@ -1,5 +1,5 @@
 /** A JSON document has one row, which holds its text. */
-import { CommandAllowance, Effort } from '../json/effort.ts';
+import { CommandAllowance, Effort } from '../work/effort.ts';
 import { normalize } from '../json/normalizer.ts';
 import { StoredDocument } from '../json/stored-document.ts';
 import { oneTextChecker, type RowFormat } from './row-format.ts';

@@ -1,6 +1,6 @@
 /** Compares JSON values. */
 import { COST, type Steps } from '../work/long-work.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { MemberTable } from './members.ts';
 import {
   bytesOf,

@@ -1,7 +1,7 @@
 /** Changes canonical text by splicing it. All edits of a command refer to the text before the command. */
 import { COST, type Steps } from '../work/long-work.ts';
 import { sortInSteps } from '../work/sort-in-steps.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { DOCUMENT_TOO_DEEP, NESTING_MAX } from './limits.ts';
 import { isEmpty, type JsonNode, NODE_BYTES } from './nodes.ts';
 import { TextBuilder } from './text-builder.ts';

@@ -1,7 +1,7 @@
 /** Finds the values that a path matches, in the order in which Redis returns them. */
 import { COST, type Steps } from '../work/long-work.ts';
 import { areEqual, compareScalars } from './comparison.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import {
   bytesOf,
   Children,

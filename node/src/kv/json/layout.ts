@@ -1,6 +1,6 @@
 /** Adds white space to canonical text, for the options of `JSON.GET`. */
 import { COST, type Steps } from '../work/long-work.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { Children, isContainer, isEmpty, isObject, type JsonNode, nameOf, rootOf, textOf } from './nodes.ts';
 import { TextBuilder } from './text-builder.ts';
 

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { HEAP_BYTES } from '../work/budgets.ts';
 import { COST, type Steps } from '../work/long-work.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { Children, type JsonNode, nameOf, NODE_BYTES } from './nodes.ts';
 
 /** V8 hashes a long string by its length alone, so a map of many long names would take quadratic time. */

@@ -1,7 +1,7 @@
 /** Applies a JSON merge patch (RFC 7396). */
 import { COST, type Steps } from '../work/long-work.ts';
 import { Edits, inTextOrder } from './edits.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { MemberTable } from './members.ts';
 import { Children, isObject, type JsonNode, nameOf, rootOf, textOf, typeOf } from './nodes.ts';
 import { TextBuilder } from './text-builder.ts';

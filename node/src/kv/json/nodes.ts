@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { COST, type Steps } from '../work/long-work.ts';
 import { BACKSLASH, CLOSE_ARRAY, CLOSE_OBJECT, COMMA, OPEN_ARRAY, OPEN_OBJECT, QUOTE } from './characters.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { isIntegerText } from './numbers.ts';
 
 /** The value in the range [start, end) of `source`. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from '../../../lib/testing/fast-check.ts';
 import { RefusedCommand } from '../refused-command.ts';
-import { Effort, PREPAID, withoutPauses } from './effort.ts';
+import { Effort, PREPAID, withoutPauses } from '../work/effort.ts';
 import { normalize } from './normalizer.ts';
 import { mutated, RUNS, utf8 } from './testing/documents.arbitrary.ts';
 import { elementsOf, stringOf } from './values.ts';

@@ -7,7 +7,7 @@ import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import { COST, type Steps } from '../work/long-work.ts';
 import { CLOSE_ARRAY, CLOSE_OBJECT, COLON, COMMA, OPEN_ARRAY, OPEN_OBJECT, QUOTE } from './characters.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { NESTING_MAX } from './limits.ts';
 import { rootOf } from './nodes.ts';
 import { SeenNames, writeWithUniqueNames } from './repeated-names.ts';

@@ -2,7 +2,7 @@
 import { ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import { quotable } from '../error-replies.ts';
 import { RefusedCommand } from '../refused-command.ts';
-import { Effort, PREPAID } from './effort.ts';
+import { Effort, PREPAID } from '../work/effort.ts';
 import { PATH_BYTES_MAX, PATH_NESTING_MAX } from './limits.ts';
 import { type JsonNode, rootOf } from './nodes.ts';
 import { canonicalNumber } from './numbers.ts';

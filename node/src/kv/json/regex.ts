@@ -4,7 +4,7 @@
  */
 import { HEAP_BYTES } from '../work/budgets.ts';
 import { COST, type Steps } from '../work/long-work.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { REGEX_STATES_MAX } from './limits.ts';
 import {
   type Anchor,

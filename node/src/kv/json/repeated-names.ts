@@ -1,6 +1,6 @@
 /** Detects and removes repeated names in a new value. They are rare, so removal may be slow. */
 import { COST, type Steps } from '../work/long-work.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { mapKeyOf, MemberTable, NAME_BYTES } from './members.ts';
 import { Children, isArray, isObject, type JsonNode, nameOf, textOf } from './nodes.ts';
 import type { TextBuilder } from './text-builder.ts';

@@ -2,7 +2,7 @@
 import { limitError } from '../../../lib/redis/reply.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import { COST, type Steps } from '../work/long-work.ts';
-import { Effort, withoutPauses } from './effort.ts';
+import { Effort, withoutPauses } from '../work/effort.ts';
 import { Evaluator } from './evaluator.ts';
 import { Children, findMember, type JsonNode, nameOf, textOf } from './nodes.ts';
 import type { JsonPath } from './path.ts';

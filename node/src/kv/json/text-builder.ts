@@ -1,6 +1,6 @@
 /** Joins the parts of a document or a reply within the budgets. */
 import { COST } from '../work/long-work.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { limitError } from '../../../lib/redis/reply.ts';
 import { LONG_STRING_BYTES_MAX } from '../limits.ts';
 import { RefusedCommand } from '../refused-command.ts';

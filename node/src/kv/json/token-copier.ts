@@ -1,7 +1,7 @@
 /** Validates the strings, numbers and literals of JSON input, and copies them in their canonical form. */
 import { COST } from '../work/long-work.ts';
 import { BACKSLASH, QUOTE } from './characters.ts';
-import type { Effort } from './effort.ts';
+import type { Effort } from '../work/effort.ts';
 import { DOCUMENT_BYTES_MAX, DOCUMENT_TOO_LARGE, NUMBER_BYTES_MAX } from './limits.ts';
 import { canonicalNumber } from './numbers.ts';
 import { codePointAt, utf8Bytes, writeCodePoint } from './utf8.ts';

@@ -1,5 +1,5 @@
 /** Converts between canonical text and what it stands for. */
-import { Effort, PREPAID, withoutPauses } from './effort.ts';
+import { Effort, PREPAID, withoutPauses } from '../work/effort.ts';
 import { Children, rootOf, textOf } from './nodes.ts';
 
 /** Returns the bytes of a string. Canonical text escapes only ASCII, so `JSON.parse` keeps other bytes. */

@@ -6,7 +6,7 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { areEqual } from '../../json/comparison.ts';
 import { requireNesting } from '../../json/edits.ts';
-import type { Effort } from '../../json/effort.ts';
+import type { Effort } from '../../work/effort.ts';
 import {
   Children,
   countChildren,

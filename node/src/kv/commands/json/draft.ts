@@ -2,7 +2,7 @@
 import type { Text } from '../../../../lib/redis/rdb/encoder/pieces.ts';
 import { refuse } from '../../declaration/argument-reader.ts';
 import type { Edits } from '../../json/edits.ts';
-import type { Effort } from '../../json/effort.ts';
+import type { Effort } from '../../work/effort.ts';
 import { Evaluator } from '../../json/evaluator.ts';
 import { DOCUMENT_BYTES_MAX, DOCUMENT_TOO_LARGE } from '../../json/limits.ts';
 import { type JsonNode, rootOf } from '../../json/nodes.ts';

@@ -7,7 +7,7 @@ import type { Reply } from '../../../../lib/redis/reply.ts';
 import { type Command, wrongArity } from '../../declaration/command.ts';
 import { command, type Declaration } from '../../declaration/declaration.ts';
 import { type ArgumentsOf, splitSyntax } from '../../declaration/syntax.ts';
-import { CommandAllowance, Effort } from '../../json/effort.ts';
+import { CommandAllowance, Effort } from '../../work/effort.ts';
 import { type JsonPath, parsePath } from '../../json/path.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { isLazy } from '../../keyspace/lazy-reply.ts';

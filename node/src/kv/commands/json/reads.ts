@@ -6,7 +6,7 @@ import { type Command, wrongArity } from '../../declaration/command.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import type { Effort } from '../../json/effort.ts';
+import type { Effort } from '../../work/effort.ts';
 import { layOut, type Layout } from '../../json/layout.ts';
 import { mapKeyOf } from '../../json/members.ts';
 import { NODE_BYTES, textOf } from '../../json/nodes.ts';

@@ -5,7 +5,7 @@ import type { Command } from '../../declaration/command.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { ADD, calculate, MULTIPLY, type Operation, RAISE } from '../../json/arithmetic.ts';
-import type { Effort } from '../../json/effort.ts';
+import type { Effort } from '../../work/effort.ts';
 import { bytesOf, isNumber, isString, type JsonNode, rootOf, textOf, typeOf } from '../../json/nodes.ts';
 import { normalize } from '../../json/normalizer.ts';
 import { HEAP_BYTES } from '../../work/budgets.ts';

@@ -4,7 +4,7 @@ import { type Command, wrongArity } from '../../declaration/command.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import type { Effort } from '../../json/effort.ts';
+import type { Effort } from '../../work/effort.ts';
 import {
   bytesOf,
   Children,

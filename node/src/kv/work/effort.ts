@@ -5,8 +5,8 @@
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { STEP_COST } from '../limits.ts';
 import { RefusedCommand } from '../refused-command.ts';
-import { overWorkBudget, refuseMemory } from '../work/budgets.ts';
-import { COST_OF_WORK, fitsBudget, type Steps } from '../work/long-work.ts';
+import { overWorkBudget, refuseMemory } from './budgets.ts';
+import { COST_OF_WORK, fitsBudget, type Steps } from './long-work.ts';
 
 /** Each method throws to end the operation. */
 export interface Allowance {
