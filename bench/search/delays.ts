@@ -10,6 +10,10 @@ const PIPELINE_WRITES = 100;
 /** The other clients pause between their requests, so that they add little load. */
 const PROBE_PAUSE_MS = 2;
 const POLL_MS = 100;
+/** Each has about a megabyte of text. */
+const BOOKS = Array.from({ length: 10 }, (_, at) => `book:${at}`);
+const BOOK_WORDS = 170_000;
+const BOOK_VOCABULARY = 10_000;
 
 export async function measureDelays(cluster: Cluster, documents: number, seconds: number): Promise<Table> {
   const client = await RespConnection.open(cluster.redisPort(await cluster.leader()));
@@ -18,17 +22,33 @@ export async function measureDelays(cluster: Cluster, documents: number, seconds
       const length = Math.min(PIPELINE_WRITES, documents - first);
       await Promise.all(Array.from({ length }, (_, at) => ask(client, VECTORS.write(first + at))));
     }
+    const text = Array.from({ length: BOOK_WORDS }, (_, at) => `w${at % BOOK_VOCABULARY}`).join(' ');
+    for (const key of BOOKS) await ask(client, ['HSET', key, 'text', text]);
     return {
       alone: await observe(cluster, 0, () => pause(seconds * 1_000)),
-      build: await observe(cluster, 0, async () => {
-        await ask(client, ['FT.CREATE', 'idx', ...VECTORS.definition.split(' ')]);
-        while ((await ask(client, ['FT.INFO', 'idx'])).includes('\nindexing\r\n:1')) await pause(POLL_MS);
-      }),
+      build: await observe(cluster, 0, () => build(client, 'idx', VECTORS.definition)),
       search: await observe(cluster, seconds, () => ask(client, NEAREST_OF_ALL)),
+      'build, books': await observe(cluster, 0, () =>
+        build(client, 'books', 'PREFIX 1 book: SCHEMA text TEXT'),
+      ),
+      'phrase, books': await observe(cluster, seconds, () => ask(client, ['FT.SEARCH', 'books', '"w2 w1"'])),
+      'DEL, books': await observe(cluster, 0, async () => {
+        await ask(client, ['DEL', ...BOOKS]);
+        await untilZero(client, 'books', 'num_records');
+      }),
     };
   } finally {
     client.close();
   }
+}
+
+async function build(client: RespConnection, index: string, definition: string): Promise<void> {
+  await ask(client, ['FT.CREATE', index, ...definition.split(' ')]);
+  await untilZero(client, index, 'indexing');
+}
+
+async function untilZero(client: RespConnection, index: string, figure: string): Promise<void> {
+  while (!(await ask(client, ['FT.INFO', index])).includes(`\n${figure}\r\n:0`)) await pause(POLL_MS);
 }
 
 /** Runs the work once, and repeats it until `seconds` have passed. */

@@ -1,9 +1,9 @@
 /**
- * Tells the naive store the two facts about search indexes that depend on their entries: whether a build is
- * finished, and the size of a database with documents. They come from the real store of `EvictionChecker`.
+ * Tells the naive store the two facts about search indexes that depend on their entries: whether steps
+ * remain, and the size of a database with documents. They come from the real store of `EvictionChecker`.
  * The results of searches never do, so a build that ends too early is still detected.
  */
-import { isBuilding } from '../../src/kv/search/storage/search-index.ts';
+import { hasDeletedRows, isBuilding } from '../../src/kv/search/storage/search-index.ts';
 import type { Store } from '../../src/kv/store.ts';
 import { DOCUMENT_PREFIX } from '../clients/document-calls.ts';
 import type { NaiveStore, ObservedDatabase } from '../model/naive-store.ts';
@@ -30,6 +30,7 @@ export class IndexObserver {
     const databases = this.#store.databases.all.map(({ storage, keyspace }) => ({
       database: storage.index,
       unfinished: keyspace.indexes.all.filter(isBuilding).map(({ name }) => name),
+      purging: keyspace.indexes.all.filter(hasDeletedRows).map(({ name }) => name),
       bytes: storage.usedBytes,
     }));
     this.#observed.set(revision, databases);

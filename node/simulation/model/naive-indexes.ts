@@ -9,6 +9,7 @@ export const INDEX_COMMANDS: ReadonlyMap<number, string> = new Map([
   [740, 'FT.CREATE'],
   [741, 'FT.SEARCH'],
   [744, 'FT.DROPINDEX'],
+  [745, 'kv.purgeindex'],
 ]);
 
 /** The situations that the runs with searches must reach. */
@@ -21,6 +22,7 @@ export const NO_SEARCHES = {
   'search over an expired field': 0,
   'search over a wrongly typed field': 0,
   'step of an index build': 0,
+  'step of an index purge': 0,
   'index dropped with its documents': 0,
   'indexed write rolled back': 0,
   'indexed key evicted': 0,
@@ -33,6 +35,8 @@ export interface NaiveIndex {
   readonly prefix: string;
   /** The model does not know how many steps a build takes: see `NaiveStore.adopt`. */
   readonly isBuilding: boolean;
+  /** Nor does it know whether entries of deleted documents remain. */
+  readonly isPurging?: boolean;
 }
 
 interface StoredValue {
@@ -71,6 +75,9 @@ export function executeOnIndexes(command: string, args: readonly string[], datab
     if (index === undefined) return new ErrorReply('Unknown Index name');
     indexes.delete(name);
     if (option === 'DD') deleteDocuments(index, database);
+  } else if (command === 'kv.purgeindex') {
+    if (!indexes.values().some(({ isPurging }) => isPurging === true)) return OK;
+    counts['step of an index purge'] += 1;
   } else if (indexes.values().some(({ isBuilding }) => isBuilding)) counts['step of an index build'] += 1;
   else return OK;
   database.takeRevision();

@@ -86,6 +86,8 @@ export interface ObservedDatabase {
   readonly database: number;
   /** The names of the search indexes that are still being built. */
   readonly unfinished: readonly string[];
+  /** The names of those that have entries of deleted documents. */
+  readonly purging: readonly string[];
   readonly bytes: number;
 }
 
@@ -387,20 +389,25 @@ export class NaiveStore {
    * Takes over what the model cannot predict. The size is used only while the database has a search index, or
    * a key with `documentMark` in its name.
    */
-  adopt({ database, unfinished, bytes }: ObservedDatabase, documentMark: string): void {
+  adopt({ database, unfinished, purging, bytes }: ObservedDatabase, documentMark: string): void {
     const own = this.#databases[database] as NaiveDatabase;
     for (const [name, index] of own.indexes)
-      own.indexes.set(name, { ...index, isBuilding: unfinished.includes(name) });
+      own.indexes.set(name, {
+        ...index,
+        isBuilding: unfinished.includes(name),
+        isPurging: purging.includes(name),
+      });
     const hasDocuments = own.indexes.size > 0 || own.entries.keys().some((key) => key.includes(documentMark));
     own.observedBytes = hasDocuments ? bytes : undefined;
   }
 
-  /** The databases that have an unfinished search index, and the space to finish it. */
+  /** The databases that have a search index to purge, or an unfinished one and the space to finish it. */
   get buildingDatabases(): number[] {
     return [...this.#databases.keys()].filter((database) =>
-      this.#within(
-        database,
-        () => this.#database.indexes.values().some(({ isBuilding }) => isBuilding) && !this.#growthRefusal,
+      this.#within(database, () =>
+        this.#database.indexes
+          .values()
+          .some(({ isBuilding, isPurging }) => isPurging === true || (isBuilding && !this.#growthRefusal)),
       ),
     );
   }

@@ -30,15 +30,15 @@ export const SEARCH_MUTANTS: readonly Mutant[] = [
   {
     name: 'search index misses a removal',
     file: WRITER,
-    replace: "this.#index(type, key, record.createSequence, 'removal');",
-    by: '',
+    replace: 'this.#index(type, key, record.createSequence, ',
+    by: 'void (',
     why: 'a search finds a deleted key',
   },
   {
     name: 'search index misses an eviction',
     file: WRITER,
-    replace: "this.#index(type, key, record.createSequence, 'removal');",
-    by: "if (removal !== 'evicted') this.#index(type, key, record.createSequence, 'removal');",
+    replace: 'this.#index(type, key, record.createSequence, ',
+    by: "if (removal !== 'evicted') this.#index(type, key, record.createSequence, ",
     why: 'a search finds an evicted key',
   },
   {
@@ -71,7 +71,7 @@ export const SEARCH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'search index finished after one step',
-    file: 'src/kv/search/storage/index-lifecycle.ts',
+    file: 'src/kv/search/storage/index-build.ts',
     replace: 'index.progress = progress;',
     by: 'index.progress = undefined;',
     why: 'the later keys are never indexed',
@@ -82,6 +82,20 @@ export const SEARCH_MUTANTS: readonly Mutant[] = [
     replace: 'new IndexBuildProposer(applier),',
     by: '',
     why: 'every search of the index fails',
+  },
+  {
+    name: 'search index never purged',
+    file: 'src/replica/proposals/proposer.ts',
+    replace: 'new IndexPurgeProposer(applier),',
+    by: '',
+    why: 'the entries of deleted documents fill the quota',
+  },
+  {
+    name: 'search index returns documents that await their purge',
+    file: 'src/kv/search/storage/index-updates.ts',
+    replace: 'setRow(index, row.asDeleted());',
+    by: '',
+    why: 'a search finds a deleted key',
   },
   {
     name: 'search index returns expired keys',
@@ -107,7 +121,7 @@ export const SEARCH_MUTANTS: readonly Mutant[] = [
   {
     name: 'search index read with later documents',
     file: 'src/kv/search/execution/search.ts',
-    replace: 'release: context.view.pin(),',
+    replace: ', () => context.view.pin()',
     by: '',
     why: 'a paused search returns fields that were written after it began',
     subject: 'standby',

@@ -55,6 +55,7 @@ export class ActiveExpiry {
     const { state, work } = this.#shared;
     let count = 0;
     let left = keysMax;
+    let indexEntries = 0;
     while (left > 0) {
       const database = this.#firstDue();
       if (database === undefined) break;
@@ -63,6 +64,8 @@ export class ActiveExpiry {
       if ((records.firstDueMs as number) > stampMs) break;
       const record = records.read(records.firstDue as number);
       state.beginChange();
+      // For search indexes, all these keys count as one deletion.
+      state.changedIndexEntries = indexEntries;
       work.charge(1);
       if (keyspace.isExpired(record, stampMs)) {
         writer.remove(record, 'expired');
@@ -78,6 +81,7 @@ export class ActiveExpiry {
         count += fields;
         left -= fields * KEYS_PER_FIELD;
       }
+      indexEntries = state.changedIndexEntries;
       state.digest.mix(storage.hashOf(record.key));
       state.digest.mix(state.revision);
       yield;

@@ -180,11 +180,11 @@ export class RecordWriter {
     if (type === 'stream') state.waits.noteChange(database, key);
     sink?.removed(key, previous, revision, reason, type, database);
     storage.records.remove(record.id, key);
-    this.#index(type, key, record.createSequence, 'removal');
+    this.#index(type, key, record.createSequence, removal === 'evicted' ? 'eviction' : 'removal');
   }
 
   /** Must be the last part of a change, because it may end the command, which is then rolled back. */
-  #index(type: StoredType, key: string, createSequence: number, change: KeyChange): void {
+  #index(type: StoredType, key: string, createSequence: number, change: KeyChange | 'eviction'): void {
     if (this.#storage.records.searchIndexes.length > 0 && isDocumentType(type))
       this.#updateIndexes(this.indexes, key, createSequence, change);
   }

@@ -41,12 +41,17 @@ export class StoredIndexes implements IndexStorage {
     return this.#storage.journal !== undefined;
   }
 
+  get changedEntries(): number {
+    return this.#shared.state.changedIndexEntries;
+  }
+
   sequence(root?: SequenceRoot): Sequence {
     return this.#storage.sequence(root);
   }
 
   save(index: StoredIndex, changedEntries: number): void {
     const { records, journal } = this.#storage;
+    this.#shared.state.changedIndexEntries += changedEntries;
     const before = records.putSearchIndex(index);
     if (journal !== undefined && before !== undefined) {
       journal.countFreed(Math.max(0, before.bytes - index.bytes));

@@ -47,6 +47,8 @@ const STEP_KEYS_MAX = 500;
 const ARGUMENT_BYTES_PER_KEY = 56;
 /** The number of keys that one `kv.evict` pays for. */
 export const BACKLOG_KEYS_MAX = 2_500;
+/** Removing an entry of a search index counts as this many keys. */
+const KEYS_PER_INDEX_ENTRY = 2;
 /** Expired keys go first, this many in each step. */
 const EXPIRED_PER_STEP = 16;
 
@@ -109,7 +111,7 @@ export class Evictor {
     }
   }
 
-  /** Returns the number of keys that were evicted. An excess of `waitingBytes` may wait for candidates. */
+  /** Returns its work, counted in keys. An excess of `waitingBytes` may wait for candidates. */
   #evictSome(limit: EvictionLimit, waitingBytes: number): number {
     const store = this.#store;
     const random = new RandomNumbers(store.state.revision);
@@ -132,7 +134,7 @@ export class Evictor {
     return this.#free(bytes, this.#sourceOf(group, count, random));
   }
 
-  /** Evicts the keys of one step, until that many bytes are free. Returns the number of keys. */
+  /** Evicts the keys of one step, until that many bytes are free. Returns its work, counted in keys. */
   #free(bytes: number, next: VictimSource): number {
     const { databases, state } = this.#store;
     const targetBytes = databases.usedBytes - bytes;
@@ -141,6 +143,7 @@ export class Evictor {
       const victim = next();
       if (victim === undefined) break;
       this.#evict(victim);
+      keys += state.changedIndexEntries * KEYS_PER_INDEX_ENTRY;
     }
     state.waits.offer(databases);
     return keys;

@@ -22,6 +22,7 @@ import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
 import { decodeUploaded } from '../wrappers/uploaded-request.ts';
 import { clientCommand, isWrapper, leadingArguments } from '../wrappers/wrapped-commands.ts';
 import { PausedRead, PausedWrite } from './paused-command.ts';
+import { PausedMemory } from './paused-memory.ts';
 import { knownCommand } from './registry.ts';
 import { textBytes } from '../work/reply-size.ts';
 import { sessionFor, SessionRequest, UNKEPT_READ } from './session-request.ts';
@@ -39,8 +40,7 @@ type Begun = Reply | PausedRead | PausedWrite;
 
 export class Executor implements NestedExecutor {
   readonly #store: ExecutorScope;
-  /** The temporary memory of all paused reads. */
-  #pausedBytes = 0;
+  readonly #pausedMemory: PausedMemory;
   /** Set until the end of a request of a resumable connection. */
   #request: SessionRequest | undefined;
   /** In a shard, what the current request has used so far. */
@@ -48,6 +48,7 @@ export class Executor implements NestedExecutor {
 
   constructor(store: ExecutorScope) {
     this.#store = store;
+    this.#pausedMemory = new PausedMemory(store);
   }
 
   /** Must be called before the commands of a batch. `checksum` is that of its bytes. */
@@ -261,17 +262,13 @@ export class Executor implements NestedExecutor {
   }
 
   /** A new collection counts against the memory budget only as far as there is no room for it. */
-  #refuseMemory({ heldBytes, storedBytes }: LongWork): ErrorReply | undefined {
+  #refuseMemory({ declaredBytes, storedBytes }: LongWork): ErrorReply | undefined {
     const { keyspace, quota } = this.#store;
-    return refuseMemory(keyspace, heldBytes + Math.max(0, storedBytes - (quota.roomBytes ?? Infinity)));
+    return refuseMemory(keyspace, declaredBytes + Math.max(0, storedBytes - (quota.roomBytes ?? Infinity)));
   }
 
-  /** Paused reads share one memory budget. A read that does not fit beside them runs without a pause. */
   #shouldPause(command: Command, { cost, heldBytes }: LongWork): boolean {
-    const { keyspace, rules } = this.#store;
-    if (cost <= STEP_COST) return false;
-    if (command.access !== 'read') return true;
-    return this.#pausedBytes + heldBytes <= rules.pausedReadsBytesMax(keyspace);
+    return cost > STEP_COST && (command.access !== 'read' || this.#pausedMemory.fits(heldBytes));
   }
 
   #finish(work: LongWork, refusal: ErrorReply | undefined): Reply {
@@ -293,11 +290,7 @@ export class Executor implements NestedExecutor {
     if (isRead) {
       // The keys count as read now, although the elements follow later.
       this.#noteExecuted(command, args, null);
-      this.#pausedBytes += work.heldBytes;
-      return new PausedRead(work, keyspace, pageHistory, state.revision, () => {
-        this.#pausedBytes -= work.heldBytes;
-        work.release?.();
-      });
+      return new PausedRead(this.#pausedMemory.admit(work), keyspace, pageHistory, state.revision);
     }
     return new PausedWrite(work, pageHistory, state.revision, (reply) => {
       this.#noteExecuted(command, args, reply, storage.index);

@@ -16,36 +16,33 @@ export class PausedRead implements MomentReader {
   /** Called if the read cannot continue because too much is kept for it. */
   onLost: ((error: ErrorReply) => void) | undefined;
   readonly cost: number;
-  /** See `LongWork`. */
-  readonly heldBytes: number;
   /** These steps, and the parts of a lazy reply that they return, may only be taken inside `resume`. */
   readonly steps: ReadSteps;
   /** Turns an exception in a step into the reply. Without it, the exception propagates. */
   onError: ((error: unknown) => ErrorReply) | undefined;
   readonly #keyspace: Keyspace;
   readonly #history: PageHistory;
-  #onClose: (() => void) | undefined;
+  readonly #work: LongWork;
+  #isClosed = false;
 
-  constructor(
-    work: LongWork,
-    keyspace: Keyspace,
-    history: PageHistory,
-    revision: number,
-    onClose: () => void,
-  ) {
+  constructor(work: LongWork, keyspace: Keyspace, history: PageHistory, revision: number) {
     this.cost = work.cost;
-    this.heldBytes = work.heldBytes;
     this.steps = work.steps;
-    this.#onClose = onClose;
+    this.#work = work;
     this.#keyspace = keyspace;
     this.#history = history;
     this.moment = history.open(revision);
     history.addReader(this);
   }
 
+  /** See `LongWork`. */
+  get heldBytes(): number {
+    return this.#work.heldBytes;
+  }
+
   /** Runs `work` on the data of the read's moment. After an error, the read cannot continue. */
   resume<Result>(work: () => Result): Result | ErrorReply {
-    if (this.#onClose === undefined) return TOO_MANY_CHANGES;
+    if (this.#isClosed) return TOO_MANY_CHANGES;
     return this.#history.at(this.moment, () => {
       try {
         return work();
@@ -73,10 +70,10 @@ export class PausedRead implements MomentReader {
 
   /** Must be called when the read has finished or is abandoned. */
   close(): void {
-    if (this.#onClose === undefined) return;
+    if (this.#isClosed) return;
     this.#history.removeReader(this);
-    this.#onClose();
-    this.#onClose = undefined;
+    this.#work.release?.();
+    this.#isClosed = true;
   }
 }
 

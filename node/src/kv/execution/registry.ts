@@ -26,7 +26,7 @@ import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 import { clientArgumentsStart, isWrapper, wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { COMMANDS } from '../commands/client-commands.ts';
-import { BUILD_INDEX } from '../commands/internal/index-builds.ts';
+import { BUILD_INDEX, PURGE_INDEX } from '../commands/internal/index-steps.ts';
 
 /** The two bytes of a command code could hold higher values. */
 const CODES_END = 1024;
@@ -42,6 +42,7 @@ const BY_CODE = indexByCode([
   ...SETTINGS_COMMANDS,
   MEMORY_USAGE,
   BUILD_INDEX,
+  PURGE_INDEX,
   ...Object.values(SCRIPT_SUBCOMMANDS),
   ...Object.values(FUNCTION_SUBCOMMANDS),
   ...SUBSCRIBER_COMMANDS,

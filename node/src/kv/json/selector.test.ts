@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from '../../../lib/testing/fast-check.ts';
 import { RefusedCommand } from '../refused-command.ts';
+import { withoutPauses } from '../work/effort.ts';
 import { parsePath } from './path.ts';
 import { JsonSelector } from './selector.ts';
 import { document, mutated, path, RUNS, utf8 } from './testing/documents.arbitrary.ts';
 
 function select(text: string, pathText: string): string[] {
-  return new JsonSelector(text, () => undefined).select(parsePath(pathText));
+  return withoutPauses(new JsonSelector(text, () => undefined).select(parsePath(pathText)));
 }
 
 function costOf(text: string, ...paths: string[]): number {
@@ -15,7 +16,7 @@ function costOf(text: string, ...paths: string[]): number {
   const selector = new JsonSelector(text, (cost) => {
     total += cost;
   });
-  for (const each of paths) selector.select(parsePath(each));
+  for (const each of paths) withoutPauses(selector.select(parsePath(each)));
   return total;
 }
 
@@ -24,7 +25,10 @@ test('random paths select what they select in the values of JavaScript', () => {
     fc.property(document, fc.array(path, { minLength: 3, maxLength: 3 }), (value, paths) => {
       const selector = new JsonSelector(JSON.stringify(value), () => undefined);
       for (const each of paths)
-        assert.equal(`[${selector.select(parsePath(each.text)).join()}]`, JSON.stringify(each.select(value)));
+        assert.equal(
+          `[${withoutPauses(selector.select(parsePath(each.text))).join()}]`,
+          JSON.stringify(each.select(value)),
+        );
     }),
     RUNS,
   );

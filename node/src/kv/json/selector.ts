@@ -1,8 +1,8 @@
-/** Evaluates several paths on one document without pausing, as an index does for its fields. */
+/** Evaluates several paths on one document, as an index does for its fields. */
 import { limitError } from '../../../lib/redis/reply.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import { COST, type Steps } from '../work/long-work.ts';
-import { Effort, withoutPauses } from '../work/effort.ts';
+import { Effort } from '../work/effort.ts';
 import { Evaluator } from './evaluator.ts';
 import { Children, findMember, type JsonNode, nameOf, textOf } from './nodes.ts';
 import type { JsonPath } from './path.ts';
@@ -48,11 +48,13 @@ export class JsonSelector {
   }
 
   /** Returns the canonical text of each match. A match inside the document does not keep it in memory. */
-  select({ segments }: JsonPath): string[] {
+  *select({ segments }: JsonPath): Steps<string[]> {
     if (segments.length === 0) return [this.#text];
-    const texts = withoutPauses(this.#evaluator.find(segments)).map((node) =>
-      copyOf(textOf(node), this.#effort),
-    );
+    const texts: string[] = [];
+    for (const node of yield* this.#evaluator.find(segments)) {
+      texts.push(copyOf(textOf(node), this.#effort));
+      if (this.#effort.endsStep(COST.read / 4)) yield;
+    }
     this.#effort.settle();
     return texts;
   }

@@ -1,5 +1,5 @@
 /** Converts between canonical text and what it stands for. */
-import { Effort, PREPAID, withoutPauses } from '../work/effort.ts';
+import { Effort, PREPAID } from '../work/effort.ts';
 import { Children, rootOf, textOf } from './nodes.ts';
 
 /** Returns the bytes of a string. Canonical text escapes only ASCII, so `JSON.parse` keeps other bytes. */
@@ -12,8 +12,8 @@ export function quoted(bytes: string): string {
   return JSON.stringify(bytes);
 }
 
-/** Returns the text of each element of an array. */
-export function* elementsOf(text: string): Iterable<string> {
+/** Yields the text of each element of an array, and undefined where the caller should pause. */
+export function* elementsOf(text: string): Iterable<string | undefined> {
   const elements = new Children(rootOf(text), new Effort(PREPAID));
-  while (elements.next() ?? withoutPauses(elements.resume())) yield textOf(elements.node);
+  while (elements.next() ?? (yield* elements.resume())) yield textOf(elements.node);
 }

@@ -6,7 +6,7 @@ import type { Contents } from '../pages/collection-value.ts';
 import type { Sequence, SequenceRoot } from '../pages/sequence.ts';
 
 /** The number of sequences of an index. */
-export const INDEX_SEQUENCES = 5;
+export const INDEX_SEQUENCES = 6;
 
 /** An index at one moment. A change replaces this object, so views and rollbacks need only keep it. */
 export interface StoredIndex {
@@ -27,6 +27,8 @@ export interface IndexStorage {
   readonly growthRefusal: ErrorReply | undefined;
   /** Whether an `IndexingRefusal` rolls back the current command. */
   readonly isReversible: boolean;
+  /** The number of entries that the current request has changed in all indexes. */
+  readonly changedEntries: number;
   /** Opens a sequence whose use is not charged. Without a root, it creates an empty one. */
   sequence(root?: SequenceRoot): Sequence;
   /** Adds or replaces an index, of which `changedEntries` have changed. */
@@ -62,5 +64,5 @@ export type IndexUpdater = (
   indexes: IndexStorage,
   key: string,
   createSequence: number,
-  change: KeyChange,
+  change: KeyChange | 'eviction',
 ) => void;

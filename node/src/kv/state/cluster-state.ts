@@ -13,6 +13,8 @@ import { Uploads } from './uploads.ts';
 import { Waits } from './waits.ts';
 
 export abstract class ClusterState {
+  /** The entries of search indexes that the current write has changed. Snapshots do not need it. */
+  changedIndexEntries = 0;
   /** The rules that apply at the current slot. `VersionedState` selects them. */
   abstract readonly rules: Rules;
   /** The log's time: the stamp of the newest batch that has been applied or is being applied. */
@@ -74,6 +76,7 @@ export abstract class ClusterState {
   /** Starts a write. All its changes share the next revision. */
   beginChange(): void {
     this.#pendingRevision = this.#revision + 1;
+    this.changedIndexEntries = 0;
   }
 
   /** Records that the current write has changed something, and returns its revision. */

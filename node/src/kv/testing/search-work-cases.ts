@@ -16,11 +16,11 @@ export const SEARCH_WORDS: Readonly<Record<string, readonly string[]>> = {
 
 export const SEARCH_REQUESTS: readonly string[] = requests(`
   FT.CREATE wide PREFIX 2 hash:many hash:packed SCHEMA $SCHEMA; FT.CREATE slow PREFIX 1 key SCHEMA t TEXT
-  kv.buildindex; kv.buildindex; kv.buildindex; FT.INFO wide; FT._LIST; FT.CREATE x SCHEMA $A TAG => too many
+  ${'kv.buildindex; '.repeat(6)}FT.INFO wide; FT._LIST; FT.CREATE x SCHEMA $A TAG => too many
   FT.SEARCH wide *; FT.SEARCH wide *vv RETURN 500 $NAMES; FT.SEARCH wide absent; FT.SEARCH wide $A => too many
   FT.CREATE i PREFIX 1 text: SCHEMA t TEXT g TAG v VECTOR FLAT 6 TYPE FLOAT32 DIM 4096 DISTANCE_METRIC COSINE
   HSET text:1 t $PROSE g $TAGS v $VECTOR; HSET text:2 t $ACCENTS g $PUNCTUATION; HSET text:3 t $STOP_WORDS
   FT.SEARCH i $PROSE; FT.SEARCH i $PHRASE; FT.SEARCH i $ANY_TAG; FT.SEARCH i $STOP_WORDS; FT.SEARCH i *ord*
   FT.SEARCH i $PUNCTUATION; FT.SEARCH i $ACCENTS; FT.SEARCH i $p PARAMS 2 p $ACCENTS DIALECT 2
   FT.SEARCH i * SORTBY t NOCONTENT; FT.SEARCH i *=>[KNN,1,@v,$v] PARAMS 2 v $VECTOR DIALECT 2 NOCONTENT
-  FT.DROPINDEX wide; FT.DROPINDEX slow; FT.DROPINDEX i DD`);
+  DEL text:1; kv.purgeindex; FT.DROPINDEX wide; FT.DROPINDEX slow; FT.DROPINDEX i DD`);

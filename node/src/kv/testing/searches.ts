@@ -1,7 +1,7 @@
 /** Reads the replies of searches, and runs the steps that a leader would propose. */
 import assert from 'node:assert/strict';
 import { ErrorReply, MapReply, ProtocolReply, type Reply } from '../../../lib/redis/reply.ts';
-import { isBuilding } from '../search/storage/search-index.ts';
+import { hasDeletedRows, isBuilding } from '../search/storage/search-index.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { Caller } from './caller.ts';
 
@@ -32,4 +32,10 @@ export function foundKeys(caller: Caller, query: string, ...options: string[]): 
 export function takeBuildStep({ store, nowMs, random }: Caller): boolean {
   if (!store.keyspace.indexes.all.some(isBuilding)) return false;
   return !(store.executor.execute(INTERNAL.buildIndex, [], { nowMs, random }) instanceof ErrorReply);
+}
+
+/** Takes a step if an index has deleted rows, and returns whether it did. */
+export function takePurgeStep({ store, nowMs, random }: Caller): boolean {
+  if (!store.keyspace.indexes.all.some(hasDeletedRows)) return false;
+  return !(store.executor.execute(INTERNAL.purgeIndex, [], { nowMs, random }) instanceof ErrorReply);
 }

@@ -57,6 +57,11 @@ export class Effort {
     this.#allowance.checkMemory(this.#heldBytes);
   }
 
+  /** Ends the operation unless it may also build something of this size. */
+  requireMemory(bytes: number): void {
+    this.#allowance.checkMemory(this.#heldBytes + bytes);
+  }
+
   release(bytes: number): void {
     this.#heldBytes -= bytes;
   }

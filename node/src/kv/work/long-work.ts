@@ -42,26 +42,37 @@ export interface Resources {
    * An upper estimate of the temporary memory that the steps need. A read holds it until its reply is sent.
    */
   readonly heldBytes?: number;
+  /** Takes the place of `heldBytes` if the steps count their memory as they go. */
+  readonly meter?: { readonly heldBytes: number };
   /** An upper estimate of the size of the collection that the steps create. */
   readonly storedBytes?: number;
   /** Called when a read ends or is abandoned, which may be before its first step. */
-  readonly release?: () => void;
+  readonly release?: (() => void) | undefined;
 }
 
 export class LongWork {
   /** The cost depends only on the data, so all replicas refuse the same commands. */
   readonly cost: number;
   readonly steps: ReadSteps;
-  readonly heldBytes: number;
   readonly storedBytes: number;
   readonly release: (() => void) | undefined;
+  readonly #resources: Resources;
 
   constructor(cost: number, steps: ReadSteps, resources: Resources = {}) {
     this.cost = cost;
     this.steps = steps;
-    this.heldBytes = resources.heldBytes ?? 0;
+    this.#resources = resources;
     this.storedBytes = resources.storedBytes ?? 0;
     this.release = resources.release;
+  }
+
+  /** The memory that is known before the first step. Metered steps check the budget themselves. */
+  get declaredBytes(): number {
+    return this.#resources.heldBytes ?? 0;
+  }
+
+  get heldBytes(): number {
+    return this.#resources.meter?.heldBytes ?? this.declaredBytes;
   }
 }
 

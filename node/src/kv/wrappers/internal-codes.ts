@@ -29,6 +29,8 @@ export const INTERNAL = {
   replicate: 228,
   /** The leader proposes this command until all search indexes are complete. */
   buildIndex: 229,
+  /** It proposes this one while an index has entries of deleted documents. */
+  purgeIndex: 745,
   /** Large requests, which travel in pieces: see `state/uploads.ts`. */
   beginUpload: 230,
   uploadPiece: 231,

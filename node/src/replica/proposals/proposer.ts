@@ -39,7 +39,7 @@ import type { Clock } from '../clock.ts';
 import type { PendingBundle, PendingWrites } from '../bundles/pending-writes.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 import type { TraceHook } from '../apply/apply-loop.ts';
-import { IndexBuildProposer } from './index-build-proposer.ts';
+import { IndexBuildProposer, IndexPurgeProposer } from './index-proposers.ts';
 import { OptInProposer } from './opt-in-proposer.ts';
 
 export interface ProposerOptions extends ProposalOptions {
@@ -135,6 +135,7 @@ export class Proposer {
       new EvictionProposer(applier),
       new SweepProposer(applier),
       new IndexBuildProposer(applier),
+      new IndexPurgeProposer(applier),
     ];
     this.#subscriberCounts = new SubscriberCountProposer(options.subscriptions);
     this.#eagerBytes = options.batchEagerBytes ?? BATCH_EAGER_BYTES;

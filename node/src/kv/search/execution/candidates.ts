@@ -1,8 +1,7 @@
 /** Finds the rows that a search must test, as they are at its time. */
-import assert from 'node:assert/strict';
 import { isPast } from '../../heap/key-record.ts';
 import { HEAP_BYTES } from '../../work/budgets.ts';
-import { COST } from '../../work/long-work.ts';
+import { COST, type Steps } from '../../work/long-work.ts';
 import { createSequenceIn, DOCUMENT_BYTES } from '../storage/entries.ts';
 import { extract } from '../storage/extraction.ts';
 import { Row } from '../storage/row.ts';
@@ -17,41 +16,35 @@ export function* candidateRows(
   context: SearchContext,
   postings: Postings | undefined,
 ): Generator<Row | undefined> {
-  const { index, spend } = context;
+  const { index } = context;
   if (postings === undefined || (!postings.areDistinct && postings.count > REMEMBERED_MAX)) {
-    for (const text of index.rows.within({ from: 0, to: index.rows.length }))
-      yield liveRow(context, new Row(text));
+    for (const text of index.rows.within({ from: 0, to: index.rows.length })) yield new Row(text);
     return;
   }
   const visited = postings.areDistinct ? undefined : new Set<number>();
   if (visited !== undefined) context.hold(2 * postings.count * HEAP_BYTES.number);
   for (const span of postings.spans) {
-    spend(SEEK_COST);
+    context.spend(SEEK_COST);
     for (const posting of index.postings.within(span)) {
-      spend(SEEK_COST + posting.length * COST.byte);
+      context.spend(SEEK_COST + posting.length * COST.byte);
       const document = posting.slice(-DOCUMENT_BYTES);
       const createSequence = createSequenceIn(document);
-      yield visited?.has(createSequence) === true
-        ? undefined
-        : liveRow(context, requireRow(context, document));
+      yield visited?.has(createSequence) === true ? undefined : index.requireRow(document);
       visited?.add(createSequence);
     }
   }
 }
 
-export function requireRow({ index }: SearchContext, document: string): Row {
-  return index.rowOf(document) ?? assert.fail('IndexMatchesData: the document of a posting has a row');
-}
-
 /** Expired keys and hash fields stay in the index until they are deleted. */
-function liveRow(context: SearchContext, stored: Row): Row | undefined {
-  const { index, view, atMs, spend } = context;
-  spend(COST.lookup + stored.text.length * COST.byte);
-  if (isPast(stored.expiresAtMs, atMs) || stored.outcome === 'tooLarge') return undefined;
+export function* liveRow(context: SearchContext, stored: Row): Steps<Row | undefined> {
+  const { index, view, atMs } = context;
+  context.spend(COST.lookup + stored.text.length * COST.byte);
+  if (isPast(stored.expiresAtMs, atMs) || stored.outcome === 'tooLarge' || stored.outcome === 'deleted')
+    return undefined;
   if (!isPast(stored.fieldsDueMs, atMs)) return stored.outcome === 'indexed' ? stored : undefined;
   const document = context.documentOf(stored);
   if (document === undefined || document.hash.length === 0) return undefined;
-  const { row, cost } = extract(index.schema, view, document.stored, stored, atMs);
-  spend(cost);
+  const { row, cost } = yield* extract(index.schema, view, document.stored, stored, atMs);
+  context.spend(cost);
   return row.outcome === 'indexed' ? row : undefined;
 }

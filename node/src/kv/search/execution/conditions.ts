@@ -7,7 +7,15 @@ import { COST, type Steps } from '../../work/long-work.ts';
 import type { Condition, RadiusCondition, RangeCondition, TagCondition } from '../language/request.ts';
 import { postingsFrom, postingsOf } from '../storage/entries.ts';
 import { Distances } from './distances.ts';
-import { fewestOf, type Matcher, matchesPattern, type Postings, postingsIn, unionOf } from './matcher.ts';
+import {
+  type Candidate,
+  fewestOf,
+  type Matcher,
+  matchesPattern,
+  type Postings,
+  postingsIn,
+  unionOf,
+} from './matcher.ts';
 import type { Scorer } from './scorer.ts';
 import { type SearchContext, SEEK_COST } from './search-context.ts';
 import { matchPhrase, matchWord } from './text-conditions.ts';
@@ -17,7 +25,7 @@ export function* prepare(context: SearchContext, scorer: Scorer, condition: Cond
   if (context.endsStep()) yield;
   switch (condition.kind) {
     case 'all':
-      return { postings: undefined, isSlow: false, test: () => 1 };
+      return { postings: undefined, isSlow: false, test: inOneStep(context, () => 1) };
     case 'and':
     case 'or': {
       const parts: Matcher[] = [];
@@ -27,11 +35,16 @@ export function* prepare(context: SearchContext, scorer: Scorer, condition: Cond
     case 'not':
     case 'optional': {
       const part = yield* prepare(context, scorer, condition.part);
-      const test: Matcher['test'] =
-        condition.kind === 'not'
-          ? (candidate) => (part.test(candidate) === undefined ? 0 : undefined)
-          : (candidate) => part.test(candidate) ?? 0;
-      return { postings: undefined, isSlow: part.isSlow, test };
+      const isNegated = condition.kind === 'not';
+      return {
+        postings: undefined,
+        isSlow: part.isSlow,
+        *test(candidate) {
+          const score = yield* part.test(candidate);
+          if (score === undefined) return 0;
+          return isNegated ? undefined : score;
+        },
+      };
     }
     case 'tag':
       return yield* matchTag(context, condition);
@@ -46,16 +59,26 @@ export function* prepare(context: SearchContext, scorer: Scorer, condition: Cond
   }
 }
 
-function matchEvery({ spend }: SearchContext, parts: readonly Matcher[]): Matcher {
+function inOneStep(
+  context: SearchContext,
+  test: (candidate: Candidate) => number | undefined,
+): Matcher['test'] {
+  return function* (candidate) {
+    if (context.endsStep()) yield;
+    return test(candidate);
+  };
+}
+
+function matchEvery(context: SearchContext, parts: readonly Matcher[]): Matcher {
   const ordered = parts.toSorted((one, other) => Number(one.isSlow) - Number(other.isSlow));
   return {
     postings: fewestOf(parts.map(({ postings }) => postings)),
     isSlow: parts.some(({ isSlow }) => isSlow),
-    test(candidate) {
-      spend(parts.length * PART_COST);
+    *test(candidate) {
+      context.spend(parts.length * PART_COST);
       let sum = 0;
       for (const part of ordered) {
-        const score = part.test(candidate);
+        const score = yield* part.test(candidate);
         if (score === undefined) return undefined;
         sum += score;
       }
@@ -64,15 +87,15 @@ function matchEvery({ spend }: SearchContext, parts: readonly Matcher[]): Matche
   };
 }
 
-function matchSome({ spend }: SearchContext, parts: readonly Matcher[]): Matcher {
+function matchSome(context: SearchContext, parts: readonly Matcher[]): Matcher {
   return {
     postings: unionOf(parts.map(({ postings }) => postings)),
     isSlow: parts.some(({ isSlow }) => isSlow),
-    test(candidate) {
-      spend(parts.length * PART_COST);
+    *test(candidate) {
+      context.spend(parts.length * PART_COST);
       let sum: number | undefined;
       for (const part of parts) {
-        const score = part.test(candidate);
+        const score = yield* part.test(candidate);
         if (score !== undefined) sum = (sum ?? 0) + score;
       }
       return sum;
@@ -94,12 +117,18 @@ function* matchTag(context: SearchContext, { field, patterns }: TagCondition): S
   }
   const tags = new Set(patterns.filter(({ place }) => place === 'whole').map(({ text }) => text));
   const partial = patterns.filter(({ place }) => place !== 'whole');
-  const matches = (tag: string): boolean =>
-    tags.has(tag) || partial.some((each) => matchesPattern(each, tag));
   return {
     postings: unionOf(found),
     isSlow: false,
-    test: ({ row }) => (context.valuesOf(row, field, 1 + partial.length).some(matches) ? 0 : undefined),
+    *test({ row }) {
+      if (context.endsStep()) yield;
+      if (context.valuesOf(row, field).some((tag) => tags.has(tag))) return 0;
+      for (const pattern of partial) {
+        if (context.endsStep()) yield;
+        if (context.valuesOf(row, field).some((tag) => matchesPattern(pattern, tag))) return 0;
+      }
+      return undefined;
+    },
   };
 }
 
@@ -117,7 +146,7 @@ function matchRange(context: SearchContext, condition: RangeCondition): Matcher 
   return {
     postings: postingsIn(span, min === max),
     isSlow: false,
-    test: ({ row }) => (context.valuesOf(row, field).some(matches) ? 0 : undefined),
+    test: inOneStep(context, ({ row }) => (context.valuesOf(row, field).some(matches) ? 0 : undefined)),
   };
 }
 
@@ -126,7 +155,8 @@ function matchRadius(context: SearchContext, condition: RadiusCondition): Matche
   return {
     postings: undefined,
     isSlow: true,
-    test(candidate) {
+    *test(candidate) {
+      if (context.endsStep()) yield;
       const distance = distances.to(candidate.row);
       if (distance === undefined || !(distance <= condition.radius)) return undefined;
       distances.show(candidate, distance);

@@ -1,4 +1,5 @@
 /** A condition that has been prepared for one search. */
+import type { Steps } from '../../work/long-work.ts';
 import type { Pattern } from '../language/request.ts';
 import type { Row } from '../storage/row.ts';
 import type { Span } from '../storage/sorted-entries.ts';
@@ -9,7 +10,7 @@ export interface Matcher {
   /** Whether a test reads more than the row, so that other conditions should be tested first. */
   readonly isSlow: boolean;
   /** Returns the score of a matching document, and otherwise undefined. */
-  test(candidate: Candidate): number | undefined;
+  test(candidate: Candidate): Steps<number | undefined>;
 }
 
 export interface Candidate {

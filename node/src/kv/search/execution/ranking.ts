@@ -5,10 +5,10 @@ import { HEAP_BYTES } from '../../work/budgets.ts';
 import { COST, type Steps } from '../../work/long-work.ts';
 import { sortInSteps } from '../../work/sort-in-steps.ts';
 import type { Field } from '../language/definition.ts';
-import { fieldValues, sortTextOf } from '../storage/field-values.ts';
+import { fieldValues, sortTextOf, WRONG_TYPE } from '../storage/field-values.ts';
 import { type Row, SORT_TEXT_BYTES_MAX } from '../storage/row.ts';
 import { BestItems } from './best-items.ts';
-import { candidateRows } from './candidates.ts';
+import { candidateRows, liveRow } from './candidates.ts';
 import { prepare } from './conditions.ts';
 import { Distances } from './distances.ts';
 import type { Candidate } from './matcher.ts';
@@ -42,11 +42,12 @@ export function* rank(context: SearchContext): Steps<Ranking> {
   const sortField = schema.fields.findIndex(({ name }) => name === sortBy?.name);
   const best = new BestItems(keptHitsMax(context), nearest ? byDistance : order);
   let total = 0;
-  for (const row of candidateRows(context, matcher.postings)) {
+  for (const stored of candidateRows(context, matcher.postings)) {
     if (context.endsStep()) yield;
+    const row = stored && (yield* liveRow(context, stored));
     if (row === undefined) continue;
     const candidate: Candidate = { row, distances: undefined };
-    const score = matcher.test(candidate);
+    const score = yield* matcher.test(candidate);
     if (score === undefined) continue;
     const distance = distances?.to(row);
     if (distance !== undefined) distances?.show(candidate, distance);
@@ -58,7 +59,7 @@ export function* rank(context: SearchContext): Steps<Ranking> {
       score: score * schema.score,
       distance: orderable(distance),
       distances: candidate.distances,
-      sortValue: sortField < 0 ? orderable(sortDistance) : sortValueOf(context, row, sortField),
+      sortValue: sortField < 0 ? orderable(sortDistance) : yield* sortValueOf(context, row, sortField),
     };
     const dropped = best.offer(hit);
     if (dropped === hit) continue;
@@ -88,7 +89,7 @@ function orderable(distance: number | undefined): number | undefined {
   return Number.isNaN(distance) ? undefined : distance;
 }
 
-function sortValueOf(context: SearchContext, row: Row, position: number): SortValue {
+function* sortValueOf(context: SearchContext, row: Row, position: number): Steps<SortValue> {
   const { schema } = context.index;
   const field = schema.fields[position] as Field;
   context.spend(COST.read + row.cellText(position).length * COST.hashedByte);
@@ -98,9 +99,12 @@ function sortValueOf(context: SearchContext, row: Row, position: number): SortVa
   // A substring would keep a whole page or document in memory.
   if (text.length < SORT_TEXT_BYTES_MAX) return detached(text);
   const document = context.documentOf(row);
-  const [value = ''] = document === undefined ? [] : fieldValues(schema, document, position);
-  context.spend(value.length * COST.hashedByte);
-  return detached(sortTextOf(field, value.slice(0)));
+  for (const value of document === undefined ? [] : fieldValues(schema, document, position)) {
+    if (value === WRONG_TYPE) break;
+    if (value === undefined || context.endsStep(value.length * COST.hashedByte)) yield;
+    if (value !== undefined) return detached(sortTextOf(field, value.slice(0)));
+  }
+  return '';
 }
 
 const byScore: Order = (one, other) => other.score - one.score || one.createSequence - other.createSequence;

@@ -5,12 +5,11 @@ import { stringOf } from '../../json/values.ts';
 import { detached } from '../../lua/shared-strings.ts';
 import { textOf } from '../../pages/long-entry.ts';
 import { HEAP_BYTES } from '../../work/budgets.ts';
-import { COST } from '../../work/long-work.ts';
+import { COST, type Steps } from '../../work/long-work.ts';
 import { positionOf } from '../language/query-reader.ts';
 import type { ReturnedField } from '../language/request.ts';
 import type { Document } from '../storage/document.ts';
 import { documentId } from '../storage/entries.ts';
-import { requireRow } from './candidates.ts';
 import type { Hit } from './ranking.ts';
 import { type SearchContext, SEEK_COST } from './search-context.ts';
 
@@ -50,17 +49,20 @@ export class ResultReader {
     });
   }
 
-  read(hit: Hit): Result {
+  *read(hit: Hit): Steps<Result> {
     const context = this.#context;
     const { returned, withScores } = context.request;
-    const row = requireRow(context, documentId(hit.createSequence));
+    const row = context.index.requireRow(documentId(hit.createSequence));
     context.spend(SEEK_COST + row.text.length * COST.byte);
     const key = detached(row.key);
     const score = withScores ? hit.score : undefined;
     let bytes = HEAP_BYTES.record + key.length;
     if (returned?.length === 0) return { key, score, fields: undefined, bytes };
     const fields = new Map<string, Value>();
-    for (const [name, value] of this.#fieldsOf(hit, context.documentOf(row))) {
+    for (const field of this.#fieldsOf(hit, context.documentOf(row))) {
+      if (context.endsStep() || field === undefined) yield;
+      if (field === undefined) continue;
+      const [name, value] = field;
       context.spend(COST.lookup + (value?.length ?? 0) * COST.byte);
       if (value === undefined || fields.has(name)) continue;
       bytes += HEAP_BYTES.pair + name.length + (value?.length ?? 0);
@@ -70,17 +72,18 @@ export class ResultReader {
     return { key, score, fields: [...fields], bytes };
   }
 
+  /** Undefined means that the caller should pause. */
   *#fieldsOf(
     { distances = [] }: Hit,
     document: Document | undefined,
-  ): Generator<[string, Value | undefined]> {
+  ): Generator<[string, Value | undefined] | undefined> {
     const isWhole = this.#context.request.returned === undefined;
     if (isWhole) for (const [name, distance] of distances) yield [name, doubleText(distance)];
     for (const column of this.#columns) {
       const distance = distances.find(([name]) => name === column.source)?.[1];
       yield [
         column.name,
-        distance === undefined ? document && valueOf(document, column) : doubleText(distance),
+        distance === undefined ? document && (yield* valueOf(document, column)) : doubleText(distance),
       ];
     }
     if (!isWhole || document === undefined) return;
@@ -91,12 +94,12 @@ export class ResultReader {
 }
 
 /** The result is a copy, because a substring would keep the whole document in memory. */
-function valueOf(document: Document, { hashField, path }: Column): Value | undefined {
+function* valueOf(document: Document, { hashField, path }: Column): Steps<Value | undefined> {
   if (!document.isJson) {
     const value = document.hash.get(hashField);
     return value === undefined ? undefined : detached(textOf(value));
   }
-  const [json] = path === undefined ? [] : document.select(path);
+  const [json] = path === undefined ? [] : yield* document.select(path);
   return json === undefined ? undefined : jsonValue(json);
 }
 

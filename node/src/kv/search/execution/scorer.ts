@@ -21,9 +21,9 @@ export class Scorer {
 
   /** All words that a word of the query matches count as one term, which has this many postings. */
   forTerm(postings: number): TermScore {
-    const { index, request, spend } = this.#context;
+    const { index, request } = this.#context;
     const { scorer } = request;
-    spend(2 * SEEK_COST);
+    this.#context.spend(2 * SEEK_COST);
     const { documents, words } = (this.#totals ??= {
       documents: Math.max(1, index.documents),
       words: Math.max(1, index.statistics.words),

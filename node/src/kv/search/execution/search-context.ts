@@ -1,12 +1,11 @@
 /** What the parts of one search share: the data as it was at the start, and the work done so far. */
 import type { DocumentView, StoredIndex } from '../../keyspace/index-storage.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { STEP_COST } from '../../limits.ts';
-import { RefusedCommand } from '../../refused-command.ts';
-import { freeBytes, HEAP_BYTES, overWorkBudget, refuseMemory } from '../../work/budgets.ts';
-import { COST, COST_OF_WORK, STEPS_PER_COST } from '../../work/long-work.ts';
+import { CommandAllowance, Effort } from '../../work/effort.ts';
+import { COST } from '../../work/long-work.ts';
 import type { SearchRequest } from '../language/request.ts';
-import { Document, type Spend } from '../storage/document.ts';
+import { Document } from '../storage/document.ts';
+import { INDEXED_BYTES_MAX } from '../storage/extraction.ts';
 import type { Row } from '../storage/row.ts';
 import { SearchIndex } from '../storage/search-index.ts';
 
@@ -16,60 +15,34 @@ export const SEEK_COST = 2 * COST.lookup;
 /** A field is scanned for this many words of a query. For more, it is cheaper to build a table. */
 const SCANS_MAX = 8;
 
-export class SearchContext {
+/** A cost must not depend on the layout of pages. */
+export class SearchContext extends Effort {
   readonly request: SearchRequest;
   readonly view: DocumentView;
   readonly index: SearchIndex;
   /** An expiry time at or before this time has passed. */
   readonly atMs: number;
-  readonly #keyspace: Keyspace;
-  readonly #costMax: number;
   /** The row that is being tested, and for each field its lookups so far or a table of its words. */
   #row: Row | undefined;
   #lookups: (number | Map<string, number> | undefined)[] = [];
-  #cost = 0;
-  #heldBytes = 0;
-  #stepEnd = STEP_COST;
+  /** The size of the document that was opened last, which may be in memory during a pause. */
+  #documentBytes = 0;
 
   constructor(keyspace: Keyspace, stored: StoredIndex, request: SearchRequest) {
+    super(new CommandAllowance(keyspace));
     this.request = request;
     this.view = keyspace.indexes.openView();
     this.index = new SearchIndex(this.view, stored);
     this.atMs = keyspace.expiryCutoffMs;
-    this.#keyspace = keyspace;
-    this.#costMax = keyspace.atomicUnit.stepsLeft / STEPS_PER_COST;
   }
 
-  /** Ends the search once it exceeds the work budget. A cost must not depend on the layout of pages. */
-  readonly spend: Spend = (cost) => {
-    this.#cost += cost;
-    this.#keyspace.chargeWork(cost / COST_OF_WORK);
-    if (this.#cost > this.#costMax) throw new RefusedCommand(overWorkBudget(this.#keyspace));
-  };
-
-  /** Returns true once in each step, when the caller should yield. */
-  endsStep(): boolean {
-    if (this.#cost < this.#stepEnd) return false;
-    this.#stepEnd = this.#cost + STEP_COST;
-    return true;
+  override get heldBytes(): number {
+    return super.heldBytes + this.#documentBytes;
   }
 
-  /** Counts memory that the search keeps until its end. */
-  hold(bytes: number): void {
-    this.#heldBytes += bytes;
-    this.requireMemory(0);
-  }
-
-  /** An estimate of the most memory that the search will hold. It fits the memory budget. */
-  get expectedBytes(): number {
-    const { nearest, offset, limit } = this.request;
-    const hits = Math.min(nearest?.count ?? offset + limit, this.index.rows.length);
-    return Math.min(this.#heldBytes + hits * HEAP_BYTES.pair, freeBytes(this.#keyspace));
-  }
-
-  /** Returns the values of a field, and charges for comparing each of them with a number of patterns. */
-  valuesOf(row: Row, field: number, patterns = 1): readonly string[] {
-    this.spend(patterns * (COST.read + 2 * row.cellText(field).length * COST.hashedByte));
+  /** Returns the values of a field, and charges for comparing each of them with a pattern. */
+  valuesOf(row: Row, field: number): readonly string[] {
+    this.spend(COST.read + 2 * row.cellText(field).length * COST.hashedByte);
     return row.valuesOf(field);
   }
 
@@ -88,16 +61,15 @@ export class SearchContext {
     return known.get(word) ?? -1;
   }
 
-  /** Ends the search unless it may also build something of this size. */
-  requireMemory(bytes: number): void {
-    const refusal = refuseMemory(this.#keyspace, this.#heldBytes + bytes);
-    if (refusal !== undefined) throw new RefusedCommand(refusal);
-  }
-
   /** The document is missing only if an offline recovery has left its key out. */
   documentOf({ key, createSequence }: Row): Document | undefined {
     const stored = this.view.find(key, createSequence);
     this.spend(SEEK_COST + (typeof stored?.contents === 'string' ? stored.contents.length * COST.byte : 0));
-    return stored && new Document(this.view, stored, this.atMs, this.spend);
+    const document = stored && new Document(this.view, stored, this.atMs, this);
+    this.#documentBytes = Math.min(
+      document?.bytes ?? 0,
+      document?.isJson === true ? Infinity : INDEXED_BYTES_MAX,
+    );
+    return document;
   }
 }

@@ -3,7 +3,7 @@ import { Double, MapReply, mapOf, ProtocolReply, type Reply, Status } from '../.
 import { LazyByProtocol, LazyKeyed, LazyList } from '../../keyspace/lazy-reply.ts';
 import { PART_BYTES } from '../../work/long-reads.ts';
 import type { ReadSteps } from '../../work/long-work.ts';
-import type { Hit, Ranking } from './ranking.ts';
+import type { Ranking } from './ranking.ts';
 import type { Result, ResultReader } from './results.ts';
 import type { SearchContext } from './search-context.ts';
 
@@ -21,7 +21,7 @@ export function* searchReply(
   let bytes = 0;
   for (const hit of hits) {
     if (context.endsStep()) yield;
-    const result = reader.read(hit);
+    const result = yield* reader.read(hit);
     bytes += result.bytes;
     if (bytes > WHOLE_REPLY_BYTES_MAX)
       return lazyReply(context, reader, { total, hits }, inResp2(result).length);
@@ -41,21 +41,20 @@ function lazyReply(
   { total, hits }: Ranking,
   width: number,
 ): LazyByProtocol {
-  function* parts(first: Reply[], elementsOf: (hit: Hit) => Reply[]): Generator<Reply[]> {
+  function* parts(first: Reply[], elementsOf: (result: Result) => Reply[]): Generator<Reply[]> {
     yield first;
     for (const hit of hits) {
-      yield elementsOf(hit);
+      const steps = reader.read(hit);
+      let step = steps.next();
       // An empty part gives other clients a turn.
+      for (; step.done !== true; step = steps.next()) yield [];
+      yield elementsOf(step.value);
       if (context.endsStep()) yield [];
     }
   }
   return new LazyByProtocol((protocol) => {
-    if (protocol === 2)
-      return new LazyList(
-        1 + width * hits.length,
-        parts([total], (hit) => inResp2(reader.read(hit))),
-      );
-    const results = parts([], (hit) => [inResp3(reader.read(hit))]);
+    if (protocol === 2) return new LazyList(1 + width * hits.length, parts([total], inResp2));
+    const results = parts([], (result) => [inResp3(result)]);
     return new LazyKeyed(envelope(total, new LazyList(hits.length, results)));
   });
 }

@@ -135,3 +135,29 @@ test('the work for many words is not multiplied by the length of a document', ()
   caller.words('HSET', 'most', 'note', words.toSpliced(400, 1).join(' '));
   assert.deepEqual(foundKeys(caller.setWorkBudget(5_000_000), words.slice(0, 500).join(' ')), ['all']);
 });
+
+test('a search pauses within a large document', () => {
+  const caller = new Caller();
+  const { store, nowMs } = caller;
+  const words = Array.from({ length: 1_000 }, (_, index) => `w${index}`);
+  const note = `${`${words.join(' ')} `.repeat(120)}last words`;
+  caller.call('FT.CREATE idx ON JSON SCHEMA $.note AS note TEXT $.words AS tags TAG');
+  caller.words('JSON.SET', 'long', '$', JSON.stringify({ note, words }));
+  const prefixes = words.slice(700).map((word) => `${word}*`);
+  const absent = prefixes.map((prefix) => `x${prefix}`);
+  for (const query of ['"last words"', prefixes.join(' '), `@tags:{${absent.join('|')}|w9*}`]) {
+    const args = ['idx', query, 'NOCONTENT'];
+    const read = store.executor.beginRead(commandByName('FT.SEARCH')?.code ?? 0, args, { nowMs, random: 0 });
+    assert(read instanceof PausedRead);
+    const stream = new ReplyStream(read, 2);
+    let text = '';
+    while (!stream.isDone) {
+      store.work.restartCount();
+      text += stream.take(8_192);
+      // Only the copy of the text is a longer step.
+      assert(store.work.counted < 1_000 || query.startsWith('"'), `${store.work.counted} units in one step`);
+      assert(store.work.counted < 3_000, `${store.work.counted} units in one step`);
+    }
+    assert.equal(text, '*2\r\n:1\r\n$4\r\nlong\r\n');
+  }
+});

@@ -1,12 +1,10 @@
-/** Runs a search. Its cost is unknown in advance, so it pauses only if its first step does not finish it. */
+/** Runs a search. */
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { INDEX_IS_BUILDING, quotable } from '../../error-replies.ts';
 import type { StoredIndex } from '../../keyspace/index-storage.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { isLazy } from '../../keyspace/lazy-reply.ts';
-import { STEP_COST } from '../../limits.ts';
-import { returning } from '../../work/long-reads.ts';
-import { LongWork, type ReadSteps } from '../../work/long-work.ts';
+import type { LongWork, ReadSteps } from '../../work/long-work.ts';
+import { beginMetered } from '../../work/metered-work.ts';
 import type { SearchRequest } from '../language/request.ts';
 import { isBuilding } from '../storage/search-index.ts';
 import { rank } from './ranking.ts';
@@ -17,17 +15,7 @@ import { searchReply } from './search-reply.ts';
 export function search(keyspace: Keyspace, index: StoredIndex, request: SearchRequest): Reply | LongWork {
   if (isBuilding(index)) return unfinished(keyspace, index);
   const context = new SearchContext(keyspace, index, request);
-  let steps = searchInSteps(context);
-  const first = steps.next();
-  if (first.done === true) {
-    if (!isLazy(first.value)) return first.value;
-    steps = returning(first.value);
-  }
-  // The steps charge their own work. This cost only marks the search as long.
-  return new LongWork(STEP_COST + 1, steps, {
-    heldBytes: context.expectedBytes,
-    release: context.view.pin(),
-  });
+  return beginMetered(context, searchInSteps(context), () => context.view.pin());
 }
 
 function* searchInSteps(context: SearchContext): ReadSteps {

@@ -4,9 +4,9 @@ import { HEAP_BYTES } from '../../work/budgets.ts';
 import { COST, type Steps } from '../../work/long-work.ts';
 import type { TextField } from '../language/definition.ts';
 import type { PhraseCondition, WordCondition } from '../language/request.ts';
-import { queryStemOf, wordsOf } from '../language/words.ts';
+import { queryStemOf, sectionsOf, wordsOf } from '../language/words.ts';
 import { postingsFrom, postingsOf, termsOf, wordOfTerm } from '../storage/entries.ts';
-import { fieldValues, PARSED_BYTE_COST } from '../storage/field-values.ts';
+import { fieldValues, SPLIT_BYTE_COST, WRONG_TYPE } from '../storage/field-values.ts';
 import type { Row } from '../storage/row.ts';
 import {
   fewestOf,
@@ -39,10 +39,10 @@ export function* matchWord(context: SearchContext, scorer: Scorer, condition: Wo
   return {
     postings,
     isSlow: false,
-    test({ row }) {
+    *test({ row }) {
       let frequency: number | undefined;
       for (const { field, find } of parts) {
-        context.spend(COST.read);
+        if (context.endsStep(COST.read)) yield;
         for (const index of find(row)) {
           const { weight } = context.index.schema.fields[field] as TextField;
           frequency = (frequency ?? 0) + weight * (row.cell(field)?.frequencies.charCodeAt(index) ?? 0);
@@ -112,40 +112,50 @@ export function* matchPhrase(
   return {
     postings: fewestOf(parts.map(({ postings }) => postings)),
     isSlow: words.length > 1,
-    test(candidate) {
+    *test(candidate) {
       let sum = 0;
       for (const part of parts) {
-        const score = part.test(candidate);
+        const score = yield* part.test(candidate);
         if (score === undefined) return undefined;
         sum += score;
       }
-      return words.length === 1 || hasPhrase(context, candidate.row, fields, words) ? sum : undefined;
+      return words.length === 1 || (yield* hasPhrase(context, candidate.row, fields, words))
+        ? sum
+        : undefined;
     },
   };
 }
 
-function hasPhrase(
+function* hasPhrase(
   context: SearchContext,
   row: Row,
   fields: readonly number[],
   phrase: readonly string[],
-): boolean {
+): Steps<boolean> {
   const { schema } = context.index;
   const document = context.documentOf(row);
   if (document === undefined) return false;
   for (const field of fields) {
     if (!row.valuesOf(field).includes(phrase[0] as string)) continue;
     for (const value of fieldValues(schema, document, field)) {
-      if (value === undefined) continue;
-      context.spend(value.length * PARSED_BYTE_COST);
-      // Each number is the length of a beginning of the phrase that ends at the current word.
-      let begun: number[] = [];
-      for (const word of wordsOf(textOf(value), schema.ignoredWords)) {
-        if (begun.length === 0 && word !== phrase[0]) continue;
-        context.spend(COST.read + begun.length * PARSED_BYTE_COST);
-        begun = [...begun, 0].filter((length) => phrase[length] === word).map((length) => length + 1);
-        if (begun[0] === phrase.length) return true;
-      }
+      if (value === undefined) yield;
+      else if (value !== WRONG_TYPE && (yield* containsPhrase(context, textOf(value), phrase))) return true;
+    }
+  }
+  return false;
+}
+
+function* containsPhrase(context: SearchContext, text: string, phrase: readonly string[]): Steps<boolean> {
+  context.spend(text.length * COST.byte);
+  // Each number is the length of a beginning of the phrase that ends at the current word.
+  let begun: number[] = [];
+  for (const section of sectionsOf(text)) {
+    if (context.endsStep(section.length * SPLIT_BYTE_COST)) yield;
+    for (const word of wordsOf(section, context.index.schema.ignoredWords)) {
+      if (begun.length === 0 && word !== phrase[0]) continue;
+      if (context.endsStep(COST.read + begun.length * SPLIT_BYTE_COST)) yield;
+      begun = [...begun, 0].filter((length) => phrase[length] === word).map((length) => length + 1);
+      if (begun[0] === phrase.length) return true;
     }
   }
   return false;

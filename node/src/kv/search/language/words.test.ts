@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import * as fc from '../../../../lib/testing/fast-check.ts';
 import { foldCase } from './case-folding.ts';
 import { CASE_RUNS } from './case-table.ts';
-import { stemOf, tagsOf, wordsOf } from './words.ts';
+import { sectionsOf, stemOf, tagsOf, wordsOf } from './words.ts';
 
 const utf8 = (text: string): string => Buffer.from(text).toString('latin1');
 const words = (text: string): string[] => [...wordsOf(text, new Set(['the']))];
@@ -65,4 +65,16 @@ test('tags are split and trimmed only if the field has a separator', () => {
 test('short, long and foreign words are their own stems', () => {
   assert.deepEqual(['running', 'ponies'].map(stemOf), ['run', 'poni']);
   for (const word of ['ads', `${'ab'.repeat(40)}ing`, utf8('cafés')]) assert.equal(stemOf(word), word);
+});
+
+test('a long text is never divided within a word, an escape or a tag', () => {
+  const unit = 'one\\ two\\\\ three, ';
+  for (let shift = 0; shift < unit.length; shift += 1) {
+    const text = ' '.repeat(shift) + unit.repeat(500);
+    const sections = [...sectionsOf(text)];
+    assert.equal(sections.length, 2);
+    assert.equal(`${sections.flatMap(words).join('|')}|`, 'one two\\|three|'.repeat(500));
+    assert.match([...sectionsOf(text, ',')][1] ?? '', /^, one/);
+    assert.deepEqual([...sectionsOf(text, '')], [text]);
+  }
 });

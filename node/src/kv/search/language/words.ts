@@ -15,6 +15,8 @@ const ENGLISH_WORD = /^[ -~]{1,64}$/;
 /** As in Redis, a shorter word of a document is its own stem, so that `ad` does not find `ads`. */
 const STEMMED_BYTES_MIN = 4;
 
+const SECTION_BYTES = 8 * 1024;
+
 const BACKSLASH = 0x5c;
 
 /** Letters, digits, the underscore, and the bytes of all characters beyond ASCII. */
@@ -49,6 +51,26 @@ export function endOfWord(text: string, start: number): number {
     else break;
   }
   return end;
+}
+
+/** Divides a long text between two words, or at the separator of tags, so that a caller can pause there. */
+export function* sectionsOf(text: string, tagSeparator?: string): Generator<string> {
+  for (let start = 0; start < text.length;) {
+    const from = start + SECTION_BYTES;
+    const found = tagSeparator === undefined ? gapAfter(text, from) : text.indexOf(tagSeparator, from);
+    const end = found < 0 || tagSeparator === '' ? text.length : found;
+    yield text.slice(start, end);
+    start = end;
+  }
+}
+
+/** Returns the position of a byte that is certainly not part of a word, or −1. */
+function gapAfter(text: string, from: number): number {
+  for (let at = from; at < text.length; at += 1) {
+    const byte = text.charCodeAt(at);
+    if (WORD_BYTES[byte] === 0 && byte !== BACKSLASH && text.charCodeAt(at - 1) !== BACKSLASH) return at;
+  }
+  return -1;
 }
 
 /** Removes each backslash that escapes a character. */

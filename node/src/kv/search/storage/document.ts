@@ -7,14 +7,12 @@ import type { JsonPath } from '../../json/path.ts';
 import { JsonSelector } from '../../json/selector.ts';
 import { documentText } from '../../json/stored-document.ts';
 import type { DocumentView, StoredDocument } from '../../keyspace/index-storage.ts';
-import { COST } from '../../work/long-work.ts';
-
-/** Takes a cost in the units of `COST`, and may end the work by throwing. */
-export type Spend = (cost: number) => void;
+import type { Effort } from '../../work/effort.ts';
+import { COST, type Steps } from '../../work/long-work.ts';
 
 export class Document {
   readonly stored: StoredDocument;
-  readonly spend: Spend;
+  readonly effort: Effort;
   readonly #view: DocumentView;
   readonly #atMs: number;
   #hash: PackedElements | LargeElements | undefined;
@@ -22,9 +20,9 @@ export class Document {
   #selector: JsonSelector | undefined;
 
   /** The fields of a hash that have expired at `atMs` are absent. */
-  constructor(view: DocumentView, stored: StoredDocument, atMs: number, spend: Spend) {
+  constructor(view: DocumentView, stored: StoredDocument, atMs: number, effort: Effort) {
     this.stored = stored;
-    this.spend = spend;
+    this.effort = effort;
     this.#view = view;
     this.#atMs = atMs;
   }
@@ -55,12 +53,15 @@ export class Document {
 
   /** The document must be JSON. */
   get text(): string {
-    if (this.#text === undefined) this.spend(this.bytes * COST.byte);
+    if (this.#text === undefined) this.effort.spend(this.bytes * COST.byte);
     return (this.#text ??= documentText(this.stored.contents, this.#view.sequence));
   }
 
   /** Returns the JSON text of each match. */
-  select(path: JsonPath): string[] {
-    return (this.#selector ??= new JsonSelector(this.text, this.spend)).select(path);
+  *select(path: JsonPath): Steps<string[]> {
+    const { effort } = this;
+    this.#selector ??= new JsonSelector(this.text, (cost) => effort.spend(cost));
+    if (effort.endsStep()) yield;
+    return yield* this.#selector.select(path);
   }
 }

@@ -4,21 +4,24 @@ import { quotable } from '../../error-replies.ts';
 import type { DocumentView, StoredDocument } from '../../keyspace/index-storage.ts';
 import { textOf } from '../../pages/long-entry.ts';
 import { RefusedCommand } from '../../refused-command.ts';
-import { COST } from '../../work/long-work.ts';
+import { Effort } from '../../work/effort.ts';
+import { COST, type Steps } from '../../work/long-work.ts';
 import type { Field } from '../language/definition.ts';
-import { tagsOf, wordsOf } from '../language/words.ts';
+import { sectionsOf, tagsOf, wordsOf } from '../language/words.ts';
 import { Document } from './document.ts';
-import { fieldValues, PARSED_BYTE_COST, sortTextOf } from './field-values.ts';
-import { type Cell, FREQUENCY_MAX, type Outcome, Row, type RowFields, SORT_TEXT_BYTES_MAX } from './row.ts';
+import { fieldValues, sortTextOf, SPLIT_BYTE_COST, WRONG_TYPE } from './field-values.ts';
+import { encodeCell, FREQUENCY_MAX, type Outcome, Row, type RowFields, SORT_TEXT_BYTES_MAX } from './row.ts';
 import type { Schema } from './schema.ts';
 
 /**
- * A document is indexed without a pause, so these limits keep that to about a second. A long novel has a
- * third of these entries and bytes.
+ * A write indexes its document without a pause, and these limits keep that to about a second. A long novel
+ * has a third of these entries and bytes.
  */
 export const DOCUMENT_ENTRIES_MAX = 65_536;
 export const INDEXED_BYTES_MAX = 8 * 1024 * 1024;
 const DOCUMENT_COST_MAX = 8_000_000;
+/** Folding shortens a letter to no less than a third, so these bytes yield the whole sort text of a row. */
+const SORTED_BYTES_MAX = 4 * SORT_TEXT_BYTES_MAX;
 
 export interface Extracted {
   readonly row: Row;
@@ -30,15 +33,15 @@ export interface Extracted {
 }
 
 /** The fields of a hash that have expired at `atMs` are left out. */
-export function extract(
+export function* extract(
   schema: Schema,
   view: DocumentView,
   stored: StoredDocument,
   { document, key }: Pick<RowFields, 'document' | 'key'>,
   atMs: number,
-): Extracted {
+): Steps<Extracted> {
   const extraction = new Extraction(schema, view, stored, atMs);
-  const { outcome, failure, vectors, cost, cells, words } = extraction.run();
+  const { outcome, failure, vectors, cost, cells, words } = yield* extraction.run();
   const { fieldsDueMs } = extraction.document;
   // The offending field of a hash may expire, and the postings of the others must then find the hash.
   const hasValues = outcome === 'indexed' || (outcome === 'wrongType' && fieldsDueMs !== 0);
@@ -57,26 +60,35 @@ export function extract(
 class Extraction {
   readonly document: Document;
   readonly vectors: (string | undefined)[] = [];
-  cells: readonly (Cell | undefined)[] = [];
+  readonly cells: string[] = [];
   outcome: Outcome = 'indexed';
   failure: string | undefined;
   words = 0;
   cost = 0;
   readonly #schema: Schema;
+  readonly #effort: Effort;
   #entries = 0;
-  #bytes = 0;
 
   constructor(schema: Schema, view: DocumentView, stored: StoredDocument, atMs: number) {
     this.#schema = schema;
-    this.document = new Document(view, stored, atMs, (cost) => {
-      this.cost += cost;
-      if (this.cost > DOCUMENT_COST_MAX) refuseSize('evaluating the paths of the schema takes too long');
+    this.#effort = new Effort({
+      charge: (cost) => {
+        this.cost += cost;
+        if (this.cost > DOCUMENT_COST_MAX) refuseSize('evaluating the paths of the schema takes too long');
+      },
+      checkMemory(bytes) {
+        if (bytes > INDEXED_BYTES_MAX)
+          refuseSize(`its indexed fields have more than ${INDEXED_BYTES_MAX} bytes`);
+      },
     });
+    this.document = new Document(view, stored, atMs, this.#effort);
   }
 
-  run(): this {
+  *run(): Steps<this> {
     try {
-      this.cells = this.#schema.fields.map((field, position) => this.#cellOf(field, position));
+      for (const [position, field] of this.#schema.fields.entries())
+        this.cells.push(yield* this.#cellOf(field, position));
+      this.#effort.settle();
     } catch (error) {
       if (!(error instanceof RefusedCommand)) throw error;
       this.outcome = 'tooLarge';
@@ -85,42 +97,42 @@ class Extraction {
     return this;
   }
 
-  #cellOf(field: Field, position: number): Cell | undefined {
+  *#cellOf(field: Field, position: number): Steps<string> {
+    const effort = this.#effort;
     const counts = new Map<string, number>();
     let sortText: string | undefined;
-    this.cost += COST.lookup;
+    effort.spend(COST.lookup);
     for (const value of fieldValues(this.#schema, this.document, position)) {
-      if (value === undefined) {
+      if (effort.endsStep() || value === undefined) yield;
+      if (value === undefined) continue;
+      if (value === WRONG_TYPE) {
         this.outcome = 'wrongType';
         this.failure ??= `the field ${quotable(field.source)} must hold ${expectedOf(field)}`;
-        return undefined;
+        return '';
       }
-      this.#bytes += value.length;
-      if (this.#bytes > INDEXED_BYTES_MAX)
-        refuseSize(`its indexed fields have more than ${INDEXED_BYTES_MAX} bytes`);
+      effort.hold(value.length);
       const text = textOf(value);
-      this.#add(field, position, text, counts);
-      if (field.type === 'NUMERIC') sortText ??= text;
-      const isText = field.type === 'TAG' || field.type === 'TEXT';
-      sortText ??= isText ? sortTextOf(field, text).slice(0, SORT_TEXT_BYTES_MAX) : '';
+      if (effort.endsStep(text.length * COST.byte)) yield;
+      sortText ??= shortSortText(field, text);
+      if (field.type === 'NUMERIC') this.#count(text, counts);
+      else if (field.type === 'VECTOR') {
+        this.#countEntry();
+        this.vectors[position] = (this.vectors[position] ?? '') + text;
+      } else yield* this.#countParts(field, text, counts);
     }
-    if (sortText === undefined) return undefined;
+    if (sortText === undefined) return '';
     const frequencies = field.type === 'TEXT' ? Buffer.from([...counts.values()]).latin1Slice() : '';
-    return { sortText, frequencies, values: [...counts.keys()] };
+    return yield* encodeCell({ sortText, frequencies, values: [...counts.keys()] });
   }
 
-  #add(field: Field, position: number, text: string, counts: Map<string, number>): void {
-    this.cost += text.length * (field.type === 'VECTOR' ? COST.byte : PARSED_BYTE_COST);
-    if (field.type === 'NUMERIC') this.#count(text, counts);
-    else if (field.type === 'TAG') for (const tag of tagsOf(text, field)) this.#count(tag, counts);
-    else if (field.type === 'VECTOR') {
-      this.#countEntry();
-      this.vectors[position] = (this.vectors[position] ?? '') + text;
-    } else {
-      for (const word of wordsOf(text, this.#schema.ignoredWords)) {
-        this.words += 1;
-        this.#count(word, counts);
+  *#countParts(field: Field, text: string, counts: Map<string, number>): Steps<void> {
+    const isTag = field.type === 'TAG';
+    for (const section of sectionsOf(text, isTag ? field.separator : undefined)) {
+      for (const part of isTag ? tagsOf(section, field) : wordsOf(section, this.#schema.ignoredWords)) {
+        this.words += Number(!isTag);
+        this.#count(part, counts);
       }
+      if (this.#effort.endsStep(section.length * SPLIT_BYTE_COST)) yield;
     }
   }
 
@@ -132,10 +144,16 @@ class Extraction {
 
   #countEntry(): void {
     this.#entries += 1;
-    this.cost += COST.read;
+    this.#effort.spend(COST.read);
     if (this.#entries > DOCUMENT_ENTRIES_MAX)
       refuseSize(`it has more than ${DOCUMENT_ENTRIES_MAX} distinct words, tags, numbers and vectors`);
   }
+}
+
+function shortSortText(field: Field, text: string): string {
+  if (field.type === 'NUMERIC') return text;
+  if (field.type === 'VECTOR') return '';
+  return sortTextOf(field, text.slice(0, SORTED_BYTES_MAX)).slice(0, SORT_TEXT_BYTES_MAX);
 }
 
 function expectedOf(field: Field): string {

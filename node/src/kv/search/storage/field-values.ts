@@ -9,27 +9,29 @@ import type { Field, VectorField } from '../language/definition.ts';
 import type { Document } from './document.ts';
 import type { Schema } from './schema.ts';
 
+export const WRONG_TYPE = Symbol('wrong type');
+
 /**
- * Yields the texts of a tag or text field, encoded numbers, or the bytes of vectors. A value of the wrong
- * type yields undefined, and JSON's `null` yields nothing.
+ * Yields the texts of a tag or text field, encoded numbers, or the bytes of vectors. JSON's `null` yields
+ * nothing. Undefined means that the caller should pause.
  */
 export function* fieldValues(
   schema: Schema,
   document: Document,
   position: number,
-): Generator<StoredEntry | undefined> {
+): Generator<StoredEntry | typeof WRONG_TYPE | undefined> {
   const field = schema.fields[position] as Field;
   if (!document.isJson) {
     const value = document.hash.get(field.source);
-    if (value !== undefined) yield hashValue(field, value);
+    if (value !== undefined) yield hashValue(field, value) ?? WRONG_TYPE;
     return;
   }
-  const matches = document.select(schema.paths[position] as JsonPath);
+  const matches = yield* document.select(schema.paths[position] as JsonPath);
   const [first = ''] = matches;
   const isList = matches.length === 1 && first.startsWith(field.type === 'VECTOR' ? '[[' : '[');
   for (const json of isList ? elementsOf(first) : matches) {
-    document.spend(1 + json.length * PARSED_BYTE_COST);
-    if (json !== 'null') yield jsonValue(field, json);
+    if (json === undefined || document.effort.endsStep(1 + json.length * PARSED_BYTE_COST)) yield;
+    if (json !== undefined && json !== 'null') yield jsonValue(field, json) ?? WRONG_TYPE;
   }
 }
 
@@ -38,8 +40,9 @@ export function sortTextOf({ sorting }: Field, value: string): string {
   return sorting === 'folded' ? foldCase(value) : value;
 }
 
-/** The cost of one byte that is converted to a number, or split into words. */
-export const PARSED_BYTE_COST = 1 / 16;
+/** The cost of one byte that is converted from JSON, and of one that is split into words or tags. */
+const PARSED_BYTE_COST = 1 / 16;
+export const SPLIT_BYTE_COST = 1 / 8;
 
 function hashValue(field: Field, value: StoredEntry): StoredEntry | undefined {
   if (field.type === 'NUMERIC')

@@ -11,7 +11,7 @@ import { TrialLoad } from '../../../storage/snapshot/trial-load.ts';
 import { commandByName } from '../../execution/registry.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { Caller } from '../../testing/caller.ts';
-import { foundKeys, takeBuildStep } from '../../testing/searches.ts';
+import { foundKeys, takeBuildStep, takePurgeStep } from '../../testing/searches.ts';
 
 const CREATE = 'FT.CREATE idx PREFIX 3 b: a: a:1 SCHEMA colour TAG size NUMERIC note TEXT';
 const TOO_MANY_WORDS = Array.from({ length: 65_537 }, (_, index) => `w${index}`).join(' ');
@@ -85,6 +85,7 @@ test('the entries count in the data size until their documents or their index ar
   fill(caller, 90);
   assert(quota.usedBytes - emptyBytes > fill(new Caller(), 90).store.quota.usedBytes + 60 * 80);
   caller.words('DEL', ...(caller.call('KEYS *') as string[]));
+  while (takePurgeStep(caller));
   assert.equal(quota.usedBytes, emptyBytes);
   caller.call('FT.DROPINDEX idx');
   assert.equal(quota.usedBytes, 0);

@@ -3,28 +3,47 @@
  * key with its row, and changes only the entries that differ.
  */
 import { IndexingRefusal, quotable } from '../../error-replies.ts';
-import type { DocumentView, IndexUpdater, KeyChange } from '../../keyspace/index-storage.ts';
+import type { IndexUpdater } from '../../keyspace/index-storage.ts';
 import { RefusedCommand } from '../../refused-command.ts';
-import { COST, COST_OF_WORK } from '../../work/long-work.ts';
-import { stemOf } from '../language/words.ts';
-import { DOCUMENT_BYTES, documentId, postingsOf, termOf, vectorHead } from './entries.ts';
+import { withoutPauses } from '../../work/effort.ts';
+import { COST, COST_OF_WORK, type Steps } from '../../work/long-work.ts';
+import { DOCUMENT_BYTES, documentId, postingsOf, vectorHead } from './entries.ts';
 import { extract, type Extracted } from './extraction.ts';
-import type { Row } from './row.ts';
-import { coversKey, SearchIndex } from './search-index.ts';
+import { addPosting, ENTRY_COST, removePosting } from './postings.ts';
+import { FIRST_VALUE, type Row } from './row.ts';
+import { coversKey, isBuilding, SearchIndex } from './search-index.ts';
 
-/** Entries have long common beginnings, so a change costs twice as much as in a sorted set. */
-const ENTRY_COST = 2 * COST.sortedChange;
+/** A command that would change more entries leaves the postings of deleted documents to later steps. */
+const IMMEDIATE_ENTRIES_MAX = 128;
+
+/** The extraction within which the last step of a build has ended, by the identity of the index. */
+export const pausedExtractions = new WeakMap<object, Steps<Extracted>>();
 
 export const updateIndexes: IndexUpdater = (storage, key, createSequence, change) => {
   const view = storage.openView();
   view.meter.visited(storage.all.length);
+  const document = documentId(createSequence);
   for (const stored of storage.all) {
     if (!coversKey(storage, stored, key)) continue;
     const index = new SearchIndex(storage, stored);
-    const { cost, excess } = updateDocument(index, view, key, createSequence, change);
+    const before = index.rowOf(document);
+    const found = change === 'value' || change === 'expiry' ? view.find(key, createSequence) : undefined;
+    let after: Extracted | undefined;
+    if (change !== 'expiry') {
+      if (found?.type === index.schema.keyType)
+        after = withoutPauses(extract(index.schema, view, found, { document, key }, 0));
+      // An eviction must free its memory now, or further keys would be evicted.
+      const entriesMax = change === 'eviction' ? Infinity : IMMEDIATE_ENTRIES_MAX - storage.changedEntries;
+      const isPartial = interruptBuild(index, key);
+      if (after === undefined && !isPartial) removeDocument(index, before, entriesMax);
+      else replaceDocument(index, document, before, after, isPartial);
+    } else if (before !== undefined && found !== undefined)
+      setRow(index, before.withExpiry(found.expiresAtMs));
     index.save(storage);
-    view.meter.changed(cost / COST_OF_WORK);
-    if (excess !== undefined && storage.isReversible) throw tooLarge(key, stored.name, excess);
+    const readCost = COST.change + (before?.text.length ?? 0) * COST.byte + (after?.cost ?? 0);
+    view.meter.changed((readCost + index.changes * ENTRY_COST) / COST_OF_WORK);
+    if (after?.row.outcome === 'tooLarge' && before?.outcome !== 'tooLarge' && storage.isReversible)
+      throw tooLarge(key, stored.name, after.failure as string);
     if (change === 'value' && index.changes > 0) storage.checkBudgets();
   }
 };
@@ -37,80 +56,80 @@ function tooLarge(key: string, name: string, reason: string): RefusedCommand {
   );
 }
 
-interface Update {
-  readonly cost: number;
-  /** The limit that the document exceeds, unless it was too large before. */
-  readonly excess: string | undefined;
+/** Returns true if the build has paused within the document of this key, which the write now takes over. */
+function interruptBuild(index: SearchIndex, key: string): boolean {
+  const progress = isBuilding(index.stored) ? index.progress : undefined;
+  if (progress?.partial === undefined || progress.nextKey !== key) return false;
+  pausedExtractions.delete(index.stored.identity);
+  index.progress = { ...progress, partial: undefined };
+  return true;
 }
 
-export function updateDocument(
+function removeDocument(index: SearchIndex, row: Row | undefined, entriesMax: number): void {
+  if (row === undefined || row.outcome === 'deleted') return;
+  const { document } = row;
+  const fits = row.valuesFrom(FIRST_VALUE).drop(Math.max(0, entriesMax)).next().done === true;
+  if (fits) return replaceDocument(index, document, row, undefined, false);
+  replaceVectors(index, document, row, undefined);
+  updateStatistics(index, row, undefined);
+  setRow(index, row.asDeleted());
+  index.deletions.set(document);
+}
+
+/** `isPartial` means that some values of the old row have no postings. */
+function replaceDocument(
   index: SearchIndex,
-  view: DocumentView,
-  key: string,
-  createSequence: number,
-  change: KeyChange,
-): Update {
-  const { schema, changes } = index;
-  const document = documentId(createSequence);
-  const before = index.rowOf(document);
-  const stored = change === 'removal' ? undefined : view.find(key, createSequence);
-  let after: Extracted | undefined;
-  if (change !== 'expiry') {
-    if (stored?.type === schema.keyType) after = extract(schema, view, stored, { document, key }, 0);
-    replaceEntries(index, document, before, after);
-    updateStatistics(index, before, after);
-  } else if (before !== undefined && stored !== undefined)
-    setRow(index, before.withExpiry(stored.expiresAtMs));
-  const readCost = COST.change + (before?.text.length ?? 0) * COST.byte + (after?.cost ?? 0);
-  const hasOutgrown = after?.row.outcome === 'tooLarge' && before?.outcome !== 'tooLarge';
-  return {
-    cost: readCost + (index.changes - changes) * ENTRY_COST,
-    excess: hasOutgrown ? after?.failure : undefined,
-  };
+  document: string,
+  before: Row | undefined,
+  after: Extracted | undefined,
+  isPartial: boolean,
+): void {
+  // A key keeps its creation sequence number when it is overwritten with another type, and back.
+  const isDeleted = before?.outcome === 'deleted';
+  const isComplete = !isPartial && !isDeleted;
+  for (const field of index.schema.fields.keys()) {
+    if (isComplete && before?.cellText(field) === after?.row.cellText(field)) continue;
+    const isPosted = (value: string): boolean => index.postings.has(postingsOf(field, value) + document);
+    const outdated = new Set(isComplete ? before?.valuesOf(field) : before?.valuesOf(field).filter(isPosted));
+    for (const value of after?.row.valuesOf(field) ?? [])
+      if (!outdated.delete(value)) addPosting(index, field, value, document);
+    for (const value of outdated) removePosting(index, field, value, document);
+  }
+  if (isDeleted) index.deletions.remove(document);
+  replaceRow(index, document, isDeleted ? undefined : before, after);
+}
+
+/** Replaces everything but the postings. */
+export function replaceRow(
+  index: SearchIndex,
+  document: string,
+  before: Row | undefined,
+  after: Extracted | undefined,
+): void {
+  replaceVectors(index, document, before, after);
+  updateStatistics(index, before, after);
+  if (after?.row.text === before?.text) return;
+  if (after === undefined) index.rows.remove(document);
+  else setRow(index, after.row);
 }
 
 function setRow(index: SearchIndex, { document, text }: Row): void {
   index.rows.set(document, text.slice(DOCUMENT_BYTES));
 }
 
-function replaceEntries(
-  index: SearchIndex,
+function replaceVectors(
+  { schema, vectors }: SearchIndex,
   document: string,
   before: Row | undefined,
   after: Extracted | undefined,
 ): void {
-  if (before === undefined && after === undefined) return;
-  for (const [field, { type }] of index.schema.fields.entries()) {
-    const oldCell = before?.cellText(field) ?? '';
-    const newCell = after?.row.cellText(field) ?? '';
-    if (type === 'VECTOR') {
-      const head = vectorHead(document, field);
-      const vector = newCell === '' ? undefined : after?.vectors[field];
-      if (vector !== undefined && index.vectors.get(head) !== head + vector) index.vectors.set(head, vector);
-      else if (vector === undefined && oldCell !== '') index.vectors.remove(head);
-    } else if (oldCell !== newCell) {
-      const outdated = new Set(before?.valuesOf(field));
-      for (const value of after?.row.valuesOf(field) ?? [])
-        if (!outdated.delete(value)) addPosting(index, field, value, document);
-      for (const value of outdated) removePosting(index, field, value, document);
-    }
+  for (const [field, { type }] of schema.fields.entries()) {
+    if (type !== 'VECTOR') continue;
+    const head = vectorHead(document, field);
+    const vector = after?.row.cellText(field) === '' ? undefined : after?.vectors[field];
+    if (vector !== undefined && vectors.get(head) !== head + vector) vectors.set(head, vector);
+    else if (vector === undefined && (before?.cellText(field) ?? '') !== '') vectors.remove(head);
   }
-  if (after === undefined) index.rows.remove(document);
-  else if (after.row.text !== before?.text) setRow(index, after.row);
-}
-
-function addPosting(index: SearchIndex, field: number, value: string, document: string): void {
-  if (isUnusedWord(index, field, value)) index.terms.set(termOf(field, stemOf(value), value));
-  index.postings.set(postingsOf(field, value) + document);
-}
-
-function removePosting(index: SearchIndex, field: number, value: string, document: string): void {
-  index.postings.remove(postingsOf(field, value) + document);
-  if (isUnusedWord(index, field, value)) index.terms.remove(termOf(field, stemOf(value), value));
-}
-
-function isUnusedWord({ schema, postings }: SearchIndex, field: number, value: string): boolean {
-  return schema.fields[field]?.type === 'TEXT' && !postings.has(postingsOf(field, value));
 }
 
 function updateStatistics(index: SearchIndex, before: Row | undefined, after: Extracted | undefined): void {

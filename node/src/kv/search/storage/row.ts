@@ -9,7 +9,8 @@
  * otherwise begins with the byte 0.
  */
 import { integerAt, integerText } from '../../pages/collection-value.ts';
-import { EntryReader, textsIn, withLength } from '../../pages/entry-text.ts';
+import { endIn, EntryReader, textsIn, withLength } from '../../pages/entry-text.ts';
+import type { Steps } from '../../work/long-work.ts';
 import { createSequenceIn, DOCUMENT_BYTES } from './entries.ts';
 
 const TIME_BYTES = 6;
@@ -28,7 +29,8 @@ export const FREQUENCY_MAX = 255;
 
 const OWN_SORT_TEXT = '\0';
 
-const OUTCOMES = ['indexed', 'wrongType', 'tooLarge'] as const;
+/** A `deleted` row remains until its postings are gone: see `deleted-rows.ts`. */
+const OUTCOMES = ['indexed', 'wrongType', 'tooLarge', 'deleted'] as const;
 
 export type Outcome = (typeof OUTCOMES)[number];
 
@@ -45,8 +47,20 @@ export interface RowFields {
   readonly fieldsDueMs: number;
   readonly words: number;
   readonly outcome: Outcome;
-  readonly cells: readonly (Cell | undefined)[];
+  /** See `encodeCell`. */
+  readonly cells: readonly string[];
 }
+
+/** `offset` counts the bytes of the earlier values of the field. */
+export interface ValuePosition {
+  readonly field: number;
+  readonly offset: number;
+}
+
+export const FIRST_VALUE: ValuePosition = { field: 0, offset: 0 };
+
+/** This many values are encoded in one step. */
+const ENCODED_VALUES_MAX = 4096;
 
 /** Decodes only the parts that are asked for. */
 export class Row {
@@ -61,7 +75,7 @@ export class Row {
   static of({ document, key, expiresAtMs, fieldsDueMs, words, outcome, cells }: RowFields): Row {
     let text = document + timeText(expiresAtMs) + timeText(fieldsDueMs) + integerText(words, WORDS_BYTES);
     text += String.fromCharCode(OUTCOMES.indexOf(outcome)) + withLength(key);
-    for (const cell of cells) text += withLength(cell === undefined ? '' : encodeCell(cell));
+    for (const cell of cells) text += withLength(cell);
     return new Row(text);
   }
 
@@ -97,7 +111,11 @@ export class Row {
 
   /** Returns the encoded cell, which is empty if the document lacks the field. */
   cellText(field: number): string {
-    return (this.#parts ??= textsIn(this.text, KEY_AT))[1 + field] ?? '';
+    return this.#cellTexts()[field] ?? '';
+  }
+
+  #cellTexts(): readonly string[] {
+    return (this.#parts ??= textsIn(this.text, endIn(this.text, KEY_AT)));
   }
 
   cell(field: number): Cell | undefined {
@@ -106,6 +124,21 @@ export class Row {
 
   valuesOf(field: number): readonly string[] {
     return this.cell(field)?.values ?? [];
+  }
+
+  /** Yields the values of all fields, without decoding those before the position. */
+  *valuesFrom(first: ValuePosition): Generator<{ position: ValuePosition; value: string }> {
+    for (let { field, offset } = first; field < this.#cellTexts().length; field += 1, offset = 0) {
+      const cell = this.cellText(field);
+      const values = cell === '' ? '' : cell.slice(endIn(cell, endIn(cell, 0)));
+      for (; offset < values.length; offset = endIn(values, offset))
+        yield { position: { field, offset }, value: new EntryReader(values, offset).next() };
+    }
+  }
+
+  asDeleted(): Row {
+    const changed = integerText(0, WORDS_BYTES) + String.fromCharCode(OUTCOMES.indexOf('deleted'));
+    return new Row(this.text.slice(0, WORDS_AT) + changed + this.text.slice(KEY_AT));
   }
 
   withExpiry(expiresAtMs: number): Row {
@@ -117,9 +150,15 @@ function timeText(timeMs: number): string {
   return integerText(Math.min(timeMs, TIME_MS_MAX), TIME_BYTES);
 }
 
-function encodeCell({ sortText, frequencies, values }: Cell): string {
+export function* encodeCell({ sortText, frequencies, values }: Cell): Steps<string> {
   let text = withLength(sortText === values[0] ? '' : OWN_SORT_TEXT + sortText) + withLength(frequencies);
-  for (const value of values) text += withLength(value);
+  for (let from = 0; from < values.length; from += ENCODED_VALUES_MAX) {
+    if (from > 0) yield;
+    text += values
+      .slice(from, from + ENCODED_VALUES_MAX)
+      .map(withLength)
+      .join('');
+  }
   return text;
 }
 

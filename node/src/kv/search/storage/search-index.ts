@@ -2,10 +2,11 @@
  * An index during a command. Its first sequence holds the definition, the statistics and, until all existing
  * keys are indexed, the progress of that build. Each is a head of four letters followed by JSON.
  */
+import assert from 'node:assert/strict';
 import type { IndexStorage, StoredIndex } from '../../keyspace/index-storage.ts';
 import type { SequenceRoot } from '../../pages/sequence.ts';
 import type { IndexDefinition } from '../language/definition.ts';
-import { Row } from './row.ts';
+import { Row, type ValuePosition } from './row.ts';
 import { type Schema, schemaOf } from './schema.ts';
 import { SortedEntries } from './sorted-entries.ts';
 
@@ -23,6 +24,16 @@ export interface BuildProgress {
   /** All keys before this one are indexed. */
   readonly nextKey: string;
   readonly visitedKeys: number;
+  /** Set if the last step has ended within the document of `nextKey`. A change of that document clears it. */
+  readonly partial?: PartialDocument | undefined;
+}
+
+/** It has exactly one of these properties. */
+export interface PartialDocument {
+  /** The number of steps that the extraction has taken. The document has no row yet. */
+  readonly extractionSteps?: number;
+  /** The first value of the row that has no posting yet. */
+  readonly nextValue?: ValuePosition;
 }
 
 type SequenceSource = Pick<IndexStorage, 'sequence'>;
@@ -31,6 +42,8 @@ const DEFINITION = 'defn';
 const STATISTICS = 'stat';
 const PROGRESS = 'prog';
 const PROPERTIES_WHILE_BUILDING = 3;
+const POSTINGS = 2;
+const DELETIONS = 5;
 
 /** Decoding is not charged, because replicas differ in what they have cached. */
 const schemas = new WeakMap<object, Schema>();
@@ -43,6 +56,7 @@ export class SearchIndex {
   readonly postings: SortedEntries;
   readonly terms: SortedEntries;
   readonly vectors: SortedEntries;
+  readonly deletions: SortedEntries;
   readonly #properties: SortedEntries;
 
   constructor(source: SequenceSource, stored: StoredIndex) {
@@ -52,9 +66,10 @@ export class SearchIndex {
     this.schema = schemaOfIndex(source, stored);
     this.#properties = open(0);
     this.rows = open(1);
-    this.postings = open(2);
+    this.postings = open(POSTINGS);
     this.terms = open(3);
     this.vectors = open(4);
+    this.deletions = open(DELETIONS);
   }
 
   /** Returns an empty index whose build has not begun. The caller must save it. */
@@ -90,7 +105,7 @@ export class SearchIndex {
 
   /** The number of indexed documents. It includes expired ones until they are deleted. */
   get documents(): number {
-    return this.rows.length - this.statistics.failedRows;
+    return this.rows.length - this.deletions.length - this.statistics.failedRows;
   }
 
   /** The number of entries that have changed since the index was opened. */
@@ -101,6 +116,10 @@ export class SearchIndex {
   rowOf(document: string): Row | undefined {
     const text = this.rows.get(document);
     return text === undefined ? undefined : new Row(text);
+  }
+
+  requireRow(document: string): Row {
+    return this.rowOf(document) ?? assert.fail('IndexMatchesData: the document of an entry has a row');
   }
 
   /** Stores the changes. This is the last call on the index. */
@@ -114,7 +133,7 @@ export class SearchIndex {
   }
 
   #parts(): SortedEntries[] {
-    return [this.#properties, this.rows, this.postings, this.terms, this.vectors];
+    return [this.#properties, this.rows, this.postings, this.terms, this.vectors, this.deletions];
   }
 }
 
@@ -134,6 +153,14 @@ export function coversKey(source: SequenceSource, stored: StoredIndex, key: stri
 /** Whether some keys that are older than the index may still be missing from it. */
 export function isBuilding({ roots }: StoredIndex): boolean {
   return (roots[0] as SequenceRoot).length === PROPERTIES_WHILE_BUILDING;
+}
+
+export function hasDeletedRows({ roots }: StoredIndex): boolean {
+  return (roots[DELETIONS] as SequenceRoot).length > 0;
+}
+
+export function postingCount({ roots }: StoredIndex): number {
+  return (roots[POSTINGS] as SequenceRoot).length;
 }
 
 function propertyOf(properties: SortedEntries, head: string): unknown {
