@@ -63,6 +63,7 @@ export class Follower {
   /** The offset after the last write that certainly came from a client. */
   #writtenOffset = 0;
   #areIndexesCurrent = false;
+  #hasCopiedIndexes = false;
 
   constructor(parts: FollowerParts) {
     this.#parts = parts;
@@ -215,7 +216,11 @@ export class Follower {
       this.#report(link, sample, isPaused);
       do await this.#applySome(link);
       while (performance.now() < sample.atMs + TICK_MS && !isDone());
-      if (isDone()) return await this.#copyIndexes(link, observer);
+      if (isDone()) {
+        // An earlier attempt may have met a passing error, such as `BUSY`.
+        this.#areIndexesCurrent &&= this.#hasCopiedIndexes;
+        return await this.#copyIndexes(link, observer);
+      }
       before = isPaused ? undefined : sample;
     }
   }
@@ -225,6 +230,7 @@ export class Follower {
     const { copy, targets, reporter } = this.#parts;
     const wanted = await indexesOfSource(observer, this.#choice, reporter.warn);
     this.#areIndexesCurrent = true;
+    this.#hasCopiedIndexes = false;
     if (wanted === undefined) return;
     const existing = await targets.indexes(this.#choice);
     if (existing instanceof ErrorReply) {
@@ -233,6 +239,7 @@ export class Follower {
     }
     for (const command of indexChanges(existing, wanted)) await copy.add([command], this.#checkpoint(link));
     await copy.flush();
+    this.#hasCopiedIndexes = true;
   }
 
   /** Applies the commands that have arrived, or waits briefly. */

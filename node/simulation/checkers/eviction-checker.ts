@@ -72,14 +72,15 @@ export class EvictionChecker {
     this.indexes?.inform(model);
     const next = this.#revisions.entries().find(([later]) => later > position);
     const endRevision = next?.[1] ?? this.#applier.store.state.revision;
+    const startRevision = model.revision;
     while (model.revision < endRevision) {
       afterEach();
       const crowded = model.crowdedDatabases;
       const eviction = this.#evicted.get(model.revision + 1);
       if (eviction !== undefined) this.#evict(eviction, crowded);
-      else if (model.expireDue(model.nowMs, 1) === 0)
+      else if (model.expireDue(model.nowMs, 1) === 0 && !model.purge())
         throw new Violation(
-          `Replies: revision ${model.revision + 1} is neither a write, an expiry nor an eviction`,
+          `Replies: revision ${model.revision + 1} is neither a write, an expiry, a purge nor an eviction`,
         );
       this.indexes?.inform(model);
       // A replica may also pause after the last eviction of a slot, before that slot counts as applied.
@@ -91,6 +92,8 @@ export class EvictionChecker {
       throw new Violation(
         `EvictionMakesRoom: the leader's candidates free nothing in database ${waiting[0]}`,
       );
+    // The index entries of a long document can use up all the work that a write pays for.
+    if (this.indexes !== undefined && endRevision > startRevision) return;
     // Only LRU and LFU wait for the leader.
     if (waiting.length > 0 && !waiting.some((database) => /-l[rf]u$/.test(model.eviction.policyOf(database))))
       throw new Violation(`EvictionMakesRoom: database ${waiting[0]} is over a limit after a write`);

@@ -374,6 +374,14 @@ export class NaiveStore {
     return bytes;
   }
 
+  /** Takes the revision of a purge that precedes evictions. Returns false if there is nothing to purge. */
+  purge(): boolean {
+    const isDue = this.#databases.some(({ indexes }) => indexes.values().some(({ isPurging }) => isPurging));
+    this.#changed = false;
+    if (isDue) this.#takeRevision();
+    return isDue;
+  }
+
   /** Returns whether the key had a TTL. It must exist, and the eviction takes a revision of its own. */
   evict(database: number, key: string): boolean {
     this.#changed = false;

@@ -29,6 +29,7 @@ import type { StoreRules, StoreScope } from './scope/store-scope.ts';
 import { gatewaysImage } from './state/gateway-images.ts';
 import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
 import { WorkMeter } from './metering/work-meter.ts';
+import { purgeDeletedRows } from './search/storage/deleted-rows.ts';
 import { updateIndexes } from './search/storage/index-updates.ts';
 
 export class Store implements StoreScope {
@@ -38,6 +39,7 @@ export class Store implements StoreScope {
   readonly changes = new ChangeFeed();
   readonly deletions = new DeletionHistory();
   readonly updateIndexes = updateIndexes;
+  readonly purgeIndexes = purgeDeletedRows;
   readonly scripts = new ScriptEnvironment();
   readonly rehearsal: ScriptRehearsal = new ScriptRehearsal(this);
   readonly quota: Quota;

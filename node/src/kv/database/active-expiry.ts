@@ -10,6 +10,8 @@ import type { SharedParts } from './shared-parts.ts';
 
 /** Deleting a field of a large hash, with its expiry time, takes as long as deleting this many keys. */
 const KEYS_PER_FIELD = 3;
+/** An expired field of an indexed hash may have many postings, so a batch also ends after this many. */
+const INDEX_ENTRIES_MAX = 8192;
 
 export class ActiveExpiry {
   readonly #shared: SharedParts;
@@ -56,7 +58,7 @@ export class ActiveExpiry {
     let count = 0;
     let left = keysMax;
     let indexEntries = 0;
-    while (left > 0) {
+    while (left > 0 && indexEntries < INDEX_ENTRIES_MAX) {
       const database = this.#firstDue();
       if (database === undefined) break;
       const { storage, writer, keyspace } = database;

@@ -9,6 +9,7 @@ import assert from 'node:assert/strict';
 import type { ActiveExpiry } from '../database/active-expiry.ts';
 import { isVolatile } from '../database/evictable-keys.ts';
 import { evictionPolicyOf, evictionSettingsOf } from '../state/eviction-settings.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { WorkMeter } from '../metering/work-meter.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import {
@@ -36,6 +37,8 @@ import {
 interface EvictorScope extends EvictionScope {
   readonly work: WorkMeter;
   readonly expiry: ActiveExpiry;
+  /** Removes some index entries of deleted documents, and returns whether there were any. */
+  readonly purgeIndexes: (keyspace: Keyspace, random: number) => boolean;
 }
 
 /** One step takes about a millisecond. A write pays for one step, and for more if it is large. */
@@ -103,12 +106,24 @@ export class Evictor {
       while (excessBytes(store, limit) > 0 && (left > 0 || isOverSafeQuota(store))) {
         const keys =
           store.expiry.expireDue(store.state.timeMs, EXPIRED_PER_STEP) ||
+          this.#purge(limit) ||
           this.#evictSome(limit, waitingBytes);
         if (keys === 0) break;
         left -= keys;
         yield;
       }
     }
+  }
+
+  /** No key is evicted for the space that deleted documents still take. Returns the work, counted in keys. */
+  #purge({ database }: EvictionLimit): number {
+    const { databases, state, purgeIndexes } = this.#store;
+    if (!databases.hasIndexes) return 0;
+    state.beginChange();
+    const limited = database === undefined ? databases.all : [database];
+    return limited.some(({ keyspace }) => purgeIndexes(keyspace, 0))
+      ? state.changedIndexEntries * KEYS_PER_INDEX_ENTRY
+      : 0;
   }
 
   /** Returns its work, counted in keys. An excess of `waitingBytes` may wait for candidates. */

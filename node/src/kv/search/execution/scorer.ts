@@ -28,11 +28,13 @@ export class Scorer {
       documents: Math.max(1, index.documents),
       words: Math.max(1, index.statistics.words),
     });
-    const matching = Math.max(1, Math.min(postings, documents));
+    // The postings include those of deleted documents until they are purged.
+    const listed = documents + index.deletions.length;
+    const matching = Math.max(1, Math.min(postings, listed));
     const rarity =
       scorer === 'BM25STD'
-        ? log(1 + (documents - matching + 0.5) / (matching + 0.5))
-        : log(1 + documents / matching) / Math.LN2;
+        ? log(1 + (listed - matching + 0.5) / (matching + 0.5))
+        : log(1 + listed / matching) / Math.LN2;
     if (scorer === 'TFIDF') return (frequency, row) => (rarity * frequency) / this.#highestFrequency(row);
     const share = LENGTH_SHARE[scorer];
     const factor = scorer === 'BM25STD' ? rarity * (SATURATION + 1) : rarity;

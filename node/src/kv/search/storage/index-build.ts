@@ -2,10 +2,12 @@
  * Adds the existing keys to a new index, in steps. A step may end within a document: first while its values
  * are extracted, and then, once its row is stored, while its postings are added.
  */
+import { noteProgress } from '../../../../lib/progress-counter.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { DocumentView, StoredDocument } from '../../keyspace/index-storage.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { STEP_COST } from '../../limits.ts';
+import { UNMETERED } from '../../metering/element-meter.ts';
 import { COST, COST_OF_WORK, type Steps } from '../../work/long-work.ts';
 import type { IndexDefinition } from '../language/definition.ts';
 import { documentId } from './entries.ts';
@@ -102,7 +104,16 @@ function extractionAfter(
   pausedExtractions.delete(identity);
   if (paused !== undefined) return paused;
   const stored = view.find(key, createSequence) as StoredDocument;
-  const steps = extract(schema, view, stored, { document: documentId(createSequence), key }, 0);
-  for (let taken = 0; taken < stepsTaken; taken += 1) steps.next();
+  const steps = extract(
+    schema,
+    { ...view, meter: UNMETERED },
+    stored,
+    { document: documentId(createSequence), key },
+    0,
+  );
+  for (let taken = 0; taken < stepsTaken; taken += 1) {
+    steps.next();
+    noteProgress();
+  }
   return steps;
 }

@@ -5,6 +5,7 @@ import * as fc from '../../../../lib/testing/fast-check.ts';
 import { restored, snapshotOf } from '../../../storage/snapshot/format/testing/store-snapshots.ts';
 import { Caller } from '../../testing/caller.ts';
 import { foundKeys, takeBuildStep, takePurgeStep } from '../../testing/searches.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { SearchIndex } from './search-index.ts';
 
 const CREATE =
@@ -56,6 +57,19 @@ for (const removal of ['DEL', 'expiry']) {
     assert.equal(quota.usedBytes, emptyBytes);
   });
 }
+
+test('no key is evicted for the space that deleted documents take', () => {
+  const caller = new Caller();
+  const { quota, evictor, executor, state } = caller.store;
+  caller.call(CREATE);
+  executor.execute(INTERNAL.settings, ['set', 'maxmemory-policy', 'allkeys-random'], caller);
+  for (let index = 0; index < 10; index += 1) caller.call(`HSET d${index} note ${wordsFrom(0, 200)}`);
+  state.growth = { quotaBytes: Math.floor(0.7 * quota.usedBytes), diskFull: false };
+  caller.call('DEL d0 d1 d2 d3 d4');
+  assert(evictor.isDue);
+  while (evictor.isDue) Array.from(evictor.evictInSteps(INTERNAL.evict, [], 0));
+  assert.equal(caller.call('DBSIZE'), 5);
+});
 
 const LONG = `${wordsFrom(0, 300)}${','.repeat(200_000)}`;
 const write = fc

@@ -7,9 +7,9 @@ import type { IndexUpdater } from '../../keyspace/index-storage.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { withoutPauses } from '../../work/effort.ts';
 import { COST, COST_OF_WORK, type Steps } from '../../work/long-work.ts';
-import { DOCUMENT_BYTES, documentId, postingsOf, vectorHead } from './entries.ts';
+import { DOCUMENT_BYTES, documentId, vectorHead } from './entries.ts';
 import { extract, type Extracted } from './extraction.ts';
-import { addPosting, ENTRY_COST, removePosting } from './postings.ts';
+import { addPosting, ENTRY_COST, isPosted, removePosting } from './postings.ts';
 import { FIRST_VALUE, type Row } from './row.ts';
 import { coversKey, isBuilding, SearchIndex } from './search-index.ts';
 
@@ -35,7 +35,7 @@ export const updateIndexes: IndexUpdater = (storage, key, createSequence, change
       // An eviction must free its memory now, or further keys would be evicted.
       const entriesMax = change === 'eviction' ? Infinity : IMMEDIATE_ENTRIES_MAX - storage.changedEntries;
       const isPartial = interruptBuild(index, key);
-      if (after === undefined && !isPartial) removeDocument(index, before, entriesMax);
+      if (after === undefined) removeDocument(index, before, entriesMax, isPartial);
       else replaceDocument(index, document, before, after, isPartial);
     } else if (before !== undefined && found !== undefined)
       setRow(index, before.withExpiry(found.expiresAtMs));
@@ -65,11 +65,16 @@ function interruptBuild(index: SearchIndex, key: string): boolean {
   return true;
 }
 
-function removeDocument(index: SearchIndex, row: Row | undefined, entriesMax: number): void {
+function removeDocument(
+  index: SearchIndex,
+  row: Row | undefined,
+  entriesMax: number,
+  isPartial: boolean,
+): void {
   if (row === undefined || row.outcome === 'deleted') return;
   const { document } = row;
   const fits = row.valuesFrom(FIRST_VALUE).drop(Math.max(0, entriesMax)).next().done === true;
-  if (fits) return replaceDocument(index, document, row, undefined, false);
+  if (fits) return replaceDocument(index, document, row, undefined, isPartial);
   replaceVectors(index, document, row, undefined);
   updateStatistics(index, row, undefined);
   setRow(index, row.asDeleted());
@@ -89,8 +94,10 @@ function replaceDocument(
   const isComplete = !isPartial && !isDeleted;
   for (const field of index.schema.fields.keys()) {
     if (isComplete && before?.cellText(field) === after?.row.cellText(field)) continue;
-    const isPosted = (value: string): boolean => index.postings.has(postingsOf(field, value) + document);
-    const outdated = new Set(isComplete ? before?.valuesOf(field) : before?.valuesOf(field).filter(isPosted));
+    const values = before?.valuesOf(field) ?? [];
+    const outdated = new Set(
+      isComplete ? values : values.filter((value) => isPosted(index, field, value, document)),
+    );
     for (const value of after?.row.valuesOf(field) ?? [])
       if (!outdated.delete(value)) addPosting(index, field, value, document);
     for (const value of outdated) removePosting(index, field, value, document);

@@ -24,6 +24,15 @@ export const removePosting: PostingChange = (index, field, value, document) => {
   if (isUnusedWord(index, field, value)) index.terms.remove(termOf(field, stemOf(value), value));
 };
 
+/** A build may not have reached all values of a deleted row. */
+export const removeIfPosted: PostingChange = (index, field, value, document) => {
+  if (isPosted(index, field, value, document)) removePosting(index, field, value, document);
+};
+
+export function isPosted({ postings }: SearchIndex, field: number, value: string, document: string): boolean {
+  return postings.has(postingsOf(field, value) + document);
+}
+
 function isUnusedWord({ schema, postings }: SearchIndex, field: number, value: string): boolean {
   return schema.fields[field]?.type === 'TEXT' && !postings.has(postingsOf(field, value));
 }
@@ -55,7 +64,7 @@ export class IndexStep {
     for (const { position, value } of row.valuesFrom(from)) {
       if (this.isOver) return position;
       change(this.index, position.field, value, document);
-      this.spend(value.length * COST.byte);
+      this.spend(COST.change + value.length * COST.byte);
     }
     return undefined;
   }
