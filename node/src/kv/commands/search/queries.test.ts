@@ -74,6 +74,10 @@ test('the operators bind as their dialect says', () => {
     ['-blue "red fox"', 'a', 'a'],
     ['-blue -runs', 'b', 'b'],
     ['@t:blue fox', '', 'c'],
+    ['@t:blue ad the fox', 'c', 'c'],
+    ['blue | fox runs the red', 'a', 'ac'],
+    ['blue | red 42', 'c', 'c'],
+    ['blue | red fox 42', '', 'c'],
     ["'red fox'", 'ab', 'a'],
   ] as const) {
     assertFinds({ [query]: inFirst }, 'DIALECT 1');
@@ -123,6 +127,7 @@ test('what is left out is refused by name', () => {
   assertFails('ismissing(@g)', /not support ismissing/);
   assertFails('@p:[1 2 3 km]', /not support GEO/);
   assertFails('*', /not support SLOP/, 'SLOP 1');
+  assertFails('*', /not support SORTBY of the vector field 'v'/, 'SORTBY v');
   assertFails('*', /not support 3 as DIALECT/, 'DIALECT 3');
 });
 

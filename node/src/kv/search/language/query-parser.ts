@@ -125,16 +125,20 @@ class ConditionParser {
 
   #terms(scope: Scope): Part {
     const reader = this.#reader;
-    const { textFields, stopWords } = reader.settings;
-    const fields = scope ?? textFields;
+    const fields = scope ?? reader.settings.textFields;
     const isPlain = reader.isAtValue();
     const first = this.#term(fields);
     if (!this.#isDialect1 || !isPlain || first === undefined) return first;
-    // A run needs two words before it can contain a stop word.
-    if (stopWords.has(foldCase(reader.peek().text))) return first;
     const parts: Part[] = [first];
-    while (reader.isAtValue()) parts.push(this.#term(fields));
+    while (this.#continuesRun(parts.length)) parts.push(this.#term(fields));
     return combine('and', parts);
+  }
+
+  /** As in Redis, a run has no stop word, and only its first two words can be numbers. */
+  #continuesRun(length: number): boolean {
+    const reader = this.#reader;
+    if (!reader.isAtValue() || reader.settings.stopWords.has(foldCase(reader.peek().text))) return false;
+    return length < 2 || !reader.isAtNumber();
   }
 
   #term(fields: readonly number[]): Part {

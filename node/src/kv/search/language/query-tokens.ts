@@ -57,6 +57,11 @@ export class QueryTokens {
     return this.#next.kind === kind;
   }
 
+  isAtNumber(): boolean {
+    const { kind, text, offset, end } = this.#next;
+    return kind === 'word' && (text === 'inf' || this.#endOf(NUMBER, offset) === end);
+  }
+
   take(): Token {
     const taken = this.#next;
     requireAtMost(this.#count++, TOKENS_MAX, 'words and operators', taken.offset);

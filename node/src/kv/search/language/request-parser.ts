@@ -18,7 +18,7 @@ import {
 } from './option-values.ts';
 import { parseQuery } from './query-parser.ts';
 import { positionOf, type QuerySettings, SYNTAX_BYTE_COST } from './query-reader.ts';
-import { refuseArgument, requireAtMost } from './refusals.ts';
+import { refuseArgument, refuseUnsupported, requireAtMost } from './refusals.ts';
 import type { Condition, ReturnedField, SearchRequest } from './request.ts';
 import { type Bound, rangeOf } from './value-clauses.ts';
 
@@ -139,7 +139,7 @@ function requireSortable(fields: readonly Field[], name: string): void {
   if (position === undefined)
     refuse(new ErrorReply(`Property \`${quotable(name)}\` not loaded nor in schema`));
   if (fields[position]?.type === 'VECTOR')
-    refuseArgument(`SORTBY cannot order the vectors of '${quotable(name)}'; sort by the name of a distance`);
+    refuseUnsupported(`SORTBY of the vector field '${quotable(name)}'; sort by the name of a distance`);
 }
 
 function readFilter(reader: ArgumentReader, fields: readonly Field[]): Condition {
