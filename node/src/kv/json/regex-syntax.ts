@@ -33,7 +33,7 @@ export type Expression =
 /** Each pair of characters is a range. */
 const NAMED_CLASSES: Readonly<Record<string, string>> = { d: '09', s: '\t\r  ', w: '09AZ__az' };
 const CONTROL_ESCAPES: Readonly<Record<string, number>> = { t: 9, n: 10, v: 11, f: 12, r: 13 };
-const COUNT = /(\d{1,9})(,?)(\d{0,9})\}/y;
+const COUNT = /(\d{1,9})(?:,(\d{0,9}))?\}/y;
 
 export function invalidRegex(source: string, rule: string): RefusedCommand {
   return new RefusedCommand(new ErrorReply(`ERR invalid regular expression '${quotable(source)}': ${rule}`));
@@ -82,8 +82,7 @@ export class RegexParser {
     if (this.#take('?')) return [0, 1];
     if (!this.#take('{')) return undefined;
     COUNT.lastIndex = this.#at;
-    const [text, min, comma, given] = COUNT.exec(this.#source) ?? this.#fail('expected {n}, {n,} or {n,m}');
-    const upper = comma === '' ? min : given;
+    const [text, min, upper = min] = COUNT.exec(this.#source) ?? this.#fail('expected {n}, {n,} or {n,m}');
     const max = upper === '' ? Infinity : Number(upper);
     if (max < Number(min)) this.#fail('the counts must ascend');
     this.#at += text.length;

@@ -85,6 +85,7 @@ test('paths, their matches and regular expressions have limits', () => {
   assert.throws(() => select(`[["${'x'.repeat(100_000)}"]]`, `$[${'0,'.repeat(200)}0]`), /too many values/);
   assert.throws(() => select('[""]', '$[?@=~"((a{99}){99}){99}"]'), /at most 4096/);
   assert.throws(() => select('[""]', '$[?@=~"a(?=b)"]'), /at position 3, only/);
+  assert.throws(() => select('[""]', '$[?@=~"a{0000000012}"]'), /at position 2, expected/);
 });
 
 test('regular expressions match what those of the runtime match', () => {
