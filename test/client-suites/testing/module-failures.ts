@@ -10,7 +10,7 @@ const LEFT_OUT = [
   /^(?:GEO|INDEXEMPTY|INDEXMISSING|NOINDEX|PHONETIC|B?FLOAT16|the LANGUAGE '(?!english))/i,
   /^(?:FILTER|TEMPORARY|SKIPINITIALSCAN|NOOFFSETS|NOFIELDS|NOFREQS|\w+_FIELD) in FT\.CREATE/,
   /^(?:INKEYS|INORDER|SLOP|SUMMARIZE|HIGHLIGHT|EXPLAINSCORE|EXPANDER|PAYLOAD|WITHPAYLOADS|WITHSORTKEYS) /,
-  /^(?:[34] as DIALECT|fuzzy|wildcard)/,
+  /^(?:[34] as DIALECT|fuzzy|wildcard|SORTBY of the vector field)/,
 ];
 
 /** Returns the tests that ended with the refusal of a feature that is left out, each with its reason. */
@@ -24,14 +24,14 @@ export function refusedTests(outcomes: readonly Outcome[]): Record<string, strin
   return reasons;
 }
 
-const OLD_SCORES = 'It expects the exact scores of RediSearch 2, whose formulas PaxosKV leaves out.';
-const SUFFIX_TRIE = 'It expects FT.INFO to report a suffix trie, which PaxosKV leaves out.';
+const OLD_SCORES =
+  'It needs the default scorer of RediSearch 2 with its exact scores, which PaxosKV leaves out.';
 const MEMBER_ORDER =
   'It expects a deletion to reorder the other members of an object. PaxosKV keeps their order.';
 
 /** Names the synchronous and asynchronous variants of a test of redis-py, in both protocols. */
-function variants(reason: string, test: string, group: string, asyncGroup = group): [string, string][] {
-  const asynchronous = `tests/test_asyncio/test_search.py::${asyncGroup}::${test}`;
+function variants(reason: string, test: string, group: string): [string, string][] {
+  const asynchronous = `tests/test_asyncio/test_search.py::${group}::${test}`;
   const names = [
     `tests/test_search.py::${group}::${test}`,
     `${asynchronous}[single]`,
@@ -43,18 +43,12 @@ function variants(reason: string, test: string, group: string, asyncGroup = grou
 export const REDIS_PY_FAILURES: Readonly<Record<string, string>> = Object.fromEntries([
   ...variants(OLD_SCORES, 'test_scores', 'TestBaseSearchFunctionality'),
   ...variants(OLD_SCORES, 'test_scorer', 'TestScorers'),
-  ...variants(SUFFIX_TRIE, 'test_withsuffixtrie', 'TestBaseSearchFunctionality', 'TestAggregations'),
 ]);
 
 export const GO_REDIS_FAILURES: Readonly<Record<string, string>> = {
   'RediSearch commands Resp 2 should FTSearch WithScores (2)': OLD_SCORES,
-  'RediSearch commands Resp 2 should FTCreate WithSuffixtrie': SUFFIX_TRIE,
-  'RediSearch commands Resp 2 should FTCreate VECTOR with dialect 1 ':
-    'It sorts by the bytes of a vector, which PaxosKV leaves out.',
-  'RediSearch commands Resp 2 should return special float scores in FT.SEARCH vecsim':
-    'It expects distances to overflow in single precision. PaxosKV computes them as doubles.',
   'RediSearch commands Resp 2 should parse FTInfo response with vector fields':
-    'It expects the statistics of the structures of Redis, which PaxosKV leaves out.',
+    'It needs the statistics of dialects, garbage collection and single fields, which PaxosKV leaves out.',
   'JSON Commands Misc should JSONDel with $': MEMBER_ORDER,
   'JSON Commands Misc should JSONDel with $ (2)': MEMBER_ORDER,
   'JSON Commands Misc should JSONForget with $': MEMBER_ORDER,

@@ -42,10 +42,10 @@ export function indexInfo(keyspace: Keyspace, index: SearchIndex): Reply {
       doc_table_size_mb: NONE,
       sortable_values_size_mb: NONE,
       key_table_size_mb: NONE,
-      records_per_doc_avg: new Double(records / Math.max(1, index.documents)),
-      bytes_per_record_avg: new Double(records === 0 ? 0 : stored.bytes / records),
-      offsets_per_term_avg: NONE,
-      offset_bits_per_record_avg: NONE,
+      records_per_doc_avg: average(records, index.documents),
+      bytes_per_record_avg: average(stored.bytes, records),
+      offsets_per_term_avg: average(0, records),
+      offset_bits_per_record_avg: average(0, records),
       hash_indexing_failures: statistics.failures,
       indexing: Number(progress !== undefined),
       percent_indexed: new Double(share ?? 1),
@@ -63,6 +63,10 @@ export function indexInfo(keyspace: Keyspace, index: SearchIndex): Reply {
   return new ProtocolReply(inProtocol(2), inProtocol(3));
 }
 
+function average(sum: number, count: number): Double {
+  return new Double(count === 0 ? Number.NaN : sum / count);
+}
+
 function attributeOf(field: Field, protocol: 2 | 3): Reply {
   const properties = {
     identifier: field.source,
@@ -74,6 +78,7 @@ function attributeOf(field: Field, protocol: 2 | 3): Reply {
     ...(field.type === 'TAG' && field.isCaseSensitive ? ['CASESENSITIVE'] : []),
     ...SORTING_FLAGS[field.sorting],
     ...(field.type === 'TEXT' && !field.isStemmed ? ['NOSTEM'] : []),
+    ...(field.declaresSuffixTrie ? ['WITHSUFFIXTRIE'] : []),
   ];
   return protocol === 2 ? [...Object.entries(properties).flat(), ...flags] : mapOf({ ...properties, flags });
 }

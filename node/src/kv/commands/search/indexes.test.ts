@@ -61,6 +61,29 @@ test('FT.INFO reports the fields in both protocols, and the documents that could
   assert.equal(new Map((info.get('Index Errors') as MapReply).entries).get('last indexing error key'), 'b');
 });
 
+test('FT.INFO reports WITHSUFFIXTRIE, and no averages for an empty index', () => {
+  const info = infoOf(after('FT.CREATE idx SCHEMA g TAG WITHSUFFIXTRIE'));
+  assert.deepEqual(info.get('attributes'), [
+    'identifier g attribute g type TAG SEPARATOR , WITHSUFFIXTRIE'.split(' '),
+  ]);
+  assert.deepEqual(info.get('records_per_doc_avg'), new Double(Number.NaN));
+});
+
+test('a distance beyond the range of the components is returned as infinite', () => {
+  for (const [type, origin, distance] of [
+    ['FLOAT32', '\0'.repeat(4), 'inf'],
+    ['FLOAT64', '\0'.repeat(8), '1e+40'],
+  ] as const) {
+    const caller = after(
+      `FT.CREATE idx ON JSON SCHEMA $ AS v VECTOR FLAT 6 TYPE ${type} DIM 1 DISTANCE_METRIC L2`,
+      'JSON.SET a $ [1e20]',
+    );
+    const options = [...'RETURN 1 d DIALECT 2 PARAMS 2 v'.split(' '), origin];
+    const reply = caller.words('FT.SEARCH', 'idx', '*=>[KNN 1 @v $v AS d]', ...options);
+    assert.deepEqual(searchResults(reply), [1, 'a', ['d', distance]]);
+  }
+});
+
 test('FT.INFO has its fields at the positions where node-redis 4 reads them', () => {
   const reply = [...infoOf(after('FT.CREATE idx STOPWORDS 0 SCHEMA t TEXT'))].flat();
   assert.deepEqual(

@@ -56,7 +56,11 @@ export class Distances {
 
   /** Adds a distance to the reply, if the query has given it a name. */
   show(candidate: Candidate, distance: number): void {
-    if (this.#target.name !== undefined) (candidate.distances ??= []).push([this.#target.name, distance]);
+    const { name } = this.#target;
+    if (name === undefined) return;
+    // As in Redis, a distance has the range of the components.
+    const rounded = this.#field.componentBytes === 4 ? Math.fround(distance) : distance;
+    (candidate.distances ??= []).push([name, Number.isFinite(rounded) ? distance : rounded]);
   }
 
   #measure(page: DataView, start: number): number {

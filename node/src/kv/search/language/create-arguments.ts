@@ -22,6 +22,7 @@ function fieldArguments(field: Field): string[] {
     ...(name === source ? [] : ['AS', name]),
     type,
     ...optionsOf(field),
+    ...(field.declaresSuffixTrie ? ['WITHSUFFIXTRIE'] : []),
     ...SORTING_FLAGS[sorting],
   ];
 }

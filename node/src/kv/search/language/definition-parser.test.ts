@@ -7,6 +7,7 @@ test('a definition yields the arguments from which it was parsed', () => {
   for (const line of [
     'ON HASH PREFIX 2 a: b: SCORE 0.5 STOPWORDS 0 SCHEMA t AS x TEXT WEIGHT 2 NOSTEM SORTABLE n NUMERIC',
     'ON JSON PREFIX 1 a STOPWORDS 1 x SCHEMA $.a TAG $.b AS b TAG SEPARATOR | CASESENSITIVE SORTABLE UNF',
+    'ON JSON PREFIX 1 a SCHEMA $.t TEXT WITHSUFFIXTRIE SORTABLE UNF $.g TAG WITHSUFFIXTRIE',
     'ON HASH PREFIX 1 a SCHEMA v VECTOR HNSW 10 TYPE FLOAT64 DIM 3 DISTANCE_METRIC IP M 8 EPSILON 0.01',
   ])
     assert.equal(createArguments(parseDefinition(line.split(' '))).join(' '), line);

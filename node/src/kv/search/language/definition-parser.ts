@@ -42,6 +42,8 @@ const LEFT_OUT_OF_INDEX = [
 const LEFT_OUT_OF_FIELD = ['INDEXEMPTY', 'INDEXMISSING', 'NOINDEX', 'PHONETIC'];
 const LEFT_OUT_COMPONENTS = ['FLOAT16', 'BFLOAT16', 'INT8', 'UINT8'];
 
+const SUFFIX_TRIE = { declaresSuffixTrie: true } as const;
+
 export function parseDefinition(args: readonly string[]): IndexDefinition {
   requireAtMost(totalBytes(args), DEFINITION_BYTES_MAX, 'bytes in the definition of the index');
   const reader = new ArgumentReader(args);
@@ -111,13 +113,14 @@ function readField(reader: ArgumentReader, isJson: boolean): Field {
         SORTABLE: sorting = 'undeclared',
         WEIGHT: weight = 1,
         NOSTEM = false,
+        WITHSUFFIXTRIE,
       } = reader.leadingOptions({
         SORTABLE,
         WEIGHT: () => readNumber(reader, `WEIGHT of ${owner}`, WEIGHT_MAX),
         NOSTEM: flag,
         WITHSUFFIXTRIE: flag,
       });
-      return { source, name, sorting, type, weight, isStemmed: !NOSTEM };
+      return { source, name, sorting, type, weight, isStemmed: !NOSTEM, ...(WITHSUFFIXTRIE && SUFFIX_TRIE) };
     }
     case 'TAG': {
       const options = reader.leadingOptions({
@@ -128,7 +131,15 @@ function readField(reader: ArgumentReader, isJson: boolean): Field {
       });
       const { SEPARATOR: separator = isJson ? '' : ',', CASESENSITIVE: isCaseSensitive = false } = options;
       const sorting = options.SORTABLE && isCaseSensitive ? 'exact' : (options.SORTABLE ?? 'undeclared');
-      return { source, name, sorting, type, separator, isCaseSensitive };
+      return {
+        source,
+        name,
+        sorting,
+        type,
+        separator,
+        isCaseSensitive,
+        ...(options.WITHSUFFIXTRIE && SUFFIX_TRIE),
+      };
     }
   }
 }

@@ -20,6 +20,8 @@ interface FieldBasics {
   readonly name: string;
   /** With `SORTABLE`, a text is `folded` before it is sorted, unless `UNF` keeps it `exact`. */
   readonly sorting: 'undeclared' | 'folded' | 'exact';
+  /** `WITHSUFFIXTRIE` is only reported, because every text or tag field can be searched by suffix. */
+  readonly declaresSuffixTrie?: true;
 }
 
 export interface TagField extends FieldBasics {
