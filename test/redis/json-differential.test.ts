@@ -70,14 +70,21 @@ const READS = /^JSON\.(?:M?GET|...LEN|ARRINDEX|OBJKEYS|TYPE|RESP)$/;
 /** These writes can move or replace a match that lies inside another match. */
 const MOVES_MATCHES = /^JSON\.(?:M?SET|MERGE|ARRINSERT|ARRPOP|ARRTRIM)$/;
 
-function differsOnPurpose(name: string, text: string, stored: unknown): boolean {
+function differsOnPurpose(name: string, text: string): boolean {
   // Errors quote only the beginning of a long path.
   if (text.includes('..[?') || text.length > 100) return true;
   if (READS.test(name)) return false;
   const descents = text.split('..').length - 1;
-  if (descents > (MOVES_MATCHES.test(name) ? 0 : 1)) return true;
-  const filtersOnlyRootArray = Array.isArray(stored) && text.lastIndexOf('[?') === 1;
-  return text.includes('[?') && !filtersOnlyRootArray;
+  return descents > (MOVES_MATCHES.test(name) ? 0 : 1);
+}
+
+/** Redis cannot write to the members of an object that a filter selects. */
+async function filtersObject(ask: AskBoth, text: string): Promise<boolean> {
+  for (const { index } of text.matchAll(/\[\?/g)) {
+    const [types] = await ask(['JSON.TYPE', 'k', text.slice(0, index)]);
+    if (types?.[1].includes('object') === true) return true;
+  }
+  return false;
 }
 
 const form = fc.oneof(
@@ -93,10 +100,10 @@ const target = fc
 
 const documentAndRequest = fc
   .tuple(form, target, fc.boolean())
-  .filter(([[name = ''], [stored, { text }]]) => !differsOnPurpose(name, text, stored))
+  .filter(([[name = ''], [, { text }]]) => !differsOnPurpose(name, text))
   .map(([words, [stored, { text }], isLegacy]) => {
     const spelled = isLegacy ? text.slice(1) || '.' : text;
-    return [stored, words.map((word) => (word === 'path' ? spelled : word))] as const;
+    return [stored, words.map((word) => (word === 'path' ? spelled : word)), text] as const;
   });
 
 function agree([name, ...args]: Words, [ours, theirs]: Replies): boolean {
@@ -120,12 +127,10 @@ for (const protocol of [2, 3]) {
   test(`random commands have the same replies and effects in RESP${protocol}`, OPTIONS, async (t) => {
     const ask = await connectToBoth(t, protocol);
     const differences = [];
-    for (const [stored, words] of fc.sample(documentAndRequest, CASES)) {
-      const replies = await ask(['DEL', 'absent'], ['JSON.SET', 'k', '$', JSON.stringify(stored)], words, [
-        'JSON.GET',
-        words[1] as string,
-      ]);
-      const [reply, after] = replies.slice(2) as [Replies, Replies];
+    for (const [stored, words, text] of fc.sample(documentAndRequest, CASES)) {
+      await ask(['DEL', 'absent'], ['JSON.SET', 'k', '$', JSON.stringify(stored)]);
+      if (!READS.test(words[0] as string) && (await filtersObject(ask, text))) continue;
+      const [reply, after] = (await ask(words, ['JSON.GET', words[1] as string])) as [Replies, Replies];
       // Redis keeps what it has changed before an error.
       const hasSameEffect =
         reply[0].startsWith('-') || isDeepStrictEqual(decoded(after[0]), decoded(after[1]));

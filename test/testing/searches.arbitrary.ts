@@ -32,7 +32,7 @@ function vectorBytes(components: readonly number[]): string {
 }
 
 const KEY = oneOf('d:1 d:2 d:3 d:4 d:5 d:6 e:1 e:2 other');
-const WORD = oneOf('red Red green blue ad u_1 42 x\\-y');
+const WORD = oneOf('red Red green blue 42 x\\-y');
 /** Their stems occur only in the field `t`, which never has `NOSTEM`. */
 const INFLECTED = oneOf('run runs Running use used tie ties');
 const SEPARATOR = one(' ', ' ', ', ', '.', '-', '/', '\t');
@@ -45,9 +45,9 @@ const VECTOR = fc.array(
 
 const FIELDS = fc.record(
   {
-    t: several(fc.oneof(WORD, WORD, INFLECTED, oneOf('the and')), SEPARATOR, 8),
+    t: several(fc.oneof(WORD, WORD, INFLECTED, oneOf('the and ad ad')), SEPARATOR, 8),
     // The first word keeps Redis from finding a phrase across two fields.
-    u: joined('first ', several(WORD, SEPARATOR, 4)),
+    u: joined('first ', several(fc.oneof(WORD, WORD, one('u_1')), SEPARATOR, 4)),
     g: several(TAG, oneOf(', ;'), 3),
     s: oneOf('apple Banana cherry Date'),
     n: fc.oneof({ arbitrary: NUMBER, weight: 20 }, fc.constant('wrong')),
@@ -64,9 +64,10 @@ function definitionOf(isJson: boolean): fc.Arbitrary<Words> {
     one('', ' PREFIX 1 d:', ' PREFIX 2 d: e:'),
     one('', ' STOPWORDS 0', ' STOPWORDS 1 THE'),
     ' SCHEMA',
+    // If only some text fields have `WITHSUFFIXTRIE`, Redis misses suffixes in the others.
     joined(field('t'), 'TEXT', one('', ' WEIGHT 2.5')),
     joined(field('u'), 'TEXT', one('', ' NOSTEM')),
-    joined(field('g'), 'TAG', one('', ' SEPARATOR ;'), one('', ' CASESENSITIVE')),
+    joined(field('g'), 'TAG', one('', ' SEPARATOR ;'), one('', ' CASESENSITIVE', ' WITHSUFFIXTRIE')),
     joined(field('s'), oneOf('TAG TEXT'), one('', ' SORTABLE', ' SORTABLE UNF')),
     joined(field('n'), 'NUMERIC', one('', ' SORTABLE')),
     joined(field('v'), 'VECTOR FLAT 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC ', oneOf('L2 IP COSINE')),
@@ -86,6 +87,7 @@ function writeOf(isJson: boolean): fc.Arbitrary<Words> {
   const other = fc.oneof(
     ...changes,
     joined('DEL ', KEY),
+    // Redis keeps the old entries of a key that `RENAME` replaces.
     joined('RENAMENX ', KEY, ' ', oneOf('d:7 outside')),
   );
   return fc.oneof(
@@ -95,15 +97,17 @@ function writeOf(isJson: boolean): fc.Arbitrary<Words> {
   );
 }
 
-function queryOf(dialect: number): fc.Arbitrary<string> {
+function queriesOf(dialect: number): Record<'whole' | 'filter', fc.Arbitrary<string>> {
   const parameter = (name: string): fc.Arbitrary<string>[] => (dialect === 2 ? [one(name)] : []);
   const affix = oneOf('re* gr* r* *ed *ue *ee* RUN*');
-  const phrase = joined('"', oneOf('red green'), ' ', oneOf('blue ad'), '"');
+  // The second word occurs in only one field, because Redis can take a phrase from the wrong field.
+  const phrase = joined('"', oneOf('red green'), ' ', oneOf('ad u_1'), '"');
   const word = oneOf('red Red green blue ad u_1 x\\-y');
   // In dialect 2, Redis extends a preceding operator to these.
   const special = fc.oneof(affix, one('42'), ...parameter('$word'));
   const term = fc.oneof(
     word,
+    INFLECTED,
     one('(the red)', '(blue the)'),
     phrase,
     dialect === 1 ? special : joined('(', special, ')'),
@@ -119,12 +123,15 @@ function queryOf(dialect: number): fc.Arbitrary<string> {
   );
   const combined = (operand: fc.Arbitrary<string>): fc.Arbitrary<string> =>
     several(operand, one(' ', ' | '), 3);
-  // Redis may miss a document in a negated union, and stems and prefixes expand to unions.
-  const simple = fc.oneof(word, phrase, one('@g:{red}', '@n:[0 (2]'));
-  // It also loses matches of `-@t:word` if another field has the word, and likewise with `INFIELDS`.
-  const negation = joined(one('', 'red '), '-', simple, one('', ' blue', ' "red blue"', ' @g:{red}'));
+  const run = joined(word, ' ', several(fc.oneof(word, oneOf('the 42')), one(' '), 3));
+  // Redis does not stem a negated word, and can lose matches of `-@t:word`, also with `INFIELDS`.
+  const negation = joined(
+    '-',
+    fc.oneof(word, phrase, one('(red | blue)', '(gr*)', '@g:{red|green}', '@n:[0 (2]')),
+  );
   const clause = fc.oneof(
-    joined('(', negation, ')'),
+    joined('(', run, ' | ', run, ')'),
+    dialect === 1 ? joined('(@t:', run, ')') : joined('@n', oneOf('< <= == >= >'), NUMBER.map(String)),
     term,
     joined(oneOf('@t: @u: @t|u:'), fc.oneof(term, joined('(', combined(term), ')'))),
     // In dialect 1, Redis loses the matches of `y` in `@g:{x} | y`.
@@ -132,31 +139,32 @@ function queryOf(dialect: number): fc.Arbitrary<string> {
     joined('@n:[', bound, ' ', bound, ']'),
   );
   const nested = combined(fc.oneof(clause, clause, joined('(', combined(clause), ')')));
-  return fc.oneof(
+  const whole = fc.oneof(
     one('*'),
-    joined(one('', '@t:'), INFLECTED),
+    // Redis can lose matches of a negation in a union that is itself in an intersection.
+    joined(
+      fc.oneof(one(''), joined('(', nested, one(') ', ') | '))),
+      negation,
+      one('', ' blue', ' "red ad"', ' @g:{red}'),
+    ),
     clause,
     nested,
     nested,
     joined('(', clause, ') ~', clause),
   );
+  // In the filter of `KNN`, Redis can lose matches of an intersection of unions.
+  return { whole, filter: fc.oneof(one('*', 'red @n:[0 2]'), clause, negation) };
 }
 
 function searchOf(dialect: number): fc.Arbitrary<Words> {
-  const filter = queryOf(dialect);
+  const { whole, filter } = queriesOf(dialect);
   const plain = fc.tuple(
-    filter,
-    one('', '', ' SORTBY n', ' SORTBY n DESC', ' SORTBY s ASC', ' SORTBY s DESC'),
+    whole,
+    one('', '', ' SORTBY n', ' SORTBY n DESC', ' SORTBY s ASC', ' SORTBY s DESC', ' SORTBY u'),
   );
   const byVector = fc.tuple(
     fc.oneof(
-      joined(
-        '(',
-        one('*', 'red', '@g:{red}', '-@g:{red}', 'red @n:[0 2]'),
-        ')=>[KNN ',
-        oneOf('1 3 $number'),
-        ' @v $vector AS d]',
-      ),
+      joined('(', filter, ')=>[KNN ', oneOf('1 3 $number'), ' @v $vector AS d]'),
       joined(
         '@v:[VECTOR_RANGE ',
         oneOf('0.5 $number'),
