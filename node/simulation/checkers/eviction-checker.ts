@@ -16,6 +16,9 @@ import { Violation } from '../violation.ts';
 /** A leader that is behind in applying may offer outdated candidates, but not for long. */
 const FUTILE_OFFERS_MAX = 100;
 
+/** Once eviction has begun, it may free this share of the limit beyond the excess. */
+const HEADROOM_SHARE = 1 / 4096;
+
 interface Eviction {
   readonly database: number;
   readonly key: string;
@@ -75,7 +78,7 @@ export class EvictionChecker {
     const startRevision = model.revision;
     while (model.revision < endRevision) {
       afterEach();
-      const crowded = model.crowdedDatabases;
+      const crowded = model.crowdedDatabases(model.revision > startRevision ? HEADROOM_SHARE : 0);
       const eviction = this.#evicted.get(model.revision + 1);
       if (eviction !== undefined) this.#evict(eviction, crowded);
       else if (model.expireDue(model.nowMs, 1) === 0 && !model.purge())
@@ -86,7 +89,7 @@ export class EvictionChecker {
       // A replica may also pause after the last eviction of a slot, before that slot counts as applied.
       afterEach();
     }
-    const waiting = model.crowdedDatabases;
+    const waiting = model.crowdedDatabases();
     this.#futileOffers = waiting.length === 0 ? 0 : this.#futileOffers + Number(code === INTERNAL.evict);
     if (this.#futileOffers > FUTILE_OFFERS_MAX)
       throw new Violation(
@@ -101,7 +104,7 @@ export class EvictionChecker {
 
   /** Called when the cluster is at rest. */
   checkEnd(): void {
-    const [database] = this.#model.crowdedDatabases;
+    const [database] = this.#model.crowdedDatabases();
     if (database !== undefined)
       throw new Violation(`EvictionMakesRoom: database ${database} stays over a limit`);
   }

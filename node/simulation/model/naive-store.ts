@@ -344,9 +344,12 @@ export class NaiveStore {
     );
   }
 
-  #isOverOwnQuota(database: number): boolean {
+  #isOverOwnQuota(database: number, headroomShare = 0): boolean {
     const quotaBytes = this.eviction.quotaOf(database);
-    return quotaBytes < Infinity && this.#bytesOf(this.#databases[database] as NaiveDatabase) > quotaBytes;
+    return (
+      quotaBytes < Infinity &&
+      this.#bytesOf(this.#databases[database] as NaiveDatabase) > Math.ceil(quotaBytes * (1 - headroomShare))
+    );
   }
 
   #canEvict(database: number): boolean {
@@ -355,11 +358,13 @@ export class NaiveStore {
   }
 
   /** The databases that are affected by an exceeded limit and have keys that can be evicted. */
-  get crowdedDatabases(): number[] {
+  crowdedDatabases(headroomShare = 0): number[] {
     const limitBytes = Math.min(this.#quotaBytes || Infinity, Math.floor(this.#safeQuotaBytes * 0.95));
-    const isOver = this.bytes + this.uploads.bytesFitting(limitBytes - this.#keptBytes()) > limitBytes;
+    const isOver =
+      this.bytes + this.uploads.bytesFitting(limitBytes - this.#keptBytes()) >
+      Math.ceil(limitBytes * (1 - headroomShare));
     return [...this.#databases.keys()].filter(
-      (index) => (isOver || this.#isOverOwnQuota(index)) && this.#canEvict(index),
+      (index) => (isOver || this.#isOverOwnQuota(index, headroomShare)) && this.#canEvict(index),
     );
   }
 
