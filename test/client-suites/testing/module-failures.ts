@@ -10,7 +10,7 @@ const LEFT_OUT = [
   /^(?:GEO|INDEXEMPTY|INDEXMISSING|NOINDEX|PHONETIC|B?FLOAT16|the LANGUAGE '(?!english))/i,
   /^(?:FILTER|TEMPORARY|SKIPINITIALSCAN|NOOFFSETS|NOFIELDS|NOFREQS|\w+_FIELD) in FT\.CREATE/,
   /^(?:INKEYS|INORDER|SLOP|SUMMARIZE|HIGHLIGHT|EXPLAINSCORE|EXPANDER|PAYLOAD|WITHPAYLOADS|WITHSORTKEYS) /,
-  /^(?:[34] as DIALECT|fuzzy|wildcard|SORTBY of the vector field)/,
+  /^(?:[34] as DIALECT|fuzzy|wildcard)/,
 ];
 
 /** Returns the tests that ended with the refusal of a feature that is left out, each with its reason. */

@@ -107,6 +107,17 @@ test('FT.INFO reports the progress of a build', () => {
   );
 });
 
+test('vectors sort by their bytes, and __key returns the key', () => {
+  const caller = after(
+    'FT.CREATE idx SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2',
+    'HSET a x 1',
+    'HSET b v baaa',
+    'HSET c v aaab',
+  );
+  const found = searchResults(caller.call('FT.SEARCH idx * SORTBY v RETURN 1 __key'));
+  assert.deepEqual(found, [3, 'c', ['__key', 'c'], 'b', ['__key', 'b'], 'a', ['__key', 'a']]);
+});
+
 test('RETURN takes names and paths, omits absent fields, and keeps all digits', () => {
   const caller = after(
     'FT.CREATE idx ON JSON SCHEMA $.n AS n NUMERIC',

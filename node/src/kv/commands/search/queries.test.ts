@@ -127,7 +127,6 @@ test('what is left out is refused by name', () => {
   assertFails('ismissing(@g)', /not support ismissing/);
   assertFails('@p:[1 2 3 km]', /not support GEO/);
   assertFails('*', /not support SLOP/, 'SLOP 1');
-  assertFails('*', /not support SORTBY of the vector field 'v'/, 'SORTBY v');
   assertFails('*', /not support 3 as DIALECT/, 'DIALECT 3');
 });
 

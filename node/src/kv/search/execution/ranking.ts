@@ -93,11 +93,21 @@ function* sortValueOf(context: SearchContext, row: Row, position: number): Steps
   const { schema } = context.index;
   const field = schema.fields[position] as Field;
   context.spend(COST.read + row.cellText(position).length * COST.hashedByte);
+  if (field.type === 'VECTOR') {
+    if (row.cellText(position) === '') return undefined;
+    return yield* sortTextInDocument(context, row, position);
+  }
   const text = row.cell(position)?.sortText;
   if (text === undefined) return undefined;
   if (field.type === 'NUMERIC') return scoreIn(text);
   // A substring would keep a whole page or document in memory.
   if (text.length < SORT_TEXT_BYTES_MAX) return detached(text);
+  return yield* sortTextInDocument(context, row, position);
+}
+
+function* sortTextInDocument(context: SearchContext, row: Row, position: number): Steps<string> {
+  const { schema } = context.index;
+  const field = schema.fields[position] as Field;
   const document = context.documentOf(row);
   for (const value of document === undefined ? [] : fieldValues(schema, document, position)) {
     if (value === WRONG_TYPE) break;

@@ -59,7 +59,7 @@ export class ResultReader {
     let bytes = HEAP_BYTES.record + key.length;
     if (returned?.length === 0) return { key, score, fields: undefined, bytes };
     const fields = new Map<string, Value>();
-    for (const field of this.#fieldsOf(hit, context.documentOf(row))) {
+    for (const field of this.#fieldsOf(hit, key, context.documentOf(row))) {
       if (context.endsStep() || field === undefined) yield;
       if (field === undefined) continue;
       const [name, value] = field;
@@ -75,16 +75,16 @@ export class ResultReader {
   /** Undefined means that the caller should pause. */
   *#fieldsOf(
     { distances = [] }: Hit,
+    key: string,
     document: Document | undefined,
   ): Generator<[string, Value | undefined] | undefined> {
     const isWhole = this.#context.request.returned === undefined;
     if (isWhole) for (const [name, distance] of distances) yield [name, doubleText(distance)];
     for (const column of this.#columns) {
       const distance = distances.find(([name]) => name === column.source)?.[1];
-      yield [
-        column.name,
-        distance === undefined ? document && (yield* valueOf(document, column)) : doubleText(distance),
-      ];
+      const value =
+        distance === undefined ? document && (yield* valueOf(document, column)) : doubleText(distance);
+      yield [column.name, value === undefined && column.source === '__key' ? key : value];
     }
     if (!isWhole || document === undefined) return;
     this.#context.requireMemory(document.bytes);

@@ -18,7 +18,7 @@ import {
 } from './option-values.ts';
 import { parseQuery } from './query-parser.ts';
 import { positionOf, type QuerySettings, SYNTAX_BYTE_COST } from './query-reader.ts';
-import { refuseArgument, refuseUnsupported, requireAtMost } from './refusals.ts';
+import { refuseArgument, requireAtMost } from './refusals.ts';
 import type { Condition, ReturnedField, SearchRequest } from './request.ts';
 import { type Bound, rangeOf } from './value-clauses.ts';
 
@@ -135,11 +135,8 @@ function readOrder(reader: ArgumentReader): SearchRequest['sortBy'] {
 }
 
 function requireSortable(fields: readonly Field[], name: string): void {
-  const position = positionOf(fields, name);
-  if (position === undefined)
+  if (positionOf(fields, name) === undefined)
     refuse(new ErrorReply(`Property \`${quotable(name)}\` not loaded nor in schema`));
-  if (fields[position]?.type === 'VECTOR')
-    refuseUnsupported(`SORTBY of the vector field '${quotable(name)}'; sort by the name of a distance`);
 }
 
 function readFilter(reader: ArgumentReader, fields: readonly Field[]): Condition {
