@@ -7,6 +7,7 @@ import { folderOf, installAll } from '../../programs/testing/languages.ts';
 import { poll } from '../../testing/poll.ts';
 import { type RawReply, RespConnection } from '../../testing/resp-connection.ts';
 import { indexedStore } from './indexed-store.ts';
+import { largestDocument } from './largest-document.ts';
 import type { LimitedCluster } from './limited-cluster.ts';
 
 const MIB = 1024 * 1024;
@@ -143,4 +144,9 @@ export const GROWTH_CASES: Readonly<Record<string, (cluster: LimitedCluster) => 
   'a store that is full of indexed documents serves searches, takes snapshots and builds an index': (
     cluster,
   ) => indexedStore(cluster, (replica) => connect(cluster, replica)),
+  'a JSON document of 14 MB is changed while twelve clients read it': async (cluster) =>
+    largestDocument(
+      await connect(cluster, 0),
+      await Promise.all(Array.from({ length: 12 }, (_, at) => connect(cluster, at % 3))),
+    ),
 };
