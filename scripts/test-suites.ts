@@ -40,6 +40,7 @@ const LONG_SUITES: Readonly<Record<string, RunSettings>> = {
   'test/ecosystem': LONG,
   'test/lua-suite': LONG,
   'test/memory': LONG,
+  'test/modules': LONG,
   'test/package': LONG,
   'test/programs': LONG,
   'test/simulation': { ...LONG, timeoutMs: 2 * TIMEOUT_MS },

@@ -38,6 +38,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
   area('released'),
   area('upgrade', 'git history', 'redis'),
   area('redis', 'older servers', 'redis', 'redis 8', 'valkey'),
+  area('modules', 'redis with modules'),
   area('durability', 'btrfs', 'git history', 'root'),
   area('paxosctl', 'older servers', 'openssl', 'redis', 'seaweedfs'),
   area('standby', 'git history', 'openssl'),

@@ -53,6 +53,10 @@ const REQUIREMENTS = {
     'command -v "${PAXOSKV_TEST_REDIS_EXPORTER:-prometheus-redis-exporter}"',
     'install prometheus-redis-exporter',
   ],
+  'redis with modules': [
+    '"$PAXOSKV_TEST_REDIS_MODULES" --version',
+    'set PAXOSKV_TEST_REDIS_MODULES to a redis-server that has JSON and search',
+  ],
   root: [
     'test "$(id -u)" = 0 && unshare --mount true',
     'run as root with the privilege to mount, because the tests use small file systems',

@@ -661,11 +661,12 @@ const STORIES: Readonly<Record<string, Story>> = {
   },
 };
 
-test('copies of a Redis', NEEDS_REDIS, async (t) => {
+// The time limit applies to each story, however many there are.
+test('copies of a Redis', { ...NEEDS_REDIS, timeout: Infinity }, async (t) => {
   const cluster = await RealCluster.start(t, 1);
   const ours = await connectTo(t, cluster.address(0).redisPort);
   for (const [name, story] of Object.entries(STORIES)) {
     await ours.pipeline([['FLUSHALL'], ['FUNCTION', 'FLUSH']]);
-    await t.test(name, (context) => story(context, cluster, ours));
+    await t.test(name, NEEDS_REDIS, (context) => story(context, cluster, ours));
   }
 });

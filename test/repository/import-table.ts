@@ -116,6 +116,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:zlib',
   ],
   'node/src/kv/search': [
+    'node/lib/progress-counter.ts',
+    'node/src/kv/metering/element-meter.ts',
     ...KV_COMMAND_IMPORTS,
     'node/src/kv/json/',
     'node/src/kv/lua/math/',

@@ -9,7 +9,7 @@ import assert from 'node:assert/strict';
 import type { ActiveExpiry } from '../database/active-expiry.ts';
 import { isVolatile } from '../database/evictable-keys.ts';
 import { evictionPolicyOf, evictionSettingsOf } from '../state/eviction-settings.ts';
-import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { NumberedDatabase } from '../database/databases.ts';
 import type { WorkMeter } from '../metering/work-meter.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import {
@@ -38,7 +38,7 @@ interface EvictorScope extends EvictionScope {
   readonly work: WorkMeter;
   readonly expiry: ActiveExpiry;
   /** Removes some index entries of deleted documents, and returns whether there were any. */
-  readonly purgeIndexes: (keyspace: Keyspace, random: number) => boolean;
+  readonly purgeIndexes: (keyspace: NumberedDatabase['keyspace'], random: number) => boolean;
 }
 
 /** One step takes about a millisecond. A write pays for one step, and for more if it is large. */
