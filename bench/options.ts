@@ -124,7 +124,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
   failover: 'the leader is killed: time until a write is acknowledged',
   zones: 'writes, reads, leases and job queues with 2 ms between three zones; needs root (6 minutes)',
   idle: 'the CPU time of the leader and of a follower in a cluster without clients (1 minute)',
-  search: 'JSON and search: CPU time, growth up to 100,000 documents, delays of other clients (4 minutes)',
+  search: 'JSON and search: CPU time, growth up to 100,000 documents, delays of other clients (2 minutes)',
   standby: 'a standby cluster under BullMQ: lag, outages, CPU time of the leader, switchovers (3 minutes)',
   shards: 'two and four shards compared with one, under equal CPU quotas; needs root (15 minutes)',
   pipelines: 'pipelines through a gateway to shards: unrelated keys compared with a hash tag (2 minutes)',

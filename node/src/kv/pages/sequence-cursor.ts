@@ -129,9 +129,9 @@ export class SequenceCursor {
   }
 
   /** Passes the current entry to `read` without copying it. `read` must not change any page. */
-  readInPlace<Result>(read: (page: DataView, start: number, end: number) => Result): Result {
+  readInPlace<Result>(read: (page: Buffer, start: number, end: number) => Result): Result {
     const length = this.entryBytes;
-    const page = this.#pages.locateWords(this.#page);
+    const page = this.#pages.locate(this.#page);
     const start = this.#pages.start + this.#offset + lengthBytes(length);
     return read(page, start, start + length);
   }

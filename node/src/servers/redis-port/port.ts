@@ -282,13 +282,17 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
     const due = this.#due;
     // A single connection limits its own work, and a slice would cost another pass of the event loop.
     const endMs = due.length > 1 ? this.loop.sliceEndMs(SERVER_SLICE_MS_MIN) : 0;
+    let unfinished: Connection[] | undefined;
     let next = 0;
     do {
-      (due[next] as Connection).work();
+      const connection = due[next] as Connection;
+      connection.work();
       next += 1;
+      // A long read takes one step in each pass. Otherwise it would fill every slice.
+      if (due.length > next && due.at(-1) === connection) (unfinished ??= []).push(due.pop() as Connection);
     } while (next < due.length && this.loop.nowMs() < endMs);
     // Connections that were scheduled in the meantime run after the remaining ones.
-    this.#due = due.slice(next);
+    this.#due = unfinished === undefined ? due.slice(next) : due.slice(next).concat(unfinished);
     if (this.#due.length > 0) this.loop.defer(this.#workDue);
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Measures the exact distances from the vector of a query. It reads the pages in place, and sums doubles in a
- * fixed order, so that all replicas get the same digits.
+ * Measures the exact distances from the vector of a query. It sums doubles in a fixed order, so that all
+ * replicas get the same digits.
  */
 import assert from 'node:assert/strict';
 import type { VectorField } from '../language/definition.ts';
@@ -11,6 +11,9 @@ import type { Candidate } from './matcher.ts';
 import { type SearchContext, SEEK_COST } from './search-context.ts';
 
 const COMPONENT_COST = 1 / 128;
+const IS_BIG_ENDIAN = new Uint8Array(Uint16Array.of(1).buffer)[0] === 0;
+
+type Components = Float32Array | Float64Array;
 
 export class Distances {
   readonly #context: SearchContext;
@@ -18,15 +21,20 @@ export class Distances {
   readonly #field: VectorField;
   readonly #query: Float64Array;
   readonly #querySquares: number;
+  /** A copy of the stored vector, which is several times faster to read than its unaligned page. */
+  readonly #components: Components;
+  readonly #bytes: Buffer;
 
   constructor(context: SearchContext, target: VectorTarget) {
     const field = context.index.schema.fields[target.field] as VectorField;
-    context.hold(field.dimensions * Float64Array.BYTES_PER_ELEMENT);
+    context.hold(2 * field.dimensions * Float64Array.BYTES_PER_ELEMENT);
     context.spend(8 * field.dimensions * COMPONENT_COST);
     const bytes = Buffer.from(target.vector, 'latin1');
     this.#context = context;
     this.#target = target;
     this.#field = field;
+    this.#components = new (field.componentBytes === 4 ? Float32Array : Float64Array)(field.dimensions);
+    this.#bytes = Buffer.from(this.#components.buffer);
     this.#query = new Float64Array(field.dimensions).map((_, index) =>
       field.componentBytes === 4 ? bytes.readFloatLE(4 * index) : bytes.readDoubleLE(8 * index),
     );
@@ -47,7 +55,9 @@ export class Distances {
       this.#context.spend(SEEK_COST + ((end - start) / this.#field.componentBytes) * COMPONENT_COST);
       let nearest = Number.NaN;
       for (let at = start + head.length; at < end; at += vector.length) {
-        const distance = this.#measure(page, at);
+        page.copy(this.#bytes, 0, at, at + vector.length);
+        if (IS_BIG_ENDIAN) this.#bytes[this.#field.componentBytes === 4 ? 'swap32' : 'swap64']();
+        const distance = this.#measure();
         if (distance < nearest || Number.isNaN(nearest)) nearest = distance;
       }
       return nearest;
@@ -63,14 +73,15 @@ export class Distances {
     (candidate.distances ??= []).push([name, Number.isFinite(rounded) ? distance : rounded]);
   }
 
-  #measure(page: DataView, start: number): number {
-    const { metric, componentBytes } = this.#field;
+  #measure(): number {
+    const { metric } = this.#field;
+    const components = this.#components;
     const query = this.#query;
-    if (metric === 'L2') return squaredDistance(query, page, start, componentBytes);
+    if (metric === 'L2') return squaredDistance(query, components);
     let product = 0;
     let squares = 0;
-    for (let index = 0, at = start; index < query.length; index += 1, at += componentBytes) {
-      const component = componentBytes === 4 ? page.getFloat32(at, true) : page.getFloat64(at, true);
+    for (let index = 0; index < query.length; index += 1) {
+      const component = components[index] as number;
       product += component * (query[index] as number);
       squares += component * component;
     }
@@ -80,10 +91,10 @@ export class Distances {
   }
 }
 
-function squaredDistance(query: Float64Array, page: DataView, start: number, componentBytes: number): number {
+function squaredDistance(query: Float64Array, components: Components): number {
   let sum = 0;
-  for (let index = 0, at = start; index < query.length; index += 1, at += componentBytes) {
-    const component = componentBytes === 4 ? page.getFloat32(at, true) : page.getFloat64(at, true);
+  for (let index = 0; index < query.length; index += 1) {
+    const component = components[index] as number;
     const difference = component - (query[index] as number);
     sum += difference * difference;
   }
