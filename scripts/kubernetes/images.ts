@@ -5,7 +5,7 @@ export const NODE_IMAGE = process.env['E2E_NODE_IMAGE'] ?? 'paxoskv/node:e2e';
 /** The target of rolling updates. */
 export const OTHER_NODE_IMAGE = process.env['E2E_OTHER_NODE_IMAGE'] ?? `${NODE_IMAGE}-other`;
 export const OPERATOR_IMAGE = process.env['E2E_OPERATOR_IMAGE'] ?? 'paxoskv/operator:e2e';
-/** Contains Sidekiq and BullMQ. */
+/** Contains Sidekiq, BullMQ and LangGraph. */
 export const JOBS_IMAGE = process.env['E2E_JOBS_IMAGE'] ?? 'paxoskv/jobs:e2e';
 /** The commands of the README use the defaults of the chart and of the resource. */
 export const RELEASE_IMAGES = [`paxoskv/node:${VERSION}`, `paxoskv/operator:${VERSION}`] as const;

@@ -5,7 +5,7 @@ import { OTHER_NODE_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { type CarelessClients, startCarelessClients } from './testing/careless.ts';
 import { FALLIBLE_CLOCK, haveClockAccident } from './testing/clock-accident.ts';
 import { Cluster, inPod } from './testing/cluster.ts';
-import { type Jobs, startBullMqPod, startSidekiqPod } from './testing/jobs.ts';
+import { type Jobs, startAgentPod, startBullMqPod, startSidekiqPod } from './testing/jobs.ts';
 import type { Pod } from './testing/kube.ts';
 import { LEADER_FAULTS } from './testing/leader-faults.ts';
 import { Load, OUTAGE_MS } from './testing/load.ts';
@@ -91,6 +91,7 @@ async function start(world: World): Promise<Scene> {
     startCarelessClients(namespace),
     startSidekiqPod(namespace),
     startBullMqPod(namespace),
+    startAgentPod(namespace),
   ]);
   // Their start-up is not a wait for the cluster.
   await Promise.all(queues.map((queue) => queue.mark()));

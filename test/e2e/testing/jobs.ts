@@ -1,4 +1,4 @@
-/** Sidekiq and BullMQ in pods behind gateways, with their default timeouts. See `jobs-pod.ts`. */
+/** Sidekiq, BullMQ and LangGraph in pods behind gateways, with their default timeouts. See `jobs-pod.ts`. */
 import assert from 'node:assert/strict';
 import { JOBS_IMAGE } from '../../../scripts/kubernetes/images.ts';
 import { fromGatewayBinding } from './application.ts';
@@ -43,6 +43,17 @@ export function startBullMqPod(namespace: Namespace): Promise<Jobs> {
   const files = ['test/programs/node/bullmq-tagged.mjs', 'test/programs/node/driver.mjs'] as const;
   const env = [fromGatewayBinding('REDIS_URL', 'uri')];
   return startJobs(namespace, { name: 'bullmq', files, env }, ['node', files[0]]);
+}
+
+/** Uses database 2, since a sharded database has no indexes. Each thread of the agent counts as a job. */
+export function startAgentPod(namespace: Namespace): Promise<Jobs> {
+  const files = ['test/programs/search-node/agent.mjs', 'test/programs/node/driver.mjs'] as const;
+  const env = [
+    fromGatewayBinding('REDIS_URL', 'uri'),
+    { name: 'AGENT_URL', value: '$(REDIS_URL)/2' },
+    { name: 'PACE_MS', value: '1000' },
+  ];
+  return startJobs(namespace, { name: 'langgraph', files, env }, ['node', files[0]]);
 }
 
 async function startJobs(
