@@ -67,7 +67,7 @@ export class ReplicaAsUser implements RequestTarget {
     const { access } = knownCommand(code);
     const innerCode = codeInDatabase(code, args);
     // Only the store knows the keys that a script or a search reads.
-    if (access === 'read' && !runsScript(innerCode) && knownCommand(innerCode).group !== 'search')
+    if (access === 'read' && !runsScript(innerCode) && !knownCommand(innerCode).usesIndexes)
       return { code, args };
     return {
       code: access === 'read' ? INTERNAL.readAsUser : INTERNAL.asUser,

@@ -78,6 +78,7 @@ export interface Command extends Subcommand {
   readonly growsWith: ((args: readonly string[]) => boolean) | undefined;
   readonly onlyMoves: boolean;
   readonly takesJobs: boolean;
+  readonly storesAnyType: boolean;
   readonly targetDatabase: ((args: readonly string[]) => number | undefined) | undefined;
   readonly notifications: (
     args: readonly string[],
@@ -95,6 +96,7 @@ export interface Command extends Subcommand {
   readonly versionOfArguments: ((args: readonly string[]) => number) | undefined;
   readonly channels: ((args: readonly string[]) => readonly string[]) | undefined;
   readonly optionWithKeyPattern: ((args: readonly string[]) => string | undefined) | undefined;
+  readonly usesIndexes: boolean;
   readonly scriptStepFactor: number;
   readonly scriptOverheadBytes: number;
 }

@@ -110,6 +110,8 @@ export interface Declaration<Syntax extends string, Args extends readonly string
    * ceiling (`state/data-ceilings.ts`). `onlyMoves` and `blockingWrite` imply it.
    */
   readonly takesJobs?: true;
+  /** It can give a key a value of any type, which a search index may then have to cover. */
+  readonly storesAnyType?: true;
   /** The other database into which the command writes, if its arguments name one. */
   readonly targetDatabase?: (args: readonly string[]) => number | undefined;
   /** The work that the leader assumes when it fills a batch. By default it is one unit for each key. */
@@ -128,6 +130,8 @@ export interface Declaration<Syntax extends string, Args extends readonly string
   readonly channels?: (args: Args) => readonly string[];
   /** The option by which the request reads keys that it does not name. It needs access to all keys. */
   readonly optionWithKeyPattern?: (args: Args) => string | undefined;
+  /** It may use the keys of a search index, which only the store knows. It gets `Context.permissions`. */
+  readonly usesIndexes?: true;
   /** Multiplies the steps that a script is charged, if a unit of this command's work is unusually slow. */
   readonly scriptStepFactor?: number;
   /** Memory that each call holds until its script ends, beyond what follows from its work. */
@@ -188,6 +192,7 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     grows: flags.includes('denyoom'),
     mayReplicate: flags.includes('may_replicate'),
     growsWith: declaration.growsWith,
+    storesAnyType: declaration.storesAnyType === true,
     targetDatabase: declaration.targetDatabase,
     onlyMoves: declaration.onlyMoves === true,
     takesJobs:
@@ -204,6 +209,7 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     versionOfArguments: declaration.versionOfArguments,
     channels: declaration.channels,
     optionWithKeyPattern: declaration.optionWithKeyPattern,
+    usesIndexes: declaration.usesIndexes === true,
     scriptStepFactor: declaration.scriptStepFactor ?? 1,
     scriptOverheadBytes: declaration.scriptOverheadBytes ?? 0,
   };

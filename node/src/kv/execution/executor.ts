@@ -254,10 +254,9 @@ export class Executor implements NestedExecutor {
       return this.#perform(outer, outerArgs, context, false);
     const command = knownCommand(code);
     const { rules, state } = this.#store;
-    const inner =
-      knownCommand(innerCode).group === 'search'
-        ? { ...context, permissions: new ScriptPermissions(state, request) }
-        : context;
+    const inner = knownCommand(innerCode).usesIndexes
+      ? { ...context, permissions: new ScriptPermissions(state, request) }
+      : context;
     return refuseArguments(command, args, rules) ?? this.#perform(command, args, inner, mayPause);
   }
 

@@ -4,12 +4,9 @@ import { keysOfRequest } from '../declaration/command-keys.ts';
 import type { Command } from '../declaration/command.ts';
 import { coversKey } from '../search/storage/search-index.ts';
 
-/** These commands can give a key a value of any type. */
-const TRANSFERS: ReadonlySet<string> = new Set(['RENAME', 'RENAMENX', 'COPY', 'MOVE', 'RESTORE']);
-
 export function writesIndexedKey(databases: Databases, command: Command, args: readonly string[]): boolean {
-  const { access, group, name } = command;
-  if (access !== 'write' || (group !== 'hash' && group !== 'json' && !TRANSFERS.has(name))) return false;
+  const { access, group, storesAnyType } = command;
+  if (access !== 'write' || (group !== 'hash' && group !== 'json' && !storesAnyType)) return false;
   const target = command.targetDatabase?.(args);
   const indexes = (target === undefined ? databases.selected : databases.find(target))?.keyspace.indexes;
   if (indexes === undefined || indexes.all.length === 0) return false;

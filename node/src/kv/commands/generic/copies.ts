@@ -23,6 +23,7 @@ export const COPY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'RO access'), keyAt(2, 'OW update')],
+    storesAnyType: true,
     notifications: (args) => [['copy_to', args[1], destinationOfCopy(args)]],
     targetDatabase: destinationOfCopy,
     scriptStepFactor: 2,
@@ -37,6 +38,7 @@ export const COPY_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW access update')],
+    storesAnyType: true,
     notifications: ([key, database]) => [
       ['move_from', key],
       ['move_to', key, Number(database)],

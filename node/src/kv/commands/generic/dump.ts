@@ -62,6 +62,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
     flags: ['write', 'denyoom'],
     categories: ['keyspace', 'dangerous'],
     keys: [keyAt(1, 'OW update')],
+    storesAnyType: true,
     run: restore,
   }),
 ];

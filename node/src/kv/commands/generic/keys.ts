@@ -83,6 +83,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     flags: ['write'],
     onlyMoves: true,
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'OW update')],
+    storesAnyType: true,
     notifications: renameNotifications,
     run(keyspace, [key, newKey]) {
       const record = keyspace.find(key);
@@ -100,6 +101,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     flags: ['write', 'fast'],
     onlyMoves: true,
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'OW insert')],
+    storesAnyType: true,
     notifications: renameNotifications,
     run(keyspace, [key, newKey]) {
       const record = keyspace.find(key);

@@ -20,7 +20,13 @@ import { COST, COST_OF_WORK } from '../../work/long-work.ts';
 import { requireSearch } from './availability.ts';
 import { indexInfo } from './index-info.ts';
 
-const COMMON = { group: 'search', since: 6, shard: 'first', allKeysOf: 'selectedDatabase' } as const;
+const COMMON = {
+  group: 'search',
+  since: 6,
+  shard: 'first',
+  allKeysOf: 'selectedDatabase',
+  usesIndexes: true,
+} as const;
 
 /** The cost of the part of `FT.INFO` that does not depend on the definition. */
 const INFO_COST = 4 * COST_OF_WORK;
