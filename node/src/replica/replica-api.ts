@@ -40,6 +40,12 @@ export class Failure {
   }
 }
 
+/** The label of an outcome in metrics and traces. */
+export function outcomeName(outcome: Outcome): 'ok' | 'error' | Failure['kind'] {
+  if (outcome instanceof Failure) return outcome.kind;
+  return outcome instanceof ErrorReply ? 'error' : 'ok';
+}
+
 const NOT_PRIMARY_REASONS = {
   standby: 'this cluster is a standby',
   giving: 'this cluster is switching over to its standby',

@@ -1,5 +1,6 @@
 /** Paused reads share one memory budget. A read that does not fit beside the others runs without a pause. */
 import type { StoreScope } from '../scope/store-scope.ts';
+import { withoutPauses } from '../work/effort.ts';
 import { LongWork, type ReadSteps } from '../work/long-work.ts';
 
 export class PausedMemory {
@@ -39,6 +40,5 @@ export class PausedMemory {
 function* pausingWhile(mayPause: () => boolean, steps: ReadSteps): ReadSteps {
   let step = steps.next();
   for (; step.done !== true && mayPause(); step = steps.next()) yield;
-  while (step.done !== true) step = steps.next();
-  return step.value;
+  return step.done === true ? step.value : withoutPauses(steps);
 }

@@ -94,6 +94,6 @@ export function answerEach<Item>(
   return first;
 }
 
-function lookupCost(text: string | null): number {
+export function lookupCost(text: string | null): number {
   return COST.lookup + (text?.length ?? 0) * COST.byte;
 }

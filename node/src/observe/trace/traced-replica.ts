@@ -8,11 +8,10 @@ import { codeInDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import type { ReadonlyDefinitions } from '../../kv/state/definitions.ts';
-import { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import {
-  Failure,
   type Outcome,
+  outcomeName,
   type LimitInputs,
   type ReplicaApi,
   type ReplicaStatus,
@@ -179,7 +178,7 @@ export class Tracing implements WriteSink {
       command: commandByCode(request.code)?.name ?? String(request.code),
       kind: request.kind,
       traceparent: request.traceparent,
-      outcome: outcomeOf(outcome),
+      outcome: outcomeName(outcome),
       role,
       ballot,
       slot,
@@ -284,11 +283,6 @@ class TracedReplica implements ReplicaApi {
   limitInputs(): LimitInputs {
     return this.#replica.limitInputs();
   }
-}
-
-function outcomeOf(outcome: Outcome): RequestTrace['outcome'] {
-  if (outcome instanceof Failure) return outcome.kind;
-  return outcome instanceof ErrorReply ? 'error' : 'ok';
 }
 
 /** A span is named after the command of the client, whatever its user and its database are. */

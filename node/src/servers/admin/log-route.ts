@@ -5,7 +5,7 @@
 import type { Express, Response } from 'express';
 import { valueSummary } from '../../codec/value-checksum.ts';
 import { sendJson } from '../http/transport/responses.ts';
-import { sendProblem } from '../http/transport/problem.ts';
+import { logUnreadable, sendProblem } from '../http/transport/problem.ts';
 import { integerParameter, parseQuery, splitTarget } from '../http/transport/query.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
 import { ballotText, type Slot } from '../../paxos/ballot.ts';
@@ -77,7 +77,7 @@ export function readEntries(
   log.read(from, through, bytesMax, (error, entries) => {
     if (error === undefined) answer(entries);
     else if (from < log.firstSlot) sendNotHeld(response, from, log.firstSlot);
-    else sendUnreadable(response, error);
+    else sendProblem(response, logUnreadable(error));
   });
 }
 
@@ -90,9 +90,4 @@ function sendNotHeld(response: Response, from: Slot, firstSlot: Slot): void {
     detail: `slot ${from} has been compacted into a snapshot: the log starts at slot ${firstSlot}`,
     more: { firstSlot },
   });
-}
-
-function sendUnreadable(response: Response, error: Error): void {
-  const detail = `cannot read the log: ${error.message}`;
-  sendProblem(response, { status: 500, name: 'log-unreadable', title: 'Log unreadable', detail });
 }

@@ -11,11 +11,11 @@ import { codeInDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { BODY_BYTES_MAX } from './transport/body.ts';
-import { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import {
   Failure,
   type Outcome,
+  outcomeName,
   type ReplicaApi,
   type ReplySink,
   type Staleness,
@@ -288,9 +288,4 @@ function bytesOf({ args }: Call): number {
   let bytes = 0;
   for (const arg of args) bytes += arg.length;
   return Math.min(bytes, BODY_BYTES_MAX);
-}
-
-function outcomeName(outcome: Outcome): 'ok' | 'error' | 'notDone' | 'unknown' {
-  if (outcome instanceof Failure) return outcome.kind;
-  return outcome instanceof ErrorReply ? 'error' : 'ok';
 }

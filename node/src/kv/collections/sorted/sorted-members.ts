@@ -15,6 +15,7 @@ import { NamedEntries } from '../../pages/named-entries.ts';
 import { SCORE_BYTES, scoreBytes, scoreIn, shortScoreBytes } from './score-bytes.ts';
 import type { SequenceCursor } from '../../pages/sequence-cursor.ts';
 import { prefixOf, wordIn } from '../../pages/page-layout.ts';
+import { withoutPauses } from '../../work/effort.ts';
 import { COST, inBatches, type Steps } from '../../work/long-work.ts';
 
 export interface ScoredMember {
@@ -150,8 +151,7 @@ export class ManyMembers implements SortedMembers {
   }
 
   removeRange(from: number, to: number): void {
-    const steps = this.removeInSteps(from, to);
-    while (steps.next().done !== true);
+    withoutPauses(this.removeInSteps(from, to));
   }
 
   *removeInSteps(from: number, to: number): Steps<void> {

@@ -11,6 +11,7 @@ import { command } from '../../declaration/declaration.ts';
 import { keyAfter, keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../error-replies.ts';
+import { lookupCost } from '../../work/long-reads.ts';
 import { COST, inBatches, LongWork, refuseCost, runAtOnce, type Steps } from '../../work/long-work.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { sortInSteps } from '../../work/sort-in-steps.ts';
@@ -201,7 +202,7 @@ function* replyOrStore(sorting: Sorting, sortable: Sortable, end: number, option
         );
   if (destination === undefined) return values;
   const list = new ListElements(keyspace, destination, 'new');
-  for (const batch of inBatches(values, textCost)) {
+  for (const batch of inBatches(values, lookupCost)) {
     for (const value of batch) list.insert(list.length, value ?? '');
     yield;
   }
@@ -209,15 +210,11 @@ function* replyOrStore(sorting: Sorting, sortable: Sortable, end: number, option
   return values.length;
 }
 
-function textCost(text: string | null): number {
-  return COST.lookup + (text?.length ?? 0) * COST.byte;
-}
-
 /** Collects the texts, and refuses the command if they take too much of the JavaScript heap. */
 function* gather<Text extends string | null>(sorting: Sorting, texts: Iterable<Text>): Steps<Text[]> {
   const gathered: Text[] = [];
   let bytes = 0;
-  for (const batch of inBatches(texts, textCost)) {
+  for (const batch of inBatches(texts, lookupCost)) {
     const batchBytes = batch.reduce((sum, text) => sum + (text?.length ?? 0), 0);
     bytes += batchBytes;
     sorting.heldBytes += batchBytes;
@@ -245,7 +242,7 @@ function* sorted(
           elements.values().map((element) => valueFor(keyspace, by, element) ?? null),
         );
   const weights: number[] = [];
-  for (const batch of inBatches(isAlphabetic ? [] : texts, textCost)) {
+  for (const batch of inBatches(isAlphabetic ? [] : texts, lookupCost)) {
     for (const text of batch) {
       const weight = parseWeight(text ?? '0');
       if (weight === undefined) return INVALID_WEIGHT;

@@ -1,7 +1,7 @@
 /** `GET /log/print/{file}` prints the replica's log as human-readable lines, as GoPaxos did. */
 import type { Express, Response } from 'express';
 import { sendJson } from '../transport/responses.ts';
-import { notFound, sendProblem } from '../transport/problem.ts';
+import { logUnreadable, notFound, sendProblem } from '../transport/problem.ts';
 import { onlyMethods } from '../transport/routes.ts';
 
 /** The size limit of one response. With a slow reader, all of it stays in this process's memory. */
@@ -21,7 +21,7 @@ export function addLogRoutes(routes: Express, printer: LogPrinter): void {
     .get((_request, response) => {
       printer.names((error, names) => {
         if (error === undefined) sendJson(response, 200, { files: names.toSorted() });
-        else sendUnreadable(response, error);
+        else sendProblem(response, logUnreadable(error));
       });
     })
     .all(onlyMethods('GET', 'HEAD'));
@@ -30,7 +30,7 @@ export function addLogRoutes(routes: Express, printer: LogPrinter): void {
     .get((request, response) => {
       const file = request.params.file;
       printer.names((error, names) => {
-        if (error !== undefined) sendUnreadable(response, error);
+        if (error !== undefined) sendProblem(response, logUnreadable(error));
         // Only names from the list are ever opened, which rules out `..` and other path traversal.
         else if (names.includes(file)) print(printer, file, response);
         else sendProblem(response, notFound(`there is no log file of that name: /log/print lists them`));
@@ -53,12 +53,7 @@ function print(printer: LogPrinter, file: string, response: Response): void {
     return false;
   };
   printer.print(file, write, (error) => {
-    if (error !== undefined) sendUnreadable(response, error);
+    if (error !== undefined) sendProblem(response, logUnreadable(error));
     else response.end();
   });
-}
-
-function sendUnreadable(response: Response, error: Error): void {
-  const detail = `cannot read the log: ${error.message}`;
-  sendProblem(response, { status: 500, name: 'log-unreadable', title: 'Log unreadable', detail });
 }

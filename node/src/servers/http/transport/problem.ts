@@ -69,6 +69,11 @@ export function notFound(detail: string): Problem {
   return { status: 404, name: 'not-found', title: 'Not found', detail };
 }
 
+export function logUnreadable(error: Error): Problem {
+  const detail = `cannot read the log: ${error.message}`;
+  return { status: 500, name: 'log-unreadable', title: 'Log unreadable', detail };
+}
+
 export function methodNotAllowed(method: string, allowed: readonly string[]): Problem {
   const allow = allowed.join(', ');
   return {
