@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import * as fc from '../../../../lib/testing/fast-check.ts';
+import { THOROUGH } from '../../../../lib/testing/thorough.ts';
 import { restored, snapshotOf } from '../../../storage/snapshot/format/testing/store-snapshots.ts';
 import { Caller } from '../../testing/caller.ts';
 import { foundKeys, takeBuildStep, takePurgeStep } from '../../testing/searches.ts';
@@ -134,6 +135,6 @@ test('writes, rollbacks and restarts between the steps leave an exact index, equ
       });
       assert(steady!.equals(restarted!));
     }),
-    { numRuns: process.env['PAXOSKV_TEST_THOROUGH'] === undefined ? 4 : 150 },
+    { numRuns: THOROUGH ? 150 : 4 },
   );
 });
