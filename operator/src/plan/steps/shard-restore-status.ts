@@ -160,7 +160,8 @@ export function shardRestoreEvents(
 ): PlannedEvent[] {
   const { request, ignoredRequest } = now ?? {};
   const events: PlannedEvent[] = [];
-  const isNews = request?.phase !== before?.request?.phase || now?.token !== before?.token;
+  const isNews =
+    request?.phase !== before?.request?.phase || request?.annotation !== before?.request?.annotation;
   const event = request && isNews ? EVENTS[request.phase] : undefined;
   if (request !== undefined && event !== undefined) events.push({ ...event, message: request.message });
   if (ignoredRequest !== undefined && before?.ignoredRequest === undefined)

@@ -239,6 +239,12 @@ test('the shard does not join while pods that have not reported yet may form a q
   assert.equal(shard.reconcile({ reports: answering(running, { 2: undefined }).reports }), '3 Joining');
 });
 
+test('a request that is refused while the shard starts does not announce that data was replaced', () => {
+  const shard = new Shard(ALL_LOST).replaceData();
+  assert.equal(shard.request(',time=never'), '3 Starting');
+  assert.deepEqual(shard.events, ['ShardRestoreStarted', 'ShardDataReplaced', 'RequestIgnored']);
+});
+
 test('pods that cannot start do not keep a restored shard from joining', () => {
   const running = answering({ ...healthy(), ...started(true) }, { 1: undefined, 2: undefined });
   const { pods, reports } = withPods(running, { 1: { running: false }, 2: { running: false } });
