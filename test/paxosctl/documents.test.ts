@@ -127,4 +127,10 @@ test('documents and indexes are exported and imported', async (t) => {
     const { error } = await ctl('export --format rdb');
     assert.ok(error.includes(readFileSync(path.join(cwd, 'live.indexes'), 'latin1')), error);
   });
+
+  await t.test('an export warns of indexes that it cannot read', async () => {
+    await run(client, 'CONFIG SET json-and-search no');
+    const { error } = await ctl('export --db 3');
+    assert.match(error, /the search indexes of database 3 are not exported: .*json-and-search yes/);
+  });
 });

@@ -79,6 +79,22 @@ async function gateTo(t: TestContext, port: number): Promise<Gate> {
   };
 }
 
+/** A proxy that answers the search commands in place of a module, with each of these replies in turn. */
+async function withSearchReplies(t: TestContext, port: number, replies: string[]): Promise<number> {
+  const server = createServer((socket) => {
+    async function* otherRequests(requests: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+      for await (const request of requests) {
+        if (request.includes('\r\nFT.')) socket.write(`${replies.shift()?.replaceAll(' ', '\r\n')}\r\n`);
+        else yield request;
+      }
+    }
+    pipeline(socket, otherRequests, connect(port, '127.0.0.1'), socket, () => undefined);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => void server.close());
+  return (server.address() as AddressInfo).port;
+}
+
 class Migration {
   readonly cluster: RealCluster;
   readonly redis: RespConnection;
@@ -658,6 +674,15 @@ const STORIES: Readonly<Record<string, Story>> = {
       succeeded(await run('mover', ...files, '--from-password-file', passwordFile, '--once')).out,
       /1 replaced/,
     );
+  },
+
+  async 'indexes that could not be read at first are copied before the switch'(t, cluster, ours) {
+    const migration = await Migration.start(t, cluster);
+    const info = '*2 +attributes *1 *6 +identifier +name +attribute +name +type +TAG';
+    const port = await withSearchReplies(t, migration.port, ['-NOPERM', '*1 +users', info]);
+    const { error } = succeeded(await migration.beginAt(port, '--switch').ended);
+    assert.match(error, /search indexes are not copied: NOPERM/);
+    assert.equal(await ours.ask('FT.DROPINDEX', 'users'), '+OK\r\n');
   },
 };
 

@@ -217,7 +217,7 @@ export class Follower {
       do await this.#applySome(link);
       while (performance.now() < sample.atMs + TICK_MS && !isDone());
       if (isDone()) {
-        // An earlier attempt may have met a passing error, such as `BUSY`.
+        // After a warning, the user may have granted a permission or enabled search.
         this.#areIndexesCurrent &&= this.#hasCopiedIndexes;
         return await this.#copyIndexes(link, observer);
       }
