@@ -47,8 +47,8 @@ interface Figures {
   idle?: IdleFigures | undefined;
   search?: SearchFigures | undefined;
   standby?: StandbyFigures | undefined;
-  scaling?: readonly ScalingFigures[];
-  pipelines?: readonly PipelineFigures[];
+  scaling?: readonly ScalingFigures[] | undefined;
+  pipelines?: readonly PipelineFigures[] | undefined;
 }
 
 const options = optionsOrExit(() => parseBenchOptions(process.argv.slice(2), process.env));
@@ -126,10 +126,8 @@ async function measureAll(): Promise<Figures> {
   if (options.zones) figures.zones = await measureGroup('zones', zonesBenchmark);
   if (options.idle) figures.idle = await measureGroup('idle', idleBenchmark);
   if (options.standby) figures.standby = await measureGroup('standby', standbyBenchmark);
-  if (options.pipelines)
-    figures.pipelines = await pipelinesBenchmark.measure().catch(withoutResults('pipelines'));
-  await pipelinesBenchmark.stop();
-  if (options.shards) figures.scaling = await shardsBenchmark.measure().catch(withoutResults('shards'));
+  if (options.pipelines) figures.pipelines = await measureGroup('pipelines', pipelinesBenchmark);
+  if (options.shards) figures.scaling = await measureGroup('shards', shardsBenchmark);
   if (options.search) figures.search = await measureGroup('search', searchBenchmark);
   return figures;
 }

@@ -47,7 +47,7 @@ export async function measureInSlices(
 }
 
 /** Returns the operations of each system per second in which it was allowed to run. */
-async function runInSlices(systems: readonly System[], run: Run): Promise<number[]> {
+export async function runInSlices(systems: readonly System[], run: Run): Promise<number[]> {
   const pids = systems.map((system) => system.pids());
   const slices = systems.map((): Interval[] => []);
   let turn = 0;
