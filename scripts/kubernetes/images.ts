@@ -1,4 +1,4 @@
-/** Images for the stories: see the README of this folder. */
+/** Images for the stories: see `test/e2e/README.md`. */
 import { VERSION } from '../../operator/src/resource/release.ts';
 
 export const NODE_IMAGE = process.env['E2E_NODE_IMAGE'] ?? 'paxoskv/node:e2e';

@@ -21,7 +21,7 @@ import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts
 import { KIND_RECORDS } from '../../src/storage/snapshot/format/records-section.ts';
 import { readSection, SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
 import { KIND_DEFINITIONS } from '../../src/storage/snapshot/format/texts-sections.ts';
-import { IndexCollector } from './index-collector.ts';
+import type { IndexCollector } from './index-collector.ts';
 
 const EXPORTED_KINDS: ReadonlySet<number> = new Set([
   KIND_DATABASE,
@@ -36,7 +36,7 @@ const HEAP_BYTES = 2 * 1024 * 1024;
 /** Yields the items in batches. Throws `Corruption`. */
 export async function* backupItems(
   bytes: AsyncIterable<Buffer> | Iterable<Buffer>,
-  indexes = new IndexCollector(),
+  indexes: IndexCollector,
 ): AsyncGenerator<FileItem[]> {
   const verifier = new SnapshotVerifier();
   let collector: ItemCollector | undefined;

@@ -11,7 +11,7 @@ import type { PastState } from '../archive/point-in-time.ts';
 import { readBackupHeader } from '../backup/backup-stream.ts';
 import { backupItems } from './backup-items.ts';
 import { type Batches, ownedItems, type Part } from './shard-parts.ts';
-import { IndexCollector } from './index-collector.ts';
+import type { IndexCollector } from './index-collector.ts';
 
 /**
  * `files` has the backup of each shard, in ascending order, or a single backup. All of them are verified
@@ -20,7 +20,7 @@ import { IndexCollector } from './index-collector.ts';
 export function rdbOfBackups(
   files: readonly string[],
   target: RdbTarget,
-  indexes = new IndexCollector(),
+  indexes: IndexCollector,
 ): AsyncGenerator<Buffer> {
   const parts = files
     .toReversed()

@@ -25,6 +25,19 @@ import { progressOfShards } from '../sharding/shards.ts';
 const RESTORE_IN_POD =
   'cd /data && rm -rf next next.unfinished && paxosctl restore - --dir next.unfinished --address "$0" "$@" && mv next.unfinished next && sync .';
 
+export const TIME_OPTIONS: Command['options'] = [
+  {
+    name: 'time',
+    value: 'TIME',
+    help: 'point in time to restore, in RFC 3339 format (default: the end of the archive)',
+  },
+  {
+    name: 'clock',
+    value: 'NAME',
+    help: 'clock to go by: archiver (a wall clock) or cluster; needed only if they differed',
+  },
+];
+
 export const RESTORE: Command = {
   name: 'restore',
   operands: [CLUSTER_NAME],
@@ -43,16 +56,7 @@ export const RESTORE: Command = {
       value: 'FILE',
       help: 'manifest of the original, if it was deleted or is in another namespace',
     },
-    {
-      name: 'time',
-      value: 'TIME',
-      help: 'point in time to restore, in RFC 3339 format (default: the end of the archive)',
-    },
-    {
-      name: 'clock',
-      value: 'NAME',
-      help: 'clock to go by: archiver (a wall clock) or cluster; needed only if they differed',
-    },
+    ...TIME_OPTIONS,
     { name: 'backup', value: 'NAME', help: 'restore this backup from the archive, without later writes' },
     {
       name: 'cluster-id',

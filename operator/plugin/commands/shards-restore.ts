@@ -16,6 +16,7 @@ import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { confirm } from '../confirmation.ts';
 import { chosenShard } from '../sharding/shards.ts';
 import { progressTowards, WAIT_OPTIONS, waiterOf } from '../waiting.ts';
+import { TIME_OPTIONS } from './restore.ts';
 
 export const SHARDS_RESTORE: Command = {
   name: 'shards restore',
@@ -26,16 +27,7 @@ export const SHARDS_RESTORE: Command = {
   examples: ['demo --shard 1', 'demo --shard 0 --time 2026-03-01T14:30:00Z'],
   options: [
     { name: 'shard', value: 'N', help: 'the shard to restore' },
-    {
-      name: 'time',
-      value: 'TIME',
-      help: 'point in time to restore, in RFC 3339 format (default: the end of the archive)',
-    },
-    {
-      name: 'clock',
-      value: 'NAME',
-      help: 'clock to go by: archiver (a wall clock) or cluster; needed only if they differed',
-    },
+    ...TIME_OPTIONS,
     { name: 'backup', value: 'NAME', help: 'restore this backup of the shard, without later writes' },
     { name: 'cluster-id', value: 'ID', help: 'restore the archive of this earlier cluster id of the shard' },
     { name: 'replace-data', help: "confirm that the shard's data is replaced, instead of being asked" },
