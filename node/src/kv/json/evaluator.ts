@@ -41,9 +41,12 @@ export class Evaluator {
   *find(segments: readonly Segment[], origin = this.#root): Steps<JsonNode[]> {
     let nodes: JsonNode[] = [];
     this.#add(origin, nodes);
-    for (const segment of segments) {
+    for (const { descends, selectors } of segments) {
       const found: JsonNode[] = [];
-      for (const node of nodes) yield* this.#apply(segment, node, found);
+      for (const node of nodes) {
+        yield* this.#apply(selectors, node, found);
+        if (descends && isContainer(node)) yield* this.#applyInside(selectors, node, found);
+      }
       this.#effort.release(nodes.length * NODE_BYTES);
       nodes = found;
       if (nodes.length === 0) break;
@@ -58,17 +61,25 @@ export class Evaluator {
     found.push(node);
   }
 
-  *#apply(segment: Segment, node: JsonNode, found: JsonNode[]): Steps<void> {
+  *#apply(selectors: readonly Selector[], node: JsonNode, found: JsonNode[]): Steps<void> {
     const effort = this.#effort;
-    for (const selector of segment.selectors) {
+    for (const selector of selectors) {
       if (effort.endsStep(COST.read)) yield;
       if (selector.kind !== 'name') yield* this.#select(selector, node, found);
       else if (isObject(node)) this.#add(yield* this.#findMember(node, selector.name, effort), found);
     }
-    if (!segment.descends || !isContainer(node)) return;
-    const children = new Children(node, effort);
-    while (children.next() ?? (yield* children.resume()))
-      if (isContainer(children.node)) yield* this.#apply(segment, children.node, found);
+  }
+
+  /** Recursion could overflow the stack, because each nested filter may descend from the root again. */
+  *#applyInside(selectors: readonly Selector[], container: JsonNode, found: JsonNode[]): Steps<void> {
+    const open = [new Children(container, this.#effort)];
+    for (let children = open.at(-1); children !== undefined; children = open.at(-1)) {
+      if (!(children.next() ?? (yield* children.resume()))) open.pop();
+      else if (isContainer(children.node)) {
+        yield* this.#apply(selectors, children.node, found);
+        open.push(new Children(children.node, this.#effort));
+      }
+    }
   }
 
   *#select(selector: Exclude<Selector, { kind: 'name' }>, node: JsonNode, found: JsonNode[]): Steps<void> {

@@ -250,3 +250,11 @@ test('RESTORE normalizes the text of a payload, and refuses invalid text and oth
   assert.equal(errorOf(restore('1', '\x02')), 'ERR Bad data format');
   assert.equal(caller.call('JSON.GET k'), '[100.0]');
 });
+
+test('each of 32 nested filters can descend from the root to the bottom of the deepest document', () => {
+  const caller = new Caller();
+  const [opening, closing] = ['['.repeat(127), ']'.repeat(127)];
+  caller.call(`JSON.SET deep $ ${opening}1${closing}`);
+  caller.call(`JSON.SET deep ${'$..[?@==1&&'.repeat(32)}true${']'.repeat(32)} 2`);
+  assert.equal(caller.call('JSON.GET deep'), `${opening}2${closing}`);
+});
