@@ -61,7 +61,7 @@ export class SearchContext extends Effort {
     return known.get(word) ?? -1;
   }
 
-  /** The document is missing only if an offline recovery has left its key out. */
+  /** The document is missing only if the index is damaged (invariant IndexMatchesData). */
   documentOf({ key, createSequence }: Row): Document | undefined {
     const stored = this.view.find(key, createSequence);
     this.spend(SEEK_COST + (typeof stored?.contents === 'string' ? stored.contents.length * COST.byte : 0));

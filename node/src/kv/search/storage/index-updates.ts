@@ -3,7 +3,13 @@
  * key with its row, and changes only the entries that differ.
  */
 import { IndexingRefusal, quotable } from '../../error-replies.ts';
-import type { IndexUpdater } from '../../keyspace/index-storage.ts';
+import type {
+  DocumentView,
+  IndexStorage,
+  IndexUpdater,
+  KeyChange,
+  StoredIndex,
+} from '../../keyspace/index-storage.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { withoutPauses } from '../../work/effort.ts';
 import { COST, COST_OF_WORK, type Steps } from '../../work/long-work.ts';
@@ -19,34 +25,46 @@ const IMMEDIATE_ENTRIES_MAX = 128;
 /** The extraction within which the last step of a build has ended, by the identity of the index. */
 export const pausedExtractions = new WeakMap<object, Steps<Extracted>>();
 
+interface ChangedKey {
+  readonly key: string;
+  readonly createSequence: number;
+  readonly change: KeyChange | 'eviction';
+}
+
 export const updateIndexes: IndexUpdater = (storage, key, createSequence, change) => {
   const view = storage.openView();
   view.meter.visited(storage.all.length);
-  const document = documentId(createSequence);
-  for (const stored of storage.all) {
-    if (!coversKey(storage, stored, key)) continue;
-    const index = new SearchIndex(storage, stored);
-    const before = index.rowOf(document);
-    const found = change === 'value' || change === 'expiry' ? view.find(key, createSequence) : undefined;
-    let after: Extracted | undefined;
-    if (change !== 'expiry') {
-      if (found?.type === index.schema.keyType)
-        after = withoutPauses(extract(index.schema, view, found, { document, key }, 0));
-      // An eviction must free its memory now, or further keys would be evicted.
-      const entriesMax = change === 'eviction' ? Infinity : IMMEDIATE_ENTRIES_MAX - storage.changedEntries;
-      const isPartial = interruptBuild(index, key);
-      if (after === undefined) removeDocument(index, before, entriesMax, isPartial);
-      else replaceDocument(index, document, before, after, isPartial);
-    } else if (before !== undefined && found !== undefined)
-      setRow(index, before.withExpiry(found.expiresAtMs));
-    index.save(storage);
-    const readCost = COST.change + (before?.text.length ?? 0) * COST.byte + (after?.cost ?? 0);
-    view.meter.changed((readCost + index.changes * ENTRY_COST) / COST_OF_WORK);
-    if (after?.row.outcome === 'tooLarge' && before?.outcome !== 'tooLarge' && storage.isReversible)
-      throw tooLarge(key, stored.name, after.failure as string);
-    if (change === 'value' && index.changes > 0) storage.checkBudgets();
-  }
+  for (const stored of storage.all)
+    if (coversKey(storage, stored, key)) updateIndex(storage, view, stored, { key, createSequence, change });
 };
+
+function updateIndex(
+  storage: IndexStorage,
+  view: DocumentView,
+  stored: StoredIndex,
+  { key, createSequence, change }: ChangedKey,
+): void {
+  const document = documentId(createSequence);
+  const index = new SearchIndex(storage, stored);
+  const before = index.rowOf(document);
+  const found = change === 'value' || change === 'expiry' ? view.find(key, createSequence) : undefined;
+  let after: Extracted | undefined;
+  if (change !== 'expiry') {
+    if (found?.type === index.schema.keyType)
+      after = withoutPauses(extract(index.schema, view, found, { document, key }, 0));
+    // An eviction must free its memory now, or further keys would be evicted.
+    const entriesMax = change === 'eviction' ? Infinity : IMMEDIATE_ENTRIES_MAX - storage.changedEntries;
+    const isPartial = interruptBuild(index, key);
+    if (after === undefined) removeDocument(index, before, entriesMax, isPartial);
+    else replaceDocument(index, document, before, after, isPartial);
+  } else if (before !== undefined && found !== undefined) setRow(index, before.withExpiry(found.expiresAtMs));
+  index.save(storage);
+  const readCost = COST.change + (before?.text.length ?? 0) * COST.byte + (after?.cost ?? 0);
+  view.meter.changed((readCost + index.changes * ENTRY_COST) / COST_OF_WORK);
+  if (after?.row.outcome === 'tooLarge' && before?.outcome !== 'tooLarge' && storage.isReversible)
+    throw tooLarge(key, stored.name, after.failure as string);
+  if (change === 'value' && index.changes > 0) storage.checkBudgets();
+}
 
 function tooLarge(key: string, name: string, reason: string): RefusedCommand {
   return new RefusedCommand(
@@ -73,7 +91,8 @@ function removeDocument(
 ): void {
   if (row === undefined || row.outcome === 'deleted') return;
   const { document } = row;
-  const fits = row.valuesFrom(FIRST_VALUE).drop(Math.max(0, entriesMax)).next().done === true;
+  const fits =
+    entriesMax === Infinity || row.valuesFrom(FIRST_VALUE).drop(Math.max(0, entriesMax)).next().done === true;
   if (fits) return replaceDocument(index, document, row, undefined, isPartial);
   replaceVectors(index, document, row, undefined);
   updateStatistics(index, row, undefined);
