@@ -102,6 +102,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/work/',
     'node/src/kv/collections/collection-record.ts',
     'node/src/kv/lua/math/power.ts',
+    'node/src/kv/lua/shared-strings.ts',
   ],
   'node/src/kv/dump': [
     ...KV_BASICS,

@@ -3,6 +3,7 @@ import { COST } from '../work/long-work.ts';
 import type { Effort } from '../work/effort.ts';
 import { limitError } from '../../../lib/redis/reply.ts';
 import { LONG_STRING_BYTES_MAX } from '../limits.ts';
+import { detached } from '../lua/shared-strings.ts';
 import { RefusedCommand } from '../refused-command.ts';
 
 /** Parts are joined in groups, because a short part takes far more memory than its bytes. */
@@ -48,11 +49,4 @@ export function copyOf(slice: string, effort: Effort): string {
   effort.hold(slice.length);
   effort.spend(slice.length * COST.byte);
   return detached(slice);
-}
-
-/** V8 copies a shorter slice anyway. */
-const SHARED_BYTES_MIN = 13;
-
-function detached(slice: string): string {
-  return slice.length < SHARED_BYTES_MIN ? slice : [slice.slice(0, 1), slice.slice(1)].join('');
 }
