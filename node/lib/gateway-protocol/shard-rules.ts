@@ -2,7 +2,6 @@
 import type { Merge } from './command-route.ts';
 import { CLUSTER_MERGES, DATABASE_MERGES } from './route-table.ts';
 
-export type { Division } from './command-route.ts';
 export { DIVIDED_COMMANDS } from './route-table.ts';
 
 /** A gateway counts a pipeline as slowed when it has waited this often for a change of shard. */

@@ -2,7 +2,6 @@
  * What modules of Redis add to RDB data. It describes its own layout, so it can be skipped without the
  * module.
  */
-import type { ByteCursor } from './byte-cursor.ts';
 import { type Decoder, read } from './decoder.ts';
 import { readLength, readStoredString, readUnsigned } from './encodings.ts';
 
@@ -22,7 +21,7 @@ export function* skipModuleData(): Decoder<never> {
  * integers, of which the first says whether it precedes or follows the keys.
  */
 export function* skipAuxiliaryData(): Decoder<never, { name: string; integers: number[] }> {
-  const name = yield* read(readModuleName);
+  const name = moduleNameOf(BigInt(yield* read(readUnsigned)));
   const integers: number[] = [];
   let kind = yield* read(readLength);
   for (; kind === 2 && integers.length < 3; kind = yield* read(readLength))
@@ -37,10 +36,6 @@ export function* skipKeyMetadata(): Decoder<never> {
     yield* read((cursor) => cursor.skip(CLASS_BYTES));
     yield* skipItems();
   }
-}
-
-function readModuleName(cursor: ByteCursor): string {
-  return moduleNameOf(BigInt(readUnsigned(cursor)));
 }
 
 /** An id has nine characters of six bits each, then a version. */
