@@ -36,17 +36,19 @@ function parse(argv: readonly string[]): ModelOptions | string {
   const answer = line.helpOrVersion('paxoskv', about);
   if (answer !== undefined) return answer;
   const only = line.text('only') ?? '';
-  const names = MODELS.flatMap((model) => [
+  const skipsModels = line.has('variants');
+  const candidates = MODELS.filter(({ variants = [] }) => !skipsModels || variants.length > 0);
+  const names = candidates.flatMap((model) => [
     model.name,
     ...(model.variants ?? []).map((variant) => variantName(model, variant)),
   ]);
   if (!names.some((name) => name.includes(only))) {
-    const models = MODELS.map(({ name }) => name).join(', ');
+    const models = candidates.map(({ name }) => name).join(', ');
     throw new InvalidInput('--only', only, `must be part of the name of a variant, or of a model: ${models}`);
   }
   return {
     only,
-    skipsModels: line.has('variants'),
+    skipsModels,
     showsCounterexamples: line.has('counterexamples'),
     seed: line.integer('seed', 0, SEED_MAX),
     threads: line.integer('threads', 1, THREADS_MAX),
