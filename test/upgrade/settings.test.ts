@@ -33,6 +33,7 @@ for (const release of releasesAt(3)) {
       await mixed.makeLeader(0);
       const said = await paxosctlAt(mixed.cluster, [0], ['config', 'set', 'maxmemory', '0']);
       assert.match(said.error, /older release/);
+      assert.doesNotMatch(said.error, /repeat the command/);
 
       await mixed.restart(1, REPLICA_PROGRAM);
       await mixed.agreesOn(VERSION);

@@ -2,6 +2,7 @@
 import { movedEndpoints } from '../../client/routes.ts';
 import { parseProblem, type Problem } from '../../lib/admin-api/problem.ts';
 import { parseJsonBody } from '../../lib/admin-api/response-body.ts';
+import { OLDER_RELEASE } from '../../src/paxos/cluster-version.ts';
 import type { Endpoint } from './endpoint.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
@@ -23,7 +24,9 @@ export class Refusal extends CommandFailure {
 
   constructor(endpoint: Endpoint, { status, name, detail, members }: Problem) {
     const [exitCode, hint] = exitCodeAndHint(status, members['outcome']);
-    super(exitCode, `${endpoint} refused: ${detail}`, HINTS.get(name) ?? hint, { problem: name });
+    // That message has its own advice, and repeating the command would not help.
+    const advice = detail.includes(OLDER_RELEASE) ? undefined : (HINTS.get(name) ?? hint);
+    super(exitCode, `${endpoint} refused: ${detail}`, advice, { problem: name });
     this.status = status;
     this.detail = detail;
     this.movedTo = movedEndpoints(endpoint, name === 'moved' ? textsOf(members['addresses']) : []);
