@@ -116,6 +116,7 @@ export interface Variation {
   readonly onStart?: Cluster['onStart'];
   readonly cluster?: Partial<ClusterOptions>;
   readonly workload?: Partial<WorkloadOptions>;
+  readonly loadLongerMsMax?: number;
 }
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
@@ -142,7 +143,7 @@ export function runSeed(
   listeners.runUntil(startMs + LOAD_END_MS);
   const subscribers = new ChangingSubscribers(random.fork('subscribers'), () => cluster.servers, time);
   subscribers.runUntil(startMs + LOAD_END_MS);
-  runLoad(time, history, startMs + LOAD_END_MS);
+  runLoad(time, history, startMs + LOAD_END_MS, variation.loadLongerMsMax);
   awaitRecovery(cluster, time, history);
   subscribers.publishLast(cluster.members, history, requestCounts);
   within(time, LAST_WRITES_MS_MAX, 50, () => subscribers.fault);
@@ -213,10 +214,10 @@ function checkOutcome(cluster: Cluster, history: History, watchers: Watchers): R
   return checker;
 }
 
-function runLoad(time: Time, history: History, endMs: number): void {
+function runLoad(time: Time, history: History, endMs: number, longerMsMax = LOAD_LONGER_MS_MAX): void {
   time.runUntil(endMs);
   while (history.answered < ANSWERS_MIN) {
-    if (time.now > endMs + LOAD_LONGER_MS_MAX) {
+    if (time.now > endMs + longerMsMax) {
       throw new Violation(`Liveness: only ${history.answered} operations have completed`);
     }
     time.runUntil(time.now + 100);

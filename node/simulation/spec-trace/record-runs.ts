@@ -18,6 +18,8 @@ const SCENARIOS = path.join(import.meta.dirname, '../scenarios');
  */
 const ALPHAS = [2, 4, 8];
 const THINK_MEAN_MS = 300;
+/** Two such clients need about a minute for the operations of a run, even in a healthy cluster. */
+const LOAD_LONGER_MS_MAX = 180_000;
 
 export interface RecordedRun {
   readonly name: string;
@@ -32,6 +34,7 @@ export function recordSeed(seed: number): RecordedRun {
       onStart: (machine, cluster) => attach(recorder, machine, cluster),
       cluster: { alpha: ALPHAS[seed % ALPHAS.length] as number },
       workload: { thinkMeanMs: THINK_MEAN_MS },
+      loadLongerMsMax: LOAD_LONGER_MS_MAX,
     }),
   );
 }
