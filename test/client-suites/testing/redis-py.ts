@@ -112,7 +112,9 @@ async function runPytest(
 ): Promise<Outcome[]> {
   const file = path.join(scratch, 'pytest.json');
   const args = [
-    ...'-m pytest -p report_outcomes -p no:cacheprovider --quiet --tb=short'.split(' '),
+    ...'-m pytest -p report_outcomes --quiet --tb=short'.split(' '),
+    // Some tests of client-side caching request pytest's own cache fixture, so it cannot be disabled.
+    `--override-ini=cache_dir=${path.join(scratch, 'cache')}`,
     `--basetemp=${path.join(scratch, 'tmp')}`,
     ...selection,
     ...(only === undefined ? [] : ['-k', only]),
