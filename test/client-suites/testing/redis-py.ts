@@ -67,6 +67,8 @@ export const REDIS_PY: Suite = {
       'tests',
       withoutMarks([...OMITTED_MARKS, 'redismod']),
       ...OMITTED_FILES.map((pattern) => `--ignore-glob=${pattern}`),
+      // These tests need Sentinel too.
+      '--deselect=tests/test_cache.py::TestSentinelCache',
     ]),
 };
 
