@@ -98,3 +98,7 @@ test('runs with gateways deliver jobs and messages, and reach every fault of gat
 test('runs with shards reach the steps of splits, recoveries, restores, flushes and scans', () => {
   assert.deepEqual(missingEvents(runShardsSeed, SHARD_EVENTS, SHARD_SEEDS_MAX), []);
 });
+
+test('a run passes in which a large hash changes while it has an expired field', async () => {
+  assert.equal((await cleanRuns(900_827, 1)).length, 1);
+});

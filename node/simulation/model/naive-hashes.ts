@@ -1,4 +1,4 @@
-/** Small hashes of the naive store, with field expiry. */
+/** Hashes of the naive store, with field expiry. */
 import type { Reply } from '../../lib/redis/reply.ts';
 
 interface Field {
@@ -9,10 +9,12 @@ interface Field {
 }
 
 export interface NaiveHash {
-  /** Sorted by expiry time. Expired fields remain until the hash changes. */
+  /** Sorted by expiry time. Expired fields remain until a small hash changes. */
   readonly fields: readonly Field[];
   /** The space for expiry times counts towards the quota, and remains after those fields have expired. */
   readonly hasExpiries: boolean;
+  /** A hash that has held a long value keeps each expired field until it is deleted or overwritten. */
+  readonly isLarge?: boolean;
 }
 
 export const HASH_COMMANDS: ReadonlyMap<number, string> = new Map([
@@ -26,10 +28,22 @@ export const HASH_COMMANDS: ReadonlyMap<number, string> = new Map([
   [283, 'HGETDEL'],
 ]);
 
+/** Redis's default for `hash-max-listpack-value`. */
+const SMALL_VALUE_BYTES_MAX = 64;
+
 const EMPTY: NaiveHash = { fields: [], hasExpiries: false };
 
 export function withoutExpired(hash: NaiveHash, nowMs: number): NaiveHash {
   return { ...hash, fields: hash.fields.filter(({ expiryMs }) => expiryMs > nowMs) };
+}
+
+/** Active expiry deletes at most `fieldsMax` fields of a large hash, ordered by expiry time and name. */
+export function afterActiveExpiry(hash: NaiveHash, nowMs: number, fieldsMax: number): NaiveHash {
+  const deleted = hash.fields
+    .filter(({ expiryMs }) => expiryMs <= nowMs)
+    .toSorted((a, b) => a.expiryMs - b.expiryMs || (a.name < b.name ? -1 : 1))
+    .slice(0, hash.isLarge === true ? fieldsMax : Infinity);
+  return { ...hash, fields: hash.fields.filter((field) => !deleted.includes(field)) };
 }
 
 /**
@@ -42,7 +56,23 @@ export function executeOnHash(
   nowMs: number,
   present = EMPTY,
 ): [Reply, NaiveHash?] {
-  const hash = withoutExpired(present, nowMs);
+  const [reply, hash] = executeOnLiveFields(command, args, nowMs, withoutExpired(present, nowMs));
+  if (hash === undefined) return [reply];
+  const { fields } = hash;
+  if (present.isLarge !== true || fields.length === 0)
+    return [reply, { ...hash, isLarge: fields.some(({ value }) => value.length > SMALL_VALUE_BYTES_MAX) }];
+  const expired = present.fields.filter(
+    ({ name, expiryMs }) => expiryMs <= nowMs && !fields.some((field) => field.name === name),
+  );
+  return [reply, { ...hash, fields: [...expired, ...fields], isLarge: true }];
+}
+
+function executeOnLiveFields(
+  command: string,
+  args: readonly string[],
+  nowMs: number,
+  hash: NaiveHash,
+): [Reply, NaiveHash?] {
   const { fields } = hash;
   const find = (wanted: string | undefined): Field | undefined => fields.find(({ name }) => name === wanted);
   if (command === 'HMGET') return [args.map((name) => find(name)?.value ?? null)];

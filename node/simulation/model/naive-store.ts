@@ -19,7 +19,13 @@ import { BIT_COMMANDS, combineBits, digestOf, executeOnBits } from './naive-bits
 import { FIRST_GATEWAY_CODE, LAST_GATEWAY_CODE, NaiveGateways } from './naive-gateways.ts';
 import { executeOnGroup, GROUP_COMMANDS, keyOfGroupCommand } from './naive-groups.ts';
 import { SET_PAYLOADS, STRING_PAYLOADS } from './naive-payloads.ts';
-import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';
+import {
+  executeOnHash,
+  HASH_COMMANDS,
+  hashBytes,
+  type NaiveHash,
+  afterActiveExpiry,
+} from './naive-hashes.ts';
 import { NaiveEviction } from './naive-eviction.ts';
 import { covers, executeOnIndexes, INDEX_COMMANDS, type NaiveIndex, NO_SEARCHES } from './naive-indexes.ts';
 import { executeOnJson, JSON_COMMANDS } from './naive-json.ts';
@@ -563,7 +569,7 @@ export class NaiveStore {
       this.#changed = false;
       if (entry.hash === undefined || endMs(entry) <= stampMs) keys += Number(this.#drop(key, 'expire'));
       else {
-        const hash = withoutExpired(entry.hash, stampMs);
+        const hash = afterActiveExpiry(entry.hash, stampMs, Math.ceil((keysMax - keys) / 3) - fields);
         fields += entry.hash.fields.length - hash.fields.length;
         this.#putCollection(key, { hash });
       }
