@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { RealGateway } from '../testing/real-gateway.ts';
+import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
 import { RealOperator } from '../testing/operator.ts';
 import { installAll } from './testing/languages.ts';
 import { GATEWAY_PROGRAMS } from './testing/program-list.ts';
@@ -27,7 +27,7 @@ const skip = [...missing.values()].find((reason) => reason !== undefined) ?? fal
 
 test(`programs behind a gateway, through ${FAULTS} each of ${SIGNALS.join(', ')}`, { skip }, async (t) => {
   const cluster = await RealCluster.start(t);
-  const gateway = await RealGateway.start(cluster, { t });
+  const gateway = await RealGateway.start(cluster, { t, args: FOLLOW_LEADER });
   const operator = new RealOperator(cluster);
   let isRush = false;
   const runs = programs.map((program) => new ProgramRun(program, gateway.port, () => isRush));

@@ -5,7 +5,7 @@ import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealOperator } from '../testing/operator.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { RealGateway } from '../testing/real-gateway.ts';
+import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
 import { JudgingApplication } from './testing/judging-application.ts';
 import { installAll } from './testing/languages.ts';
 import { inPython } from './testing/search-programs.ts';
@@ -19,7 +19,7 @@ const skip = (await installAll(['search-python'])).get('search-python') ?? false
 
 test(`twenty LangGraph threads with interrupts lose nothing in ${KILLS} kills`, { skip }, async (t) => {
   const cluster = await RealCluster.start(t);
-  const gateway = await RealGateway.start(cluster, { t });
+  const gateway = await RealGateway.start(cluster, { t, args: FOLLOW_LEADER });
   const operator = new RealOperator(cluster);
   const threads = new JudgingApplication(t, inPython('langgraph_threads.py'), gateway.port);
   await threads.ask(0);

@@ -12,6 +12,9 @@ import type { RealCluster } from './real-cluster.ts';
 
 export const GATEWAY_PROGRAM = path.join(import.meta.dirname, '../../node/bin/paxoskv-gateway.mjs');
 
+/** For tests whose faults must hit the replica in use. On a busy machine, a follower can seem nearer. */
+export const FOLLOW_LEADER = ['--prefer=leader'];
+
 export interface GatewayChoices {
   /** The test at whose end the gateway is closed. If the test fails, the gateway's output is printed. */
   readonly t?: TestContext;

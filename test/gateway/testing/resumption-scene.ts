@@ -3,7 +3,7 @@ import type { TestContext } from 'node:test';
 import { RawClient } from '../../../node/src/servers/resp/testing/raw-client.ts';
 import { poll } from '../../testing/poll.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
-import { RealGateway } from '../../testing/real-gateway.ts';
+import { FOLLOW_LEADER, RealGateway } from '../../testing/real-gateway.ts';
 import { type ReplyValue, RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { LossyLinks } from './lossy-links.ts';
 
@@ -25,7 +25,8 @@ export class ResumptionScene {
       t,
       cluster.addresses.map(({ redisPort }) => redisPort),
     );
-    return new ResumptionScene(t, cluster, links, await RealGateway.start(links.ports, { t }));
+    const gateway = await RealGateway.start(links.ports, { t, args: FOLLOW_LEADER });
+    return new ResumptionScene(t, cluster, links, gateway);
   }
 
   private constructor(t: TestContext, cluster: RealCluster, links: LossyLinks, gateway: RealGateway) {
