@@ -73,7 +73,8 @@ test('programs behind a gateway, through a split and kills of leaders', async (t
     replicas: 3,
     spawnsSeed: true,
   });
-  const gateway = await RealGateway.start(cluster.shard(0).cluster, { t });
+  // The test keeps the handover open for two restarts, which can outlast the default timeout of a `SCAN`.
+  const gateway = await RealGateway.start(cluster.shard(0).cluster, { t, args: ['--quorum-timeout=120s'] });
   assert.equal(await askOnce(gateway.port, 'CONFIG SET pipeline-order slot'), '+OK\r\n');
   let phase = 'start';
   const runs = new Map<Program, SteadyRequests>();
