@@ -54,7 +54,7 @@ export function randomLoad(seed: number, suffix: number): Words[] {
       seed: 100 * seed + index,
     });
     const commands = (prepare?.(drawn) ?? drawn)
-      .filter(isReplicated)
+      .filter((command) => isReplicated(command) && !overflowsIndex(command))
       .map((command) =>
         command.map((word) => (/^(?:[a-d]|text|dated)$/.test(word) ? `${word}:${title}:${suffix}` : word)),
       );
@@ -76,6 +76,11 @@ function isReplicated(command: Words): boolean {
     command[0] !== 'XREADGROUP' ||
     command.slice(command.indexOf('STREAMS') + 1).every((word) => /^[a-d>]$/.test(word))
   );
+}
+
+/** Redis 8.8 cuts the index of `LSET` to 32 bits. PaxosKV refuses it as Redis 7.0 does, which stops a copy. */
+function overflowsIndex([name, , index]: Words): boolean {
+  return name === 'LSET' && Math.abs(Number(index)) >= 2 ** 31;
 }
 
 /**
