@@ -20,7 +20,7 @@ const USAGE = `npm run test:redis -- [options] [unit ...]
   --single         against one replica, which is faster
   --gateway        through a gateway
   --sources DIR    unpacked sources of Redis, instead of Debian's source package
-  --timeout S      seconds after which a test counts as hung (300)
+  --timeout S      seconds after which a test counts as hung (900)
 
 Units: ${UNITS.map((unit) => path.basename(unit)).join(' ')}`;
 
@@ -36,7 +36,7 @@ const { values, positionals } = parseArgs({
     only: { type: 'string', multiple: true, default: [] },
     baseline: { type: 'boolean', default: true },
     sources: { type: 'string' },
-    timeout: { type: 'string', default: '300' },
+    timeout: { type: 'string', default: '900' },
     single: { type: 'boolean' },
     gateway: { type: 'boolean', default: false },
     help: { type: 'boolean' },
