@@ -41,6 +41,8 @@ interface Sent {
 export class AdminLink {
   /** Called when a step reaches a replica, which has yet to log it. */
   onStep: ((group: Group, step: SubmittedStep) => void) | undefined;
+  /** The time by which every message that was sent so far has arrived. */
+  lastArrivalMs = 0;
   readonly #random: Random;
   readonly #world: World;
   readonly #sent = new Map<Group, Sent>();
@@ -152,7 +154,9 @@ export class AdminLink {
     const isFaulty = !isCalm && this.#random.chance(options.messageFaultShare);
     if (isFaulty && this.#random.chance(0.3)) return count('message lost');
     if (isFaulty) count('message late');
-    time.schedule(this.#random.exponential(isFaulty ? LATE_MEAN_MS : options.delayMeanMs), deliver);
+    const delayMs = this.#random.exponential(isFaulty ? LATE_MEAN_MS : options.delayMeanMs);
+    this.lastArrivalMs = Math.max(this.lastArrivalMs, time.now + delayMs);
+    time.schedule(delayMs, deliver);
   }
 }
 

@@ -120,7 +120,8 @@ class StandbyRun {
     const groups = this.#groups;
     haveClockAccident(this.#world, this.#random.fork('victim').pick(groups.running));
     for (const mover of this.#movers.splice(0)) mover.stop();
-    time.runUntil(time.now + 2 * ACCIDENT_STAGE_MS);
+    // A late message continues the round of a stopped mover, which then delivers a current run.
+    time.runUntil(Math.max(time.now, this.#link.lastArrivalMs) + 2 * ACCIDENT_STAGE_MS);
     for (const group of groups.running) {
       for (const { replica } of group.machines) {
         const lagMs = replica?.replication.status()?.following?.lagMs ?? Infinity;
