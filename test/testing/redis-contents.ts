@@ -78,7 +78,7 @@ function isReplicated(command: Words): boolean {
   );
 }
 
-/** Redis 8.8 cuts the index of `LSET` to 32 bits. PaxosKV refuses it as Redis 7.0 does, which stops a copy. */
+/** Redis 8.8 cuts the index of `LSET` to 32 bits. PaxosKV refuses it like Redis 7.0, which stops a copy. */
 function overflowsIndex([name, , index]: Words): boolean {
   return name === 'LSET' && Math.abs(Number(index)) >= 2 ** 31;
 }
