@@ -36,8 +36,7 @@ story(
     const scene = { ...world, cluster, node, probe };
     await join(scene);
     await taintLater(scene);
-    const env = [fromGatewayBinding('REDIS_URL', 'uri')];
-    const worker = await startApplication(world.namespace, { name: 'worker', env, spec: placementOn(node) });
+    const worker = await startWorker(scene);
     await restartOnlyReplica(scene, worker);
     await leave(scene, worker);
   },
@@ -45,6 +44,11 @@ story(
 );
 
 const placementOn = (nodeName: string): object => ({ nodeName, nodeSelector: {} });
+
+async function startWorker({ namespace, node }: Scene, name = 'worker'): Promise<Application> {
+  const env = [fromGatewayBinding('REDIS_URL', 'uri')];
+  return await startApplication(namespace, { name, env, spec: placementOn(node) });
+}
 
 async function join(scene: Scene): Promise<void> {
   await scene.cluster.gatewaysReady(CHANGE_MS);
@@ -56,8 +60,10 @@ async function join(scene: Scene): Promise<void> {
   scene.log('a node refused connections until it had a gateway, which it used without the operator');
 }
 
+/** An update deletes the gateway of a tainted node. It lingers only because an application uses it. */
 async function taintLater(scene: Scene): Promise<void> {
-  const { cluster, nodes, node } = scene;
+  const { cluster, namespace, nodes, node } = scene;
+  const worker = await startWorker(scene, 'early-worker');
   const before = await gatewaysOfNode(scene);
   await nodes.taint(node);
   await cluster.patch({ gateway: { quorumTimeoutSeconds: 40 } });
@@ -68,10 +74,14 @@ async function taintLater(scene: Scene): Promise<void> {
         reason === 'GatewaysMisscheduled' && observedGeneration === metadata.generation,
     );
   });
-  assert.deepEqual(await gatewaysOfNode(scene), before, 'Kubernetes skips the node');
+  assert.deepEqual(await gatewaysOfNode(scene), before, 'the node gets no new gateway');
+  assert.ok((await namespace.get('pod', before[0] ?? '')).metadata.deletionTimestamp);
+  assert.equal((await worker.assertExact()).closedConnections, 0);
   await cluster.patch({ gateway: { tolerations: [{ key: TAINT, operator: 'Exists' }] } });
   await cluster.gatewaysReady(CHANGE_MS);
   assert.notDeepEqual(await gatewaysOfNode(scene), before);
+  await worker.assertExact();
+  await namespace.must('delete', 'pod', 'early-worker');
   await nodes.untaint(node);
   await cluster.patch({ gateway: { tolerations: null } });
   await cluster.gatewaysReady(CHANGE_MS);

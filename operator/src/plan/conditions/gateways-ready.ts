@@ -54,7 +54,7 @@ function findingOf({ gateways, spec, name }: Observed): Omit<Condition, 'type'> 
       status: 'False',
       reason: 'GatewaysMisscheduled',
       message:
-        `Kubernetes does not update or replace the gateway on ${counted(misscheduledNodes, 'node')} ` +
+        `an update removes, and does not replace, the gateway on ${counted(misscheduledNodes, 'node')} ` +
         'with a taint that it does not tolerate: add the taint to spec.gateway.tolerations, or move the ' +
         'applications and then delete that gateway. If the node is down, repair or delete it',
     };
