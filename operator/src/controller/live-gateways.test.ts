@@ -78,7 +78,7 @@ suite('gateways', { concurrency: true }, () => {
     await reports(cluster, /^False NoGatewayNodes/);
     await schedule(cluster, 3, 2, 3);
     await reports(cluster, /^False GatewaysMissing: 2 of 3/);
-    assert.equal(cluster.condition('Ready')?.status, 'True');
+    await cluster.settled();
     await schedule(cluster, 3, 3, 3);
     await reports(cluster, /^True Serving/);
     assert.equal(
@@ -125,7 +125,7 @@ suite('gateways', { concurrency: true }, () => {
     await running(t, cluster);
     await cluster.patch({ gateway: {} });
     await reports(cluster, /^False GatewayPermissionMissing: .* delete daemonsets/);
-    assert.equal(cluster.condition('Ready')?.status, 'True');
+    await cluster.settled();
     await cluster.whileOperatorIsDown(() => void (isDenied = false));
     await schedule(cluster, 1, 1, 1);
   });
