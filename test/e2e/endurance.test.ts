@@ -8,7 +8,7 @@ import { Cluster, inPod } from './testing/cluster.ts';
 import { type Jobs, startAgentPod, startBullMqPod, startSidekiqPod } from './testing/jobs.ts';
 import type { Pod } from './testing/kube.ts';
 import { LEADER_FAULTS } from './testing/leader-faults.ts';
-import { Load, OUTAGE_MS } from './testing/load.ts';
+import { Load } from './testing/load.ts';
 import { ON_CONTROL_PLANE } from './testing/nodes.ts';
 import { installOperator, replicaOn } from './testing/placement.ts';
 import { assertFilled, fill, shardsReady, SPLIT_MS } from './testing/shards.ts';
@@ -143,7 +143,7 @@ async function survive(scene: Scene, title: string, event: () => Promise<unknown
     const { done, longestWaitMs } = await queue.assertExact();
     await queue.mark();
     log(`  ${queue.name} has run ${done} jobs, and waited at most ${longestWaitMs} ms to add one`);
-    assert.ok(longestWaitMs < OUTAGE_MS, `${queue.name} waited ${longestWaitMs} ms`);
+    assert.ok(longestWaitMs < queue.waitLimitMs, `${queue.name} waited ${longestWaitMs} ms`);
   }
   await client.assertNoOutage();
   const { pages, abandonedPops } = await careless.assertExact();
@@ -180,6 +180,7 @@ async function longLivedContainers({ shards, operator, spared }: Scene): Promise
     ...replicas.map(({ pod }) => ({ pod, name: 'node' })),
     ...named('gateway', await shards[0].gatewaysReady(HEALED_MS)),
     { pod: 'sidekiq', name: 'gateway' },
+    { pod: 'langgraph', name: 'gateway' },
     ...named('operator', await operator.pods()),
   ];
 }

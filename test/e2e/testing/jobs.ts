@@ -5,6 +5,7 @@ import { fromGatewayBinding } from './application.ts';
 import type { JobsReport } from './jobs-pod.ts';
 import type { Namespace } from './kube.ts';
 import { CONTROL_PORT } from './load-protocol.ts';
+import { OUTAGE_MS } from './load.ts';
 import { type ProgramPod, startProgramPod } from './program-pod.ts';
 import { sidecarSample } from './sidecar.ts';
 import { until } from './waiting.ts';
@@ -17,6 +18,8 @@ const POLL_MS = 2_000;
 
 export interface Jobs {
   readonly name: string;
+  /** How long it may take to add a job. */
+  readonly waitLimitMs: number;
   /** Forgets the longest wait. */
   mark(): Promise<unknown>;
   /** Stops adding jobs. */
@@ -45,15 +48,22 @@ export function startBullMqPod(namespace: Namespace): Promise<Jobs> {
   return startJobs(namespace, { name: 'bullmq', files, env }, ['node', files[0]]);
 }
 
-/** Uses database 2, since a sharded database has no indexes. Each thread of the agent counts as a job. */
-export function startAgentPod(namespace: Namespace): Promise<Jobs> {
+/**
+ * Uses database 2, since a sharded database has no indexes. Each thread of the agent counts as a job.
+ * It needs a sidecar, because `RedisSaver.fromUrl` ends the process when any server closes the connection.
+ */
+export async function startAgentPod(namespace: Namespace): Promise<Jobs> {
+  const { initContainers, env } = sidecarSample();
   const files = ['test/programs/search-node/agent.mjs', 'test/programs/node/driver.mjs'] as const;
-  const env = [
-    fromGatewayBinding('REDIS_URL', 'uri'),
-    { name: 'AGENT_URL', value: '$(REDIS_URL)/2' },
-    { name: 'PACE_MS', value: '1000' },
-  ];
-  return startJobs(namespace, { name: 'langgraph', files, env }, ['node', files[0]]);
+  const pod = {
+    name: 'langgraph',
+    files,
+    env: [...env, { name: 'AGENT_URL', value: '$(REDIS_URL)/2' }, { name: 'PACE_MS', value: '1000' }],
+    spec: { initContainers },
+  };
+  const jobs = await startJobs(namespace, pod, ['node', files[0]]);
+  // A thread sends dozens of commands in sequence, whose time adds to that of a failover.
+  return { ...jobs, waitLimitMs: 2 * OUTAGE_MS };
 }
 
 async function startJobs(
@@ -95,5 +105,5 @@ async function startJobs(
     );
   };
   await assertExact();
-  return { name, mark: () => ask('/mark'), stop: () => ask('/stop'), assertExact };
+  return { name, waitLimitMs: OUTAGE_MS, mark: () => ask('/mark'), stop: () => ask('/stop'), assertExact };
 }
