@@ -10,7 +10,11 @@ const TTL_MINUTES = 5;
 const checkpointer = await RedisSaver.fromUrl(process.env.AGENT_URL, { defaultTTL: TTL_MINUTES });
 // The saver recreates its own indexes before every write, which would hide the loss of an index.
 const { ft } = checkpointer.client;
-await ft.create('threads', { '$.thread_id': { type: 'TAG', AS: 'id' } }, { ON: 'JSON', PREFIX: 'checkpoint:' });
+await ft.create(
+  'threads',
+  { '$.thread_id': { type: 'TAG', AS: 'id' } },
+  { ON: 'JSON', PREFIX: 'checkpoint:' },
+);
 
 const log = Annotation({ reducer: (all, added) => [...all, ...added], default: () => [] });
 const graph = new StateGraph(Annotation.Root({ log }))
