@@ -102,3 +102,11 @@ test('runs with shards reach the steps of splits, recoveries, restores, flushes 
 test('a run passes in which a large hash changes while it has an expired field', async () => {
   assert.equal((await cleanRuns(900_827, 1)).length, 1);
 });
+
+test('sessions may end when a copy is left with a voter whose quarantine has ended during its own', () => {
+  assert.doesNotThrow(() => runGatewaySeed(900_591));
+});
+
+test('the final audit waits for a gateway that is late to notice a broken link', () => {
+  assert.doesNotThrow(() => runGatewaySeed(901_412));
+});

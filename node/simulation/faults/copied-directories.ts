@@ -76,7 +76,8 @@ export class CopiedDirectories {
   #share = 0;
   /** Every machine that has started. */
   readonly #machines = new Set<Machine>();
-  readonly #quarantined = new Set<ReplicaId>();
+  /** Maps each quarantined replica to all that have been quarantined at some time during its quarantine. */
+  readonly #quarantined = new Map<ReplicaId, Set<ReplicaId>>();
   readonly #forgotten = new Map<ReplicaId, Forgotten>();
   readonly #everOld = new Set<ReplicaId>();
 
@@ -97,15 +98,19 @@ export class CopiedDirectories {
   }
 
   /**
-   * True once all voters have been quarantined together: after a restore of their directories, or because the
-   * other voters were removed during a quarantine.
+   * True once all voters have been quarantined during the quarantine of one of them, which cannot tell when
+   * the others end: after a restore of their directories, or because the other voters were removed.
    */
   get wereAllCopies(): boolean {
     return this.#wereAllCopies || this.#areAllCopies;
   }
 
   get #areAllCopies(): boolean {
-    return this.#configurations.map(votersOf).some((voters) => voters.isSubsetOf(this.#quarantined));
+    return this.#configurations
+      .map(votersOf)
+      .some((voters) =>
+        this.#quarantined.entries().some(([id, copies]) => voters.has(id) && voters.isSubsetOf(copies)),
+      );
   }
 
   /** While this is true no disk may be lost, because a quarantined replica waits for every voter. */
@@ -131,7 +136,8 @@ export class CopiedDirectories {
     if (faults === undefined || id === undefined || time.now >= faults.untilMs) return;
     if (!faults.random.chance(this.#share) || !this.#mayCopy(id)) return;
     const old = faults.random.chance(0.7) ? this.#world.oldCopy(machine.place, id) : undefined;
-    this.#quarantined.add(id);
+    this.#quarantined.set(id, new Set(this.#quarantined.keys()));
+    for (const copies of this.#quarantined.values()) copies.add(id);
     this.#wereAllCopies ||= this.#areAllCopies;
     if (old === undefined || !this.#mayForget(id)) {
       this.counts['directory moved'] += 1;

@@ -30,9 +30,9 @@ export class GatewayFleet {
     this.running = Array.from({ length: world.options.gateways }, () => this.#start());
   }
 
-  /** Defined until every running gateway has reached the cluster. */
+  /** Defined unless every running gateway has a replica to use. */
   get fault(): string | undefined {
-    return this.running.every(({ core }) => core.hasServed)
+    return this.running.every(({ core }) => core.hasServed && core.shards.first.isAvailable)
       ? undefined
       : 'Liveness: a gateway finds no replica';
   }

@@ -81,7 +81,7 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   fleet.injectFaultsUntil(calmMs);
   applications.runUntil(calmMs + CALM_LOAD_MS);
   time.runUntil(calmMs + CALM_LOAD_MS);
-  checkRecovery(world, applications);
+  checkRecovery(world, fleet, applications);
   world.stranger?.checkUnused();
   world.network.withoutLoss(() => {
     if (hasStranger) checkUndecidedGateway(mistakes.fork('gateway'), world);
@@ -104,7 +104,11 @@ function addStranger(random: Random, world: GatewayWorld, fleet: GatewayFleet): 
   fleet.clusterId = fleet.running[0]?.core.shards.first.identity.lineage;
 }
 
-function checkRecovery({ time, cluster }: GatewayWorld<Cluster>, applications: Applications): void {
+function checkRecovery(
+  { time, cluster }: GatewayWorld<Cluster>,
+  fleet: GatewayFleet,
+  applications: Applications,
+): void {
   time.runUntil(time.now + cluster.diskBusyMs);
   const recoveredMs = time.now + RECOVERY_MS_MAX;
   within(time, ANSWERS_MS_MAX, 100, () => applications.fault);
@@ -117,6 +121,7 @@ function checkRecovery({ time, cluster }: GatewayWorld<Cluster>, applications: A
       ? undefined
       : 'Liveness: the cluster has not recovered after the faults have ended',
   );
+  within(time, RECOVERY_MS_MAX, 50, () => fleet.fault);
 }
 
 function checkOutcome(world: GatewayWorld<Cluster>, fleet: GatewayFleet, applications: Applications): void {
