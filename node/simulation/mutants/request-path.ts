@@ -415,14 +415,14 @@ const DIRECT_SLOTS: readonly Mutant[] = [
   {
     name: 'refused command for all keys is not repeated',
     file: DIRECT_CHECK,
-    replace: "this.mayResend = verdict === 'repeatable';",
-    by: '',
+    replace: 'this.mayResend = checked === args &&',
+    by: 'this.mayResend = false &&',
     why: 'KEYS and FLUSHDB fail during a split',
   },
   {
     name: 'refused transaction over all keys is not repeated',
-    file: OWNERSHIP_CHECK,
-    replace: 'this.#transactionUsesAllKeys = true;',
+    file: 'src/servers/sharding/all-keys-requests.ts',
+    replace: 'if (open) this.#transactionUsesAllKeys = true;',
     by: '',
     why: 'a transaction with FLUSHDB fails during a split',
   },

@@ -59,3 +59,7 @@ test('a command for several hash slots is not refused although a lagging replica
 test('a request that was sent before a split also ends the shard channels that have moved', () => {
   assert.doesNotThrow(() => runShardedGatewaysSeed(2_881));
 });
+
+test('a command for all keys waits for a split at a replica that had not heard of the shards', () => {
+  assert.doesNotThrow(() => runShardsSeed(902_522));
+});

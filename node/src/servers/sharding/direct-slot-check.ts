@@ -2,7 +2,7 @@
  * Sends a direct client to the server of its keys, as Redis Cluster does: to the shard that owns their hash
  * slot, and on the cluster port to that shard's leader.
  */
-import { ErrorReply } from '../../../lib/redis/reply.ts';
+import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
 import { isRerouted, NotOwned } from '../../kv/sharding/refusals.ts';
 import type { Outcome, ReplySink } from '../../replica/replica-api.ts';
@@ -18,6 +18,7 @@ import {
   type SlotCheck,
 } from '../resp/dispatch/request-hooks.ts';
 import type { PendingRequest } from '../resp/output/reply-queue.ts';
+import { AllKeysRequests } from './all-keys-requests.ts';
 import { emptyDatabaseReply } from './empty-databases.ts';
 import { OvertakenRequests } from './overtaken-requests.ts';
 import { OwnershipCheck } from './ownership-check.ts';
@@ -29,6 +30,8 @@ export class DirectSlotCheck implements SlotCheck {
   readonly #caller: Caller;
   readonly #parts: ConnectionParts;
   readonly #readiness: ShardReadinessCounter;
+  /** Only the cluster port serves a sharded database. */
+  readonly #allKeys: AllKeysRequests | undefined;
   /** Both are undefined until a request needs them, which takes a sharded cluster. */
   #ownership: OwnershipCheck | undefined;
   #overtaken: OvertakenRequests | undefined;
@@ -37,14 +40,18 @@ export class DirectSlotCheck implements SlotCheck {
     this.#caller = caller;
     this.#parts = parts;
     this.#readiness = new ShardReadinessCounter(parts, counts);
+    this.#allKeys = caller.server.mode === 'cluster' ? new AllKeysRequests(parts) : undefined;
   }
 
   check(entry: CommandEntry, args: readonly string[], arrivedMs: number): CheckedArguments {
     const { sharding } = this.#parts.server;
-    this.mayResend = false;
-    if (sharding?.isSharded === true) return this.#checkInShard(entry, args, arrivedMs, sharding);
-    this.#readiness.note(entry, args);
-    return this.#refusalOfPort(entry, args, arrivedMs) ?? args;
+    const checked =
+      sharding?.isSharded === true
+        ? this.#checkInShard(entry, args, arrivedMs, sharding)
+        : this.#checkWithoutShards(entry, args, arrivedMs);
+    // A replica that lags may learn of the shards and of a split while the request is in flight.
+    this.mayResend = checked === args && this.#allKeys?.usesAllKeys(entry, args) === true;
+    return checked;
   }
 
   review(request: PendingRequest, outcome: Outcome, sink: ReplySink): ReviewedOutcome {
@@ -57,6 +64,11 @@ export class DirectSlotCheck implements SlotCheck {
     return this.#overtaken.holds(request, outcome, sink) ? OUTCOME_FOLLOWS : outcome;
   }
 
+  #checkWithoutShards(entry: CommandEntry, args: readonly string[], arrivedMs: number): CheckedArguments {
+    this.#readiness.note(entry, args);
+    return this.#refusalOfPort(entry, args, arrivedMs) ?? args;
+  }
+
   #checkInShard(
     entry: CommandEntry,
     args: readonly string[],
@@ -66,8 +78,7 @@ export class DirectSlotCheck implements SlotCheck {
     this.#ownership ??= new OwnershipCheck(this.#caller, this.#parts, shards, this.#readiness);
     const verdict = this.#ownership.check(entry, args, arrivedMs);
     if (verdict === 'later') return verdict;
-    this.mayResend = verdict === 'repeatable';
-    const refusal = verdict instanceof ErrorReply ? verdict : this.#refusalOfPort(entry, args, arrivedMs);
+    const refusal = verdict ?? this.#refusalOfPort(entry, args, arrivedMs);
     // This replica may serve the next request for the key.
     if (refusal !== undefined && entry.transaction === 'watch') this.#parts.transaction.missWatch(args);
     return refusal ?? args;

@@ -24,11 +24,8 @@ import { HOLD_MS_MAX, type PortShards, servesSlot } from '../resp/cluster/port-s
 import type { ShardReadinessCounter } from './shard-readiness-counter.ts';
 import { currentDatabase, type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
 
-/**
- * After `later`, the request is checked again. A `repeatable` one runs, and is sent again if a split refuses
- * it.
- */
-type Verdict = ErrorReply | 'later' | 'repeatable' | undefined;
+/** After `later`, the request is checked again. */
+type Verdict = ErrorReply | 'later' | undefined;
 
 /** How often a held request looks for a new leader. This is a fraction of the time that an election takes. */
 const ELECTION_POLL_MS = 50;
@@ -43,7 +40,6 @@ export class OwnershipCheck {
   #arrivedMs = -1;
   #hasCaughtUp = false;
   #deadlineMs: number | undefined;
-  #transactionUsesAllKeys = false;
 
   constructor(caller: Caller, parts: ConnectionParts, shards: PortShards, readiness: ShardReadinessCounter) {
     this.#caller = caller;
@@ -135,16 +131,9 @@ export class OwnershipCheck {
     return this.#shards.redirectionHere(slot) ?? NOT_TAKEN;
   }
 
-  /** A request over all keys is repeated if a split overtakes it, so no later request may run before it. */
-  #withoutSlot(entry: CommandEntry): Verdict {
-    const { open } = this.#parts.transaction;
-    if (entry.transaction === 'multi' && !open) this.#transactionUsesAllKeys = false;
-    if (entry.transaction === 'exec') return open && this.#transactionUsesAllKeys ? 'repeatable' : undefined;
-    if (entry.reach !== 'database') return undefined;
-    if (!open)
-      return this.#shards.replication.isSplitPending ? (this.#hold() ?? SPLIT_PENDING) : 'repeatable';
-    this.#transactionUsesAllKeys = true;
-    return undefined;
+  #withoutSlot({ reach }: CommandEntry): Verdict {
+    if (reach !== 'database' || this.#parts.transaction.open) return undefined;
+    return this.#shards.replication.isSplitPending ? (this.#hold() ?? SPLIT_PENDING) : undefined;
   }
 
   #redirect(slot: number, shownSlot = slot): Verdict {

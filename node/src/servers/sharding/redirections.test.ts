@@ -13,8 +13,9 @@ import { ScriptedShards, SECOND_SHARD, UPPER_HALF } from './testing/scripted-sha
 const MOVED = '-MOVED 12182 b.invalid:5379\r\n';
 const ABORTED = '+OK\r\n+QUEUED\r\n-EXECABORT Transaction discarded because of previous errors.\r\n';
 
-async function start(t: TestContext) {
+async function start(t: TestContext, { isSharded = true } = {}) {
   const [replica, shards] = [new ScriptedReplica(), new ScriptedShards()];
+  if (!isSharded) shards.ownership = null;
   const server = await runServer(t, replica, { mode: 'cluster', sharding: shards.sharding });
   return { replica, shards, server, client: await RawClient.open(server.port) };
 }
@@ -105,19 +106,20 @@ for (const [request, outcome, reply] of [
   ['flushdb', OK, '+OK\r\n'],
   ['multi\r\nflushdb\r\nexec', [OK], '+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n'],
 ] as const) {
-  test(`${JSON.stringify(request)} is repeated after a split, and before later requests`, async (t) => {
-    const { replica, shards, client } = await start(t);
-    client.send(`${request}\r\nset bar 1\r\n`);
-    const [sent] = await replica.called(1);
-    shards.log('give');
-    replica.settle(0, SPLIT_PENDING);
-    setImmediate(() => shards.log('drop'));
-    assert.deepEqual(await replica.called(2), [sent, sent]);
-    replica.settle(1, outcome);
-    await replica.called(3);
-    replica.settle(2, OK);
-    await client.expect(`${reply}+OK\r\n`);
-  });
+  for (const isSharded of [true, false])
+    test(`${JSON.stringify(request)} is repeated after a split, and before later requests, by a replica that ${isSharded ? 'knew' : 'did not know'} of the shards`, async (t) => {
+      const { replica, shards, client } = await start(t, { isSharded });
+      client.send(`${request}\r\nset bar 1\r\n`);
+      const [sent] = await replica.called(1);
+      shards.log('give');
+      replica.settle(0, SPLIT_PENDING);
+      setImmediate(() => shards.log('drop'));
+      assert.deepEqual(await replica.called(2), [sent, sent]);
+      replica.settle(1, outcome);
+      await replica.called(3);
+      replica.settle(2, OK);
+      await client.expect(`${reply}+OK\r\n`);
+    });
 }
 
 test('a target holds requests until it takes its range, and drops a pop whose client has left', async (t) => {

@@ -42,7 +42,9 @@ test('behind load balancers, each shard is one node with an id of its own', () =
 });
 
 test('a restored shard does not send clients to the shards of the original', () => {
-  const map = mapWith({ ownership: { ...new ScriptedShards().ownership, needsJoin: true } });
+  const { ownership } = new ScriptedShards();
+  assert(ownership !== null);
+  const map = mapWith({ ownership: { ...ownership, needsJoin: true } });
   assert.equal(clusterSlots(map), AWAITS_JOIN);
   assert.doesNotMatch(clusterNodes(map).text, /invalid/);
   assert.match(clusterInfo(map).text, /cluster_state:fail/);

@@ -40,7 +40,7 @@ export const SECOND_SHARD: ShardReport = {
 
 export class ScriptedShards {
   readonly sharding: PortSharding = { replication: this, directory: this };
-  ownership = WHOLE;
+  ownership: Ownership | null = WHOLE;
   target: SplitTarget | null = null;
   isSplitPending = false;
   /** What shard 1 has reported. */
@@ -56,6 +56,7 @@ export class ScriptedShards {
 
   get shards(): ShardView[] {
     const { report, ownership } = this;
+    if (ownership === null) return [];
     const own = { shard: 0, slots: ownership.slots, endpoints: [], report: null, isReachable: true };
     const endpoints = ['https://a.invalid:9379'];
     const other = { shard: 1, slots: UPPER_HALF, endpoints, report, isReachable: report !== null };
