@@ -357,6 +357,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
         case 'leaderChanged':
           if (event.leader === machine.id) {
             this.leaderChanges += 1;
+            this.copies.noteLeader(event.ballot.replica);
             this.#voteChecker.checkLeads(event.ballot, machine.replica?.core.chosen ?? 0);
           }
           return this.#trace.event(

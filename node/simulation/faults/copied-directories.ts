@@ -76,8 +76,9 @@ export class CopiedDirectories {
   #share = 0;
   /** Every machine that has started. */
   readonly #machines = new Set<Machine>();
-  /** Maps each quarantined replica to all that have been quarantined at some time during its quarantine. */
-  readonly #quarantined = new Map<ReplicaId, Set<ReplicaId>>();
+  readonly #quarantined = new Set<ReplicaId>();
+  /** For the process of each quarantined replica: whether it has led, and the copies that it may have met. */
+  readonly #views = new Map<ReplicaId, { hasLed: boolean; readonly copies: Set<ReplicaId> }>();
   readonly #forgotten = new Map<ReplicaId, Forgotten>();
   readonly #everOld = new Set<ReplicaId>();
 
@@ -98,19 +99,25 @@ export class CopiedDirectories {
   }
 
   /**
-   * True once all voters have been quarantined during the quarantine of one of them, which cannot tell when
-   * the others end: after a restore of their directories, or because the other voters were removed.
+   * True once a quarantined leader has had only voters that were quarantined at some time since its start:
+   * after a restore of their directories, or because the other voters were removed.
    */
   get wereAllCopies(): boolean {
     return this.#wereAllCopies || this.#areAllCopies;
   }
 
   get #areAllCopies(): boolean {
-    return this.#configurations
-      .map(votersOf)
-      .some((voters) =>
-        this.#quarantined.entries().some(([id, copies]) => voters.has(id) && voters.isSubsetOf(copies)),
-      );
+    if (this.#views.size === 0) return false;
+    const voterSets = this.#configurations.map(votersOf);
+    return this.#views
+      .values()
+      .some(({ hasLed, copies }) => hasLed && voterSets.some((voters) => voters.isSubsetOf(copies)));
+  }
+
+  noteLeader(id: ReplicaId): void {
+    const view = this.#views.get(id);
+    if (view !== undefined) view.hasLed = true;
+    this.#wereAllCopies ||= this.#areAllCopies;
   }
 
   /** While this is true no disk may be lost, because a quarantined replica waits for every voter. */
@@ -136,8 +143,8 @@ export class CopiedDirectories {
     if (faults === undefined || id === undefined || time.now >= faults.untilMs) return;
     if (!faults.random.chance(this.#share) || !this.#mayCopy(id)) return;
     const old = faults.random.chance(0.7) ? this.#world.oldCopy(machine.place, id) : undefined;
-    this.#quarantined.set(id, new Set(this.#quarantined.keys()));
-    for (const copies of this.#quarantined.values()) copies.add(id);
+    this.#quarantined.add(id);
+    for (const { copies } of this.#views.values()) copies.add(id);
     this.#wereAllCopies ||= this.#areAllCopies;
     if (old === undefined || !this.#mayForget(id)) {
       this.counts['directory moved'] += 1;
@@ -159,6 +166,8 @@ export class CopiedDirectories {
     this.#machines.add(machine);
     const id = this.#world.placement.idAt(machine.place);
     if (id === undefined || !this.#quarantined.has(id)) return undefined;
+    this.#wereAllCopies ||= this.#areAllCopies;
+    this.#views.set(id, { hasLed: false, copies: new Set(this.#quarantined) });
     return {
       trust: () => this.#trust(machine, id),
       watchProbe: (code, sink) => this.#watchProbe(machine, code, sink),
@@ -167,7 +176,13 @@ export class CopiedDirectories {
 
   /** The machine has an empty disk now. */
   wiped(place: number): void {
-    this.#quarantined.delete(this.#world.placement.idAt(place) ?? 0);
+    this.#endQuarantine(this.#world.placement.idAt(place) ?? 0);
+  }
+
+  #endQuarantine(id: ReplicaId): void {
+    this.#wereAllCopies ||= this.#areAllCopies;
+    this.#quarantined.delete(id);
+    this.#views.delete(id);
   }
 
   /** The configurations whose members may still be needed. */
@@ -198,8 +213,7 @@ export class CopiedDirectories {
   #trust(machine: Machine, id: ReplicaId): void {
     const forgotten = this.#forgotten.get(id);
     if (forgotten !== undefined) this.#checkRemembers(machine, id, forgotten);
-    this.#wereAllCopies ||= this.#areAllCopies;
-    this.#quarantined.delete(id);
+    this.#endQuarantine(id);
     this.#forgotten.delete(id);
     this.counts['quarantine ended'] += 1;
   }

@@ -30,7 +30,7 @@ import { drawZones } from './zones.ts';
 /** The faults end well within the default quorum timeout. */
 const FAULTS_MS = 18_000;
 const CALM_LOAD_MS = 2_000;
-/** The time in which a gateway must find a quorum once the faults have ended. */
+/** The time in which a gateway must find a quorum once the cluster has one. */
 const RECOVERY_MS_MAX = 15_000;
 /** A pipeline may need dozens of rounds of consensus, on a network that loses a third of the frames. */
 const ANSWERS_MS_MAX = 60_000;
