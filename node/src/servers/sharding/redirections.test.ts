@@ -122,6 +122,12 @@ for (const [request, outcome, reply] of [
     });
 }
 
+test('later requests do not wait for a search without shards, or for all keys of another database', async (t) => {
+  const { replica, client } = await start(t, { isSharded: false });
+  client.send('ft.info index\r\nget foo\r\nselect 1\r\ndbsize\r\nget bar\r\n');
+  assert.equal((await replica.called(4)).length, 4);
+});
+
 test('a target holds requests until it takes its range, and drops a pop whose client has left', async (t) => {
   const { replica, shards, server, client } = await start(t);
   shards.target = { shard: 1, number: 1, slots: UPPER_HALF, endpoints: [] };
