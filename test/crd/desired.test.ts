@@ -64,7 +64,8 @@ describe(
         const { accepted, stdout, stderr } = await tryToApply({ apiVersion: 'v1', kind: 'List', items });
         assert.ok(accepted, stderr);
         assert.deepEqual(droppedFields({ items }, JSON.parse(stdout)), []);
-        assert.doesNotMatch(stderr, /Warning/);
+        // The oldest supported versions of Kubernetes accept only the deprecated name.
+        assert.doesNotMatch(stderr, /Warning(?!: spec\.trafficDistribution: "PreferClose" is deprecated)/);
       });
 
       it(`takes a pod of a spec with ${what}, restricted as the namespace demands`, async () => {
