@@ -2,7 +2,8 @@
  * Bundles the replica and the gateway into one file each, with a source map. Such a file starts faster than
  * hundreds of modules, and V8 treats its top-level constants as constants, which it does not do for imports.
  *
- *     node scripts/build-servers.ts DIRECTORY      writes `src/main.js` and the other files into DIRECTORY
+ *     node scripts/build-servers.ts DIRECTORY         writes `src/main.js` and the other files into DIRECTORY
+ *     node scripts/build-servers.ts DIRECTORY ENTRY   bundles only `node/ENTRY.ts`, as for the simulator
  */
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -117,7 +118,7 @@ function licenceText(folder: string): string {
 }
 
 if (import.meta.main) {
-  const [directory] = process.argv.slice(2);
+  const [directory, entry] = process.argv.slice(2);
   if (directory === undefined) throw new Error('expected the directory for the output');
-  await buildServers(directory);
+  await (entry === undefined ? buildServers(directory) : bundle(entry, directory));
 }

@@ -10,6 +10,7 @@ import { availableParallelism } from 'node:os';
 import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../lib/cli/command-line.ts';
 import { refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
 import { InvalidInput } from '../lib/errors.ts';
+import { bundleWorker } from './bundled-worker.ts';
 import { runSeeds, type SeedRange } from './seed-pool.ts';
 import { type ResultOf, type Subject, SUBJECTS } from './subjects.ts';
 import { Totals } from './totals.ts';
@@ -143,4 +144,4 @@ function fail(subject: Subject, seed: number, text: string): number {
 }
 
 const options = optionsOrExit(() => parse(process.argv.slice(2)));
-process.exitCode = options.one ? runOne(options) : await runAll(options);
+process.exitCode = options.one ? runOne(options) : await runAll({ ...options, worker: bundleWorker() });

@@ -21,7 +21,7 @@ export interface SeedRange<Of extends Subject = Subject> {
   readonly first: number;
   readonly count: number;
   readonly threads: number;
-  /** The worker's file: `seed-worker.ts` of this checkout, or of a changed copy. */
+  /** The worker's file: `seed-worker.ts` of this checkout or of a changed copy, or its bundle. */
   readonly worker?: URL;
   readonly cpuMsMax?: number;
 }

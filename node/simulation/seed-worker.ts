@@ -1,6 +1,7 @@
 /** A worker thread that runs each seed that `seed-pool.ts` sends to it. */
 import assert from 'node:assert/strict';
 import { parentPort, workerData } from 'node:worker_threads';
+import { withSourcePositions } from '../lib/source-positions.ts';
 import { type Subject, SUBJECTS } from './subjects.ts';
 
 /** The outcome of one seed. `failure` is the error message, followed by its stack trace. */
@@ -20,6 +21,7 @@ function outcomeOf(seed: number): SeedOutcome<unknown> {
   try {
     return { seed, result: SUBJECTS[workerData as Subject](seed) };
   } catch (error) {
-    return { seed, failure: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+    const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    return { seed, failure: withSourcePositions(text) };
   }
 }
