@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 const MAIN = path.join(import.meta.dirname, '../../node/simulation/main.ts');
 
 /** Returns the first summary of seed 7, which includes the hash of its trace. */
-async function summaryOf(args, temporaryFolder) {
+async function summaryOf(args: readonly string[], temporaryFolder: string): Promise<string> {
   const { stdout } = await promisify(execFile)(process.execPath, [MAIN, ...args], {
     env: { ...process.env, TMPDIR: temporaryFolder, NODE_DISABLE_COMPILE_CACHE: '1' },
     maxBuffer: 2 ** 28,
