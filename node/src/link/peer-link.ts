@@ -272,9 +272,14 @@ export class PeerLink implements ConnectionOwner {
     if (connection === this.#bulk) {
       this.#bulk = undefined;
       this.#bulkRedial.lost(livedMs);
-      if (connection.facts.dialledHere && this.#consensus?.open === true) this.#scheduleBulkDial();
+    } else if (connection === this.#consensus) {
+      this.#redial.lost(livedMs);
+      this.#takeDown(reason);
     }
-    if (connection !== this.#consensus) return;
+    this.#scheduleDial();
+  }
+
+  #takeDown(reason: string): void {
     this.#consensus = undefined;
     this.#linked = undefined;
     this.#recentRoundTripsMs = [];
@@ -282,19 +287,20 @@ export class PeerLink implements ConnectionOwner {
     this.#pulses = undefined;
     this.#bulkRedial.stop();
     this.#bulk?.end('the consensus connection ended');
-    this.#redial.lost(livedMs);
     this.#owner.observer({ kind: 'linkDown', peer: this.id, reason });
     this.#owner.listener.down(this.id);
-    this.#scheduleDial();
   }
 
+  /**
+   * Plans an attempt for the connection that is missing. Call it whenever a connection or an attempt ends,
+   * and when the target is set. It must depend only on the current state, not on what has just ended: the
+   * bulk connection of a replaced link can arrive late, and displace the one that this end dials.
+   */
   #scheduleDial(): void {
-    if (this.#target === undefined || this.#consensus !== undefined) return;
-    this.#redial.begin(this.#self < this.id ? 0 : this.#owner.timing.yieldMs);
-  }
-
-  #scheduleBulkDial(): void {
-    if (this.#target !== undefined) this.#bulkRedial.begin(0);
+    if (this.#target === undefined) return;
+    if (this.#consensus === undefined)
+      this.#redial.begin(this.#self < this.id ? 0 : this.#owner.timing.yieldMs);
+    else if (this.#consensus.facts.dialledHere && this.#bulk === undefined) this.#bulkRedial.begin(0);
   }
 
   #attempt(purpose: 'consensus' | 'bulk', failures: number): () => void {
@@ -313,10 +319,9 @@ export class PeerLink implements ConnectionOwner {
       },
       () => this.#owner.myHello(purpose, this.id),
       (dialled) => {
-        if (this.#opened(purpose, target, dialled)) return redial.succeeded();
-        redial.failed();
-        if (purpose === 'consensus') this.#scheduleDial();
-        else if (this.#consensus?.facts.dialledHere === true) this.#scheduleBulkDial();
+        if (this.#opened(purpose, target, dialled)) redial.succeeded();
+        else redial.failed();
+        this.#scheduleDial();
       },
     );
   }
@@ -424,7 +429,6 @@ export class PeerLink implements ConnectionOwner {
     this.#owner.observer({ kind: 'linkUp', peer: this.id });
     this.#owner.listener.hello?.(this.id, hello);
     this.#owner.listener.up(this.id);
-    if (dialledHere) this.#scheduleBulkDial();
   }
 
   /** Pulses use TLS exactly if the consensus connection does, so they need no fallback of their own. */

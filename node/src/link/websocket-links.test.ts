@@ -1,5 +1,6 @@
 /** Frames between replicas that accept each other. */
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
@@ -7,8 +8,12 @@ import { test } from 'node:test';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { QUEUE_BYTES_MAX } from './connection.ts';
 import { QUICK, count, helloOf, introduce, linked, rawPeer, start } from './testing/loopback-links.ts';
+import type { Replica } from './testing/loopback-links.ts';
 import { FRAME_BYTES_MAX } from './web-socket-options.ts';
 import { eventually } from '../../lib/testing/eventually.ts';
+
+/** Leaves time to act between the opening of the consensus connection and that of the bulk connection. */
+const SLOW_DIALS = { ...QUICK, backoff: { initialMs: 300, maxMs: 300, jitter: 'none' } } as const;
 
 test('three replicas link up and exchange frames in the order in which they were sent', async (context) => {
   const replicas = [
@@ -112,6 +117,17 @@ function assertAlternates(story: readonly string[], peer: ReplicaId): void {
     assert.equal(line, `${index % 2 === 0 ? 'up' : 'down'} ${peer}`);
 }
 
+async function bulkFlowsBothWays(one: Replica, two: Replica): Promise<void> {
+  const text = randomUUID();
+  const hasReceived = ({ frames }: Replica): boolean =>
+    frames.some(({ bytes }) => Buffer.from(bytes).toString() === text);
+  await eventually('bulk frames flow both ways', () => {
+    one.links.sendBulk(two.peer.id, Buffer.from(text));
+    two.links.sendBulk(one.peer.id, Buffer.from(text));
+    return hasReceived(one) && hasReceived(two);
+  });
+}
+
 test('two replicas that dial each other at once settle on one connection', async (context) => {
   const eager = { ...QUICK, yieldMs: 0, backoff: { ...QUICK.backoff, initialMs: 1 } };
   for (let round = 0; round < 20; round += 1) {
@@ -127,12 +143,39 @@ test('two replicas that dial each other at once settle on one connection', async
       two.links.send(1, Buffer.from(`${sequence}`));
       return one.frames.length > 20 && two.frames.length > 20 && linked(one, two);
     });
+    await bulkFlowsBothWays(one, two);
     assertAlternates(one.story, 2);
     assertAlternates(two.story, 1);
     await Promise.all([one.close(), two.close()]);
     assert.equal(count(one.story, 'up 2'), count(one.story, 'down 2'));
     assert.equal(count(two.story, 'up 1'), count(two.story, 'down 1'));
   }
+});
+
+// When both ends dial at once, the bulk connection of the discarded link can complete its handshake late.
+for (const when of ['before', 'after']) {
+  test(`a link recovers from a stray bulk connection that arrives ${when} its own`, async (context) => {
+    const process = '00000000000000ff';
+    const one = await start(context, { id: 1, timing: SLOW_DIALS });
+    const two = await start(context, { id: 2, process });
+    introduce(one, two);
+    await eventually('linked', () => linked(one, two));
+    if (when === 'after') await bulkFlowsBothWays(one, two);
+    const stray = await rawPeer(one.port, helloOf(2, 1, { purpose: 'bulk', process }));
+    await once(stray, 'message');
+    stray.terminate();
+    await bulkFlowsBothWays(one, two);
+    assert.equal(count(one.story, 'down 2'), 0);
+  });
+}
+
+test('a peer that is removed and named again before its bulk connection opens still gets one', async (context) => {
+  const [one, two] = [await start(context, { id: 1, timing: SLOW_DIALS }), await start(context, { id: 2 })];
+  introduce(one, two);
+  await eventually('linked', () => linked(one, two));
+  one.links.setPeers([]);
+  one.links.setPeers([two.peer]);
+  await bulkFlowsBothWays(one, two);
 });
 
 test('bulk transfer does not hold up consensus frames', async (context) => {
