@@ -189,7 +189,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
 
   /** Dials a member at another address until the members change. */
   redirect(peer: ReplicaId, target: PeerTarget): void {
-    if (this.#members.has(peer)) this.#links.get(peer)?.setTarget(target);
+    if (!this.#closed && this.#members.has(peer)) this.#links.get(peer)?.setTarget(target);
   }
 
   isUp(peer: ReplicaId): boolean {
