@@ -181,11 +181,11 @@ export class Leader {
 
   /**
    * The number of slots that are not on the member's disk. A member that is not on the stream confirms
-   * nothing, but it writes what it has fetched before it fetches more, so its mark shows its progress.
+   * nothing, but it writes what it has fetched before it fetches more, so its last mark shows its progress.
    */
   lagOf(id: ReplicaId): number {
     const progress = this.progressOf(id);
-    const held = progress?.streaming === false ? progress.mark : (this.diskOf(id)?.durable ?? 0);
+    const held = progress?.streaming === false ? progress.reported : (this.diskOf(id)?.durable ?? 0);
     return Math.max(0, this.#last - held);
   }
 

@@ -29,3 +29,10 @@ test('a member on the stream lags by the chosen slots that are only in its memor
   replica.hear(C, { ...accepted, mark: 2 });
   assert.equal(replica.core.leadership?.lagOf(C), 0);
 });
+
+test('a member that has restarted without its unsynced slots lags by them again', () => {
+  const replica = new CoreUnderTest(A, restored({ chosen: 1_000 }));
+  const ballot = lead(replica);
+  for (const mark of [700, 600]) replica.hear(C, { ...REPLY, ballot, mark });
+  assert.equal(replica.core.leadership?.lagOf(C), 400);
+});
