@@ -4,7 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ANSWERS_MIN } from './run.ts';
+import { THOROUGH_ONLY } from '../lib/testing/thorough.ts';
+import { ANSWERS_MIN, runSeed } from './run.ts';
 import { cleanRuns } from './testing/clean-runs.ts';
 
 /** A seed takes about a second. `npm test -- test/simulation` runs this file with 50 seeds. */
@@ -36,4 +37,12 @@ test(`${SEEDS} seeds pass, each is hard, and a seed repeats exactly`, async (t) 
     );
     assert.equal(new Set(results.map(({ hash }) => hash)).size, SEEDS);
   });
+});
+
+test('a run with documents and runaway scripts agrees with the naive store', THOROUGH_ONLY, () => {
+  assert.doesNotThrow(() => runSeed(905_935));
+});
+
+test('a late heartbeat reply does not hide the lag of a member with a hung disk', THOROUGH_ONLY, () => {
+  assert.doesNotThrow(() => runSeed(913_307));
 });

@@ -462,10 +462,19 @@ export class Client implements ReplySink {
 
   #drawScript(key: string): Call {
     if (this.#random.chance(0.03)) return { code: SCRIPT_SUBCOMMANDS.flush.code, args: ['FLUSH'] };
-    const args = ['1', key, this.#value(), this.#random.pick(SCRIPT_ENDINGS)];
+    const args = ['1', key, this.#value(), this.#drawScriptEnding()];
     return this.#random.chance(0.2)
       ? { code: CODES.eval, args: [SCRIPT, ...args] }
       : { code: CODES.evalsha, args: [SCRIPT_SHA, ...args] };
+  }
+
+  /**
+   * A script that takes long starts the throttling of runaway scripts. That can spread to the scripts that
+   * use documents, whose steps the naive store cannot count, so runs with documents never start it.
+   */
+  #drawScriptEnding(): string {
+    const ending = this.#random.pick(SCRIPT_ENDINGS);
+    return ending === 'takes long' && this.#options.documentShare > 0 ? 'runs away' : ending;
   }
 
   #drawTransaction(): Call {
