@@ -152,33 +152,41 @@ test('the only voter starts from a copy', async (t) => {
   assert.equal(await answer(cluster, A, 'GET', 'key'), '$4\r\nkept\r\n');
 });
 
-test('a copy from the time as the only voter rejoins the cluster that has grown since', async (t) => {
-  const cluster = await RealCluster.startUnjoined(t, 3);
-  for (const index of cluster.indexes) await idOf(cluster, index);
-  succeeded(await paxosctlAt(cluster, [A], ['bootstrap']));
-  await cluster.ready(A);
-  await cluster.kill(A);
-  const restore = copyOf(t, cluster, A);
-  cluster.restart(A);
-  await cluster.ready(A);
-  for (const index of [B, C]) {
-    const { host, peerPort, adminPort, redisPort } = cluster.address(index);
-    const address = `${host}:${peerPort},admin=${adminPort},redis=${redisPort}`;
-    succeeded(
-      await paxosctlAt(cluster, [A], ['member', 'add', await idOf(cluster, index), address, '--promote']),
-    );
-  }
-  await answer(cluster, A, 'SET', 'key', 'acknowledged');
-  await cluster.kill(A, B, C);
+for (const [before, after] of [
+  [1, 3],
+  [3, 5],
+] as const) {
+  test(`copies of all voters rejoin a cluster that has since grown from ${before} to ${after}`, async (t) => {
+    const cluster = await RealCluster.startUnjoined(t, after);
+    const [first, added] = [cluster.indexes.slice(0, before), cluster.indexes.slice(before)];
+    const promote = async (index: number): Promise<void> => {
+      const { host, peerPort, adminPort, redisPort } = cluster.address(index);
+      const address = `${host}:${peerPort},admin=${adminPort},redis=${redisPort}`;
+      const id = await idOf(cluster, index);
+      succeeded(await paxosctlAt(cluster, first, ['member', 'add', id, address, '--promote']));
+    };
+    for (const index of cluster.indexes) await idOf(cluster, index);
+    succeeded(await paxosctlAt(cluster, [A], ['bootstrap']));
+    await cluster.ready(A);
+    for (const index of first.slice(1)) await promote(index);
+    await cluster.kill(...first);
+    const restores = first.map((index) => copyOf(t, cluster, index));
+    for (const index of first) cluster.restart(index);
+    for (const index of first) await cluster.ready(index);
+    for (const index of added) await promote(index);
+    await answer(cluster, A, 'SET', 'key', 'acknowledged');
+    for (const index of added) await answer(cluster, index, 'GET', 'key');
+    await cluster.kill(...cluster.indexes);
 
-  restore();
-  for (const index of [B, C]) cluster.restart(index);
-  for (const index of [B, C]) await idOf(cluster, index);
-  cluster.restart(A);
-  await untilTrusted(cluster, A);
-  for (const index of cluster.indexes)
-    assert.equal(await answer(cluster, index, 'GET', 'key'), '$12\r\nacknowledged\r\n');
-});
+    for (const restore of restores) restore();
+    for (const index of added) cluster.restart(index);
+    for (const index of added) await idOf(cluster, index);
+    for (const index of first) cluster.restart(index);
+    for (const index of first) await untilTrusted(cluster, index);
+    for (const index of cluster.indexes)
+      assert.equal(await answer(cluster, index, 'GET', 'key'), '$12\r\nacknowledged\r\n');
+  });
+}
 
 test('a copy of a running replica is recognized when it is written over the directory after a shutdown', async (t) => {
   const cluster = await RealCluster.start(t, 1);

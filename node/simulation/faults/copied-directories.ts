@@ -199,13 +199,14 @@ export class CopiedDirectories {
   }
 
   /**
-   * Whether the replica may start from an old copy. Every quorum must keep a voter that has lost no state. A
-   * replica that was ever the only voter is excluded, because a copy from that time would consult no peer.
+   * Whether the replica may start from an old copy. Every quorum must keep a voter that has lost no state.
+   * That includes the quorums of earlier configurations, because copies from that time elect a leader among
+   * themselves if a partition hides the later voters.
    */
   #mayForget(id: ReplicaId): boolean {
-    if (this.#world.chosen.configurations.wasOnlyVoter(id)) return false;
     const forgetful = new Set(this.#forgotten.keys()).add(id);
-    return this.#configurations
+    return this.#world.chosen.configurations
+      .from(2)
       .map(votersOf)
       .every((voters) => voters.intersection(forgetful).size <= voters.size / 2);
   }

@@ -59,6 +59,28 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
     seenBy: { file: TESTS, name: 'a copy becomes the leader only with the promises of all voters' },
   },
   {
+    name: 'copy elects without the connected peers',
+    file: 'src/paxos/candidate.ts',
+    replace: '[...voters, ...this.#linked]',
+    by: 'voters',
+    why: 'copies from before the cluster grew elect a leader that lacks the later writes',
+    seenBy: {
+      file: TESTS,
+      name: 'an election of all voters needs the promise of a connected peer that is not a known voter',
+    },
+  },
+  {
+    name: 'copy elects before peers have connected',
+    file: QUARANTINE,
+    replace: 'this.knowsPromises && this.#hasWaitedForPeers(nowMs)',
+    by: 'this.knowsPromises',
+    why: 'copies from before the cluster grew elect a leader before the later voters reach them',
+    seenBy: {
+      file: TESTS,
+      name: 'a copy neither campaigns nor grants a pre-vote until it has waited for peers',
+    },
+  },
+  {
     name: 'copy hears only from a quorum',
     file: QUARANTINE,
     replace: 'this.#unheard().length === 0',

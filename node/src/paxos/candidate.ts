@@ -16,6 +16,8 @@ import type { Timing } from './timing.ts';
 export interface PreVoting {
   readonly kind: 'preVoting';
   readonly ballot: Ballot;
+  /** True for an election of all voters. */
+  readonly needsAll: boolean;
   readonly granted: Set<ReplicaId>;
 }
 
@@ -121,20 +123,20 @@ export class Campaign {
   readonly #acceptor: Acceptor;
   readonly #catchUp: CatchUp;
   readonly #timing: Timing;
-  readonly #witnesses: () => Iterable<ReplicaId>;
+  readonly #linked: ReadonlySet<ReplicaId>;
 
   /**
-   * `witnesses` returns the peers that an election with all voters must include, although they are not known
-   * as voters.
+   * `linked` is the caller's set of connected peers. An election of all voters includes them, because a peer
+   * may have become a voter in slots that the known voters have forgotten.
    */
   constructor(
     self: ReplicaId,
     acceptor: Acceptor,
     catchUp: CatchUp,
     timing: Timing,
-    witnesses: () => Iterable<ReplicaId>,
+    linked: ReadonlySet<ReplicaId>,
   ) {
-    this.#witnesses = witnesses;
+    this.#linked = linked;
     this.#self = self;
     this.#acceptor = acceptor;
     this.#catchUp = catchUp;
@@ -142,14 +144,15 @@ export class Campaign {
   }
 
   /** Asks all other voters whether they would promise `ballot`. */
-  preVote(ballot: Ballot, out: StepBuilder): PreVoting {
-    for (const id of this.#others(this.#acceptor.configurations)) out.send(id, { kind: 'preVote', ballot });
-    return { kind: 'preVoting', ballot, granted: new Set([this.#self]) };
+  preVote(ballot: Ballot, needsAll: boolean, out: StepBuilder): PreVoting {
+    for (const id of this.#others(this.#acceptor.configurations, needsAll))
+      out.send(id, { kind: 'preVote', ballot });
+    return { kind: 'preVoting', ballot, needsAll, granted: new Set([this.#self]) };
   }
 
-  isGranted(preVoting: PreVoting, needsAll: boolean): boolean {
-    if (needsAll && !this.#hasAll(this.#acceptor.configurations, preVoting.granted)) return false;
-    return this.#acceptor.configurations.isQuorumFrom(this.#acceptor.chosen + 1, preVoting.granted);
+  isGranted({ needsAll, granted }: PreVoting): boolean {
+    if (needsAll && !this.#hasAll(this.#acceptor.configurations, granted)) return false;
+    return this.#acceptor.configurations.isQuorumFrom(this.#acceptor.chosen + 1, granted);
   }
 
   /** Begins phase 1 with this replica's own promise, which the caller has already made. */
@@ -198,7 +201,7 @@ export class Campaign {
   #sendPrepares(preparing: Preparing, configurations: ConfigurationHistory, out: StepBuilder): void {
     const { ballot, first, transferredFrom, complete, asked } = preparing;
     const message: Prepare = { kind: 'prepare', ballot, first, transferredFrom };
-    for (const id of this.#others(configurations)) {
+    for (const id of this.#others(configurations, isUnanimous(preparing))) {
       if (complete.has(id) || asked.has(id)) continue;
       asked.add(id);
       out.sendAfterSync(id, message);
@@ -210,11 +213,11 @@ export class Campaign {
   }
 
   #hasAll(configurations: ConfigurationHistory, answered: ReadonlySet<ReplicaId>): boolean {
-    return answered.has(this.#self) && this.#others(configurations).every((id) => answered.has(id));
+    return answered.has(this.#self) && this.#others(configurations, true).every((id) => answered.has(id));
   }
 
-  #others(configurations: ConfigurationHistory): ReplicaId[] {
+  #others(configurations: ConfigurationHistory, needsAll: boolean): ReplicaId[] {
     const voters = configurations.otherVotersFrom(this.#acceptor.chosen + 1, this.#self);
-    return [...new Set([...voters, ...this.#witnesses()])];
+    return needsAll ? [...new Set([...voters, ...this.#linked])] : voters;
   }
 }

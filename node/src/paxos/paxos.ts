@@ -71,7 +71,6 @@ export class Paxos {
    * voters.
    */
   #blockedAttempt: Preparing | undefined;
-  #unanimousAttempt: PreVoting | undefined;
   #quarantine: Quarantine | undefined;
   #wasTrusted = false;
   #nowMs = 0;
@@ -96,9 +95,7 @@ export class Paxos {
     this.#acceptor = new Acceptor(restored, options.windowBytes);
     this.#knownVotes = new KnownVotes(options.self, this.#acceptor);
     this.#catchUp = new CatchUp(options.timing);
-    this.#campaign = new Campaign(options.self, this.#acceptor, this.#catchUp, options.timing, () =>
-      this.#quarantine?.isSoleVoter === true ? this.#linked : [],
-    );
+    this.#campaign = new Campaign(options.self, this.#acceptor, this.#catchUp, options.timing, this.#linked);
     this.#roundSeen = this.#acceptor.promised.round;
     this.#seeksLeader = this.#acceptor.promised.round > 0 && options.isCopy !== true;
     if (options.isCopy === true)
@@ -362,7 +359,7 @@ export class Paxos {
       return this.#election.shorten(this.#leaderStickiness.boundUntilMs);
     this.#delayElection();
     if (this.#quarantine?.awaitsOnlyRemoved(this.#nowMs) === true) this.#skipRounds(this.#quarantine, out);
-    if (this.#quarantine?.mayCampaign(this.#nowMs) === false) return;
+    if (!this.#mayElect()) return;
     if (this.#acceptor.configurations.isVoterFrom(this.#acceptor.chosen + 1, this.#self)) this.#preVote(out);
   }
 
@@ -447,6 +444,10 @@ export class Paxos {
     return this.#quarantine?.knowsPromises ?? true;
   }
 
+  #mayElect(): boolean {
+    return this.#quarantine?.mayElect(this.#nowMs) ?? true;
+  }
+
   #mayAnswerLeader(): boolean {
     return this.#quarantine?.mayAnswerLeader ?? true;
   }
@@ -477,10 +478,9 @@ export class Paxos {
   }
 
   #preVote(out: StepBuilder): void {
-    const wasBlocked = this.#role === this.#blockedAttempt;
+    const needsAll = this.#quarantine !== undefined || this.#role === this.#blockedAttempt;
     this.#follow(undefined, out);
-    const preVoting = this.#campaign.preVote(this.#nextBallot(), out);
-    this.#unanimousAttempt = wasBlocked ? preVoting : undefined;
+    const preVoting = this.#campaign.preVote(this.#nextBallot(), needsAll, out);
     this.#role = preVoting;
     this.#prepareIfGranted(preVoting, out);
   }
@@ -496,7 +496,7 @@ export class Paxos {
   #onPreVote(from: ReplicaId, ballot: Ballot, out: StepBuilder): void {
     const granted =
       this.#role.kind !== 'leading' &&
-      this.#mayVote() &&
+      this.#mayElect() &&
       !this.#leaderStickiness.discourages(this.#nowMs) &&
       compareBallots(ballot, this.#acceptor.promised) > 0 &&
       this.#acceptor.mayPromiseTo(from);
@@ -504,9 +504,8 @@ export class Paxos {
   }
 
   #prepareIfGranted(preVoting: PreVoting, out: StepBuilder): void {
-    const needsAll = this.#quarantine !== undefined || preVoting === this.#unanimousAttempt;
-    if (!this.#campaign.isGranted(preVoting, needsAll)) return;
-    const ballot = preVoting.ballot;
+    if (!this.#campaign.isGranted(preVoting)) return;
+    const { ballot, needsAll } = preVoting;
     if (compareBallots(ballot, this.#acceptor.promised) <= 0) return this.#follow(undefined, out);
     this.#prepare(ballot, needsAll ? ballot : BALLOT_NONE, out);
   }

@@ -118,6 +118,7 @@ test('a candidate that a copy has not answered waits for all voters in its next 
 
 test('a copy becomes the leader only with the promises of all voters', () => {
   const replica = copy();
+  replica.tick(4_000);
   for (const voter of [A, C]) report(replica, voter);
   replica.hear(A, heartbeat(1, A));
   assert.deepEqual(kindsTo(C, replica.hear(A, { kind: 'campaignNow', ballot: FIRST })), []);
@@ -152,6 +153,38 @@ test('a copy that is the only voter leads only if no connected peer knows more',
     assert.equal(replica.core.role, 'candidate');
     const step = replica.hear(C, { kind: 'promise', ballot, chosen, part: 0, parts: 1, entries: [] });
     assert.deepEqual([replica.core.role, kindsTo(C, step).includes('fetch')], [role, sent]);
+  }
+});
+
+test('a copy neither campaigns nor grants a pre-vote until it has waited for peers', () => {
+  const replica = copy();
+  for (const voter of [A, C]) report(replica, voter);
+  const isGranted = (): boolean | undefined => {
+    const { messages } = replica.hear(C, { kind: 'preVote', ballot: { round: 9, replica: C } });
+    return ofKind(messages, 'preVoteReply')[0]?.message.granted;
+  };
+  replica.tick(3_900);
+  assert.deepEqual([replica.core.role, isGranted()], ['follower', false]);
+  replica.tick(700);
+  assert.deepEqual([replica.core.role, isGranted()], ['candidate', true]);
+});
+
+test('an election of all voters needs the promise of a connected peer that is not a known voter', () => {
+  const added = 99;
+  const quarantined = copy();
+  for (const voter of [A, C]) report(quarantined, voter);
+  quarantined.tick(3_900);
+  const blocked = new CoreUnderTest(B, restored({}), () => 0);
+  prepare(blocked, [A]);
+  blocked.hear(A, { kind: 'preVote', ballot: BALLOT_NONE });
+  for (const replica of [quarantined, blocked]) {
+    replica.linkUp(added);
+    const ballot = prepare(replica, [A, C, added]);
+    const promise: Message = { kind: 'promise', ballot, chosen: 1, part: 0, parts: 1, entries: [] };
+    for (const voter of [A, C]) replica.hear(voter, promise);
+    assert.equal(replica.core.role, 'candidate');
+    replica.hear(added, promise);
+    assert.equal(replica.core.role, 'leader');
   }
 });
 

@@ -10,8 +10,9 @@
  *   This ends when it has applied a slot that was proposed after its start, and so holds everything that it
  *   may have accepted before.
  * - Forgotten voters: the replica answers a leader only when it has caught up with it, and so knows whose
- *   reports it needs. If it is the only voter in its copy, it waits for peers to connect before it
- *   campaigns, and then needs their promises, which tell it what it has missed.
+ *   reports it needs. The voters that it knows may all have forgotten the later ones, so it waits for peers to
+ *   connect before it takes part in an election. The candidate needs their promises, which tell it what it
+ *   has missed.
  * - Forgotten leases: the quarantine lasts at least as long as a lease.
  *
  * The replica uses only messages that earlier releases understand.
@@ -88,12 +89,6 @@ export class Quarantine {
     return this.#acceptor.configurations.known && this.#unheard().length === 0;
   }
 
-  /** True if the directory names no other voter. The cluster may have grown since the copy was made. */
-  get isSoleVoter(): boolean {
-    const { configurations, chosen } = this.#acceptor;
-    return configurations.otherVotersFrom(chosen + 1, this.#self).length === 0;
-  }
-
   /** True when the replica knows the voters that the leader knows, and has heard from all of them. */
   get mayAnswerLeader(): boolean {
     const { promised, chosen } = this.#acceptor;
@@ -111,9 +106,9 @@ export class Quarantine {
       this.#leader = { ballot, chosen };
   }
 
-  mayCampaign(nowMs: number): boolean {
-    if (!this.knowsPromises) return false;
-    return !this.isSoleVoter || this.#hasWaitedForPeers(nowMs);
+  /** True if the replica may campaign and grant pre-votes. */
+  mayElect(nowMs: number): boolean {
+    return this.knowsPromises && this.#hasWaitedForPeers(nowMs);
   }
 
   /**
