@@ -46,7 +46,7 @@ async function idOf(cluster: RealCluster, index: number): Promise<string> {
   return (await poll(`replica ${index} answers`, () => cluster.status(index))).id;
 }
 
-/** Waits until the replica has been up for longer than an election takes, and waits only for `voter`. */
+/** Waits until the replica has been up long enough for a copy to be elected, and waits only for `voter`. */
 async function assertWaitsFor(cluster: RealCluster, index: number, voter: string): Promise<void> {
   const status = await poll('the copy waits for one voter', async () => {
     const found = (await cluster.status(index)) as Awaited<ReturnType<RealCluster['status']>> & {
@@ -54,7 +54,7 @@ async function assertWaitsFor(cluster: RealCluster, index: number, voter: string
       readonly quarantined: boolean;
     };
     const waits = found?.unreadyReasons.some((reason) => reason.endsWith(`heard from voter ${voter}`));
-    return waits && found.uptimeMs > 2_000 ? found : undefined;
+    return waits && found.uptimeMs > 6_000 ? found : undefined;
   });
   assert.deepEqual([status.quarantined, status.ready, status.leader], [true, false, null]);
 }

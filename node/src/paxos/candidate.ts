@@ -30,7 +30,7 @@ export interface Preparing {
   readonly transferredFrom: Ballot;
   readonly promises: Map<ReplicaId, Promised>;
   readonly complete: Set<ReplicaId>;
-  /** Voters that were sent a prepare. */
+  /** The peers that were sent a prepare. */
   readonly asked: Set<ReplicaId>;
   repeatAtMs: number;
 }
@@ -143,7 +143,7 @@ export class Campaign {
     this.#timing = timing;
   }
 
-  /** Asks all other voters whether they would promise `ballot`. */
+  /** Asks the other participants whether they would promise `ballot`. */
   preVote(ballot: Ballot, needsAll: boolean, out: StepBuilder): PreVoting {
     for (const id of this.#others(this.#acceptor.configurations, needsAll))
       out.send(id, { kind: 'preVote', ballot });
@@ -163,7 +163,7 @@ export class Campaign {
     return preparing;
   }
 
-  /** Resends the prepare to every voter that has not replied. */
+  /** Resends the prepare to every participant that has not replied. */
   repeat(preparing: Preparing, nowMs: number, out: StepBuilder): void {
     preparing.repeatAtMs = nowMs + this.#timing.repeatMs;
     preparing.asked.clear();
@@ -197,7 +197,7 @@ export class Campaign {
     return recoveredValues(preparing, this.#acceptor.chosen);
   }
 
-  /** Sends a prepare to every voter that has neither replied nor been asked. */
+  /** Sends a prepare to every participant that has neither replied nor been asked. */
   #sendPrepares(preparing: Preparing, configurations: ConfigurationHistory, out: StepBuilder): void {
     const { ballot, first, transferredFrom, complete, asked } = preparing;
     const message: Prepare = { kind: 'prepare', ballot, first, transferredFrom };
@@ -216,6 +216,7 @@ export class Campaign {
     return answered.has(this.#self) && this.#others(configurations, true).every((id) => answered.has(id));
   }
 
+  /** The participants of an election, apart from this replica. */
   #others(configurations: ConfigurationHistory, needsAll: boolean): ReplicaId[] {
     const voters = configurations.otherVotersFrom(this.#acceptor.chosen + 1, this.#self);
     return needsAll ? [...new Set([...voters, ...this.#linked])] : voters;

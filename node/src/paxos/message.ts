@@ -32,8 +32,8 @@ export interface Prepare {
    * The ballot of the leader that told the sender to campaign (`campaignNow`), else `BALLOT_NONE`. Acceptors
    * ignore the lease of that ballot for this prepare. A lease of a later leader still binds them.
    *
-   * If it equals `ballot`, the sender leads only with the promises of all voters, because it or a peer is
-   * quarantined. Earlier releases treat this as an ordinary prepare.
+   * If it equals `ballot`, the sender leads only with the promises of all voters and connected peers, because
+   * it or a peer is quarantined. Earlier releases treat this as an ordinary prepare.
    */
   readonly transferredFrom: Ballot;
 }

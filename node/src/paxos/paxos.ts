@@ -345,8 +345,8 @@ export class Paxos {
   #tickWithoutLead(out: StepBuilder): void {
     if (!this.#acceptor.configurations.known)
       return this.#catchUp.askAll(this.#linked, this.#nowMs, this.#acceptor, out);
-    // The voters that a quarantined replica waits for may have been replaced since its directory was copied.
-    if (!this.#mayVote() && this.leader === undefined)
+    // The voters may have changed since the directory was copied, and a candidate may not reach the new ones.
+    if (this.#quarantine !== undefined && this.leader === undefined)
       this.#catchUp.askAll(this.#linked, this.#nowMs, this.#acceptor, out);
     this.#catchUp.onTick(this.#nowMs, this.#acceptor, out);
     if (this.#role.kind === 'preparing' && this.#nowMs >= this.#role.repeatAtMs)

@@ -169,6 +169,15 @@ test('a copy neither campaigns nor grants a pre-vote until it has waited for pee
   assert.deepEqual([replica.core.role, isGranted()], ['candidate', true]);
 });
 
+test('a copy neither campaigns nor grants a pre-vote while a voter has not reported', () => {
+  const replica = copy();
+  report(replica, C);
+  replica.tick(6_000);
+  const { messages } = replica.hear(C, { kind: 'preVote', ballot: { round: 9, replica: C } });
+  assert.equal(replica.core.role, 'follower');
+  assert.equal(ofKind(messages, 'preVoteReply')[0]?.message.granted, false);
+});
+
 test('an election of all voters needs the promise of a connected peer that is not a known voter', () => {
   const added = 99;
   const quarantined = copy();

@@ -87,5 +87,6 @@ export function quarantineReason({ unheard, needsNewSlot }: QuarantineStatus): s
     const voters = `${unheard.length === 1 ? 'voter' : 'voters'} ${unheard.map(replicaText).join(', ')}`;
     return `${state}, and does not vote until it has heard from ${voters}`;
   }
-  return needsNewSlot ? `${state}, and waits for a leader to confirm that it is up to date` : state;
+  if (!needsNewSlot) return state;
+  return `${state}, and waits for a leader to confirm that it is up to date (an election with a copy needs every voter and every connected replica)`;
 }
