@@ -10,8 +10,8 @@
  *   This ends when it has applied a slot that was proposed after its start, and so holds everything that it
  *   may have accepted before.
  * - Forgotten voters: the replica answers a leader only when it has caught up with it, and so knows whose
- *   reports it needs. The voters that it knows may all have forgotten the later ones, so it waits for peers to
- *   connect before it takes part in an election. The candidate needs their promises, which tell it what it
+ *   reports it needs. The voters that it knows may all have forgotten the later ones, so it waits for peers
+ *   to connect before it takes part in an election. The candidate needs their promises, which tell it what it
  *   has missed.
  * - Forgotten leases: the quarantine lasts at least as long as a lease.
  *
