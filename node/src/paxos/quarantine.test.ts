@@ -26,6 +26,11 @@ function report(replica: CoreUnderTest, from: ReplicaId, promised = FIRST): void
   replica.hear(from, { kind: 'preVoteReply', ballot: BALLOT_NONE, granted: false, promised });
 }
 
+function grantsPreVote(replica: CoreUnderTest): boolean | undefined {
+  const { messages } = replica.hear(C, { kind: 'preVote', ballot: { round: 9, replica: C } });
+  return ofKind(messages, 'preVoteReply')[0]?.message.granted;
+}
+
 function kindsTo(peer: ReplicaId, { messages, messagesAfterSync }: Step): string[] {
   return [...messages, ...messagesAfterSync]
     .filter(({ to }) => to === peer)
@@ -159,23 +164,17 @@ test('a copy that is the only voter leads only if no connected peer knows more',
 test('a copy neither campaigns nor grants a pre-vote until it has waited for peers', () => {
   const replica = copy();
   for (const voter of [A, C]) report(replica, voter);
-  const isGranted = (): boolean | undefined => {
-    const { messages } = replica.hear(C, { kind: 'preVote', ballot: { round: 9, replica: C } });
-    return ofKind(messages, 'preVoteReply')[0]?.message.granted;
-  };
   replica.tick(3_900);
-  assert.deepEqual([replica.core.role, isGranted()], ['follower', false]);
+  assert.deepEqual([replica.core.role, grantsPreVote(replica)], ['follower', false]);
   replica.tick(700);
-  assert.deepEqual([replica.core.role, isGranted()], ['candidate', true]);
+  assert.deepEqual([replica.core.role, grantsPreVote(replica)], ['candidate', true]);
 });
 
 test('a copy neither campaigns nor grants a pre-vote while a voter has not reported', () => {
   const replica = copy();
   report(replica, C);
   replica.tick(6_000);
-  const { messages } = replica.hear(C, { kind: 'preVote', ballot: { round: 9, replica: C } });
-  assert.equal(replica.core.role, 'follower');
-  assert.equal(ofKind(messages, 'preVoteReply')[0]?.message.granted, false);
+  assert.deepEqual([replica.core.role, grantsPreVote(replica)], ['follower', false]);
 });
 
 test('an election of all voters needs the promise of a connected peer that is not a known voter', () => {
