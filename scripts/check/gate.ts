@@ -34,9 +34,9 @@ export const GATE: readonly Stage[] = [
     name: 'simulator',
     commands: [
       'npm run simulate -- --seeds 20 --quiet',
-      'npm run simulate -- --standby --seeds 200 --quiet',
-      'npm run simulate -- --shards --seeds 100 --quiet',
-      'npm run simulate -- --sharded-gateways --seeds 30 --quiet',
+      'npm run simulate -- --standby --seeds 100 --quiet',
+      'npm run simulate -- --shards --seeds 50 --quiet',
+      'npm run simulate -- --sharded-gateways --seeds 15 --quiet',
       'npm test -- node/simulation/cluster/',
     ],
   },

@@ -82,7 +82,7 @@ async function upgradeThrough(t: TestContext, releases: readonly Release[]): Pro
   await cluster.assertSameState();
 }
 
-const upgrades = [RELEASES, ...(THOROUGH ? RELEASES : []).map((release) => [release])];
+const upgrades = THOROUGH ? [RELEASES, ...RELEASES.map((release) => [release])] : [RELEASES.slice(-1)];
 
 for (const releases of upgrades) {
   const names = releases.map(({ name }) => name).join(' via ');

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { THOROUGH_ONLY } from '../../lib/testing/thorough.ts';
 import { missingEvents } from '../testing/missing-events.ts';
 import { runShardedGatewaysSeed, runShardsSeed } from './run.ts';
 
@@ -18,7 +19,7 @@ const CLUSTER_PORT_EVENTS = [
   'map of hash slots read',
 ];
 
-test('the clients of the cluster port reach every race with a split', () => {
+test('the clients of the cluster port reach every race with a split', THOROUGH_ONLY, () => {
   assert.deepEqual(missingEvents(runShardsSeed, CLUSTER_PORT_EVENTS, SEEDS_MAX), []);
 });
 

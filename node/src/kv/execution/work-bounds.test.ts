@@ -166,18 +166,26 @@ test('the work that a command is charged bounds the work that it does', THOROUGH
   check(OTHER_REQUESTS, () => Number.POSITIVE_INFINITY);
 });
 
-test('the same holds for transactions, scripts, and the commands on the state of the cluster', () => {
-  const target = restored(snapshotOf(caller.store));
-  const problems = LOGGED_REQUESTS.flatMap((request) => {
-    const [words = '', expectedError = ''] = request.split(' => ');
-    const [name = '', ...args] = words.split(' ').flatMap(wordsOf);
-    takeCountedWork();
-    const outcome = runLogged(target, name, args);
-    const error = errorOf(outcome.reply);
-    return problemsOf(request, outcome, expectedError === '' ? error !== '' : !error.includes(expectedError));
-  });
-  assert.deepEqual(problems, []);
-});
+test(
+  'the same holds for transactions, scripts, and the commands on the state of the cluster',
+  THOROUGH_ONLY,
+  () => {
+    const target = restored(snapshotOf(caller.store));
+    const problems = LOGGED_REQUESTS.flatMap((request) => {
+      const [words = '', expectedError = ''] = request.split(' => ');
+      const [name = '', ...args] = words.split(' ').flatMap(wordsOf);
+      takeCountedWork();
+      const outcome = runLogged(target, name, args);
+      const error = errorOf(outcome.reply);
+      return problemsOf(
+        request,
+        outcome,
+        expectedError === '' ? error !== '' : !error.includes(expectedError),
+      );
+    });
+    assert.deepEqual(problems, []);
+  },
+);
 
 test(
   'the same holds for every function of Lua, with long strings and large tables as arguments',
