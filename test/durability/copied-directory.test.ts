@@ -50,7 +50,6 @@ async function idOf(cluster: RealCluster, index: number): Promise<string> {
 async function assertWaitsFor(cluster: RealCluster, index: number, voter: string): Promise<void> {
   const status = await poll('the copy waits for one voter', async () => {
     const found = (await cluster.status(index)) as Awaited<ReturnType<RealCluster['status']>> & {
-      readonly uptimeMs: number;
       readonly quarantined: boolean;
     };
     const waits = found?.unreadyReasons.some((reason) => reason.endsWith(`heard from voter ${voter}`));

@@ -36,6 +36,7 @@ export interface Status extends Capacity {
   readonly digest: { readonly slot: number; readonly value: string };
   /** The agreed cluster version. Older releases do not report it. */
   readonly version?: number;
+  readonly uptimeMs: number;
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
 }

@@ -71,6 +71,7 @@ const LEASE_SHARE = 0.35;
  * would not step down for a long time, so only the lease prevents a stale read.
  */
 const LONG_LEASE: Timing = {
+  ...TIMING,
   heartbeatMs: 50,
   electionMinMs: 300,
   electionMaxMs: 3_500,

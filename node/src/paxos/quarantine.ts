@@ -23,9 +23,6 @@ import type { Prepare } from './message.ts';
 import type { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
 
-/** How long a replica waits for peers that may not exist. A running peer dials at least every two seconds. */
-const PEER_WAIT_MS = 4_000;
-
 /**
  * An election raises the round by one. To get this far ahead of all remaining voters, a removed voter would
  * have had to hold elections for days, none of which reached any of them.
@@ -170,7 +167,7 @@ export class Quarantine {
   }
 
   #hasWaitedForPeers(nowMs: number): boolean {
-    return nowMs - (this.#startedMs ?? nowMs) >= PEER_WAIT_MS;
+    return nowMs - (this.#startedMs ?? nowMs) >= this.#timing.peerWaitMs;
   }
 
   /**

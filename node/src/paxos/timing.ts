@@ -22,6 +22,11 @@ export interface Timing {
    * `ReplicationStream`.
    */
   readonly quickRoundsMin: number;
+  /**
+   * How long a copy waits for peers that may not exist. A running peer dials at least every two seconds. See
+   * `Quarantine`.
+   */
+  readonly peerWaitMs: number;
 }
 
 export const TIMING: Timing = {
@@ -31,4 +36,5 @@ export const TIMING: Timing = {
   repeatMs: 300,
   leaseMs: 500,
   quickRoundsMin: 4,
+  peerWaitMs: 4_000,
 };

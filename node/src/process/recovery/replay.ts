@@ -2,7 +2,6 @@
 import { randomInt } from 'node:crypto';
 import { BackgroundThrottle } from '../../flow/background-throttle.ts';
 import { REAL_LOOP } from '../../flow/event-loop.ts';
-import { TIMING } from '../../paxos/timing.ts';
 import { type Started, type StartOptions, startReplica } from '../../replica/start.ts';
 import type { Setup } from '../setup/setup.ts';
 import { SYSTEM_CLOCK } from '../system-clock.ts';
@@ -10,6 +9,7 @@ import { type DataDirectory, refuseDirectory } from './data-directory.ts';
 import { readFailedEvent } from './halt-log.ts';
 import type { Halting } from './halting.ts';
 import { diskFiles, logOptions } from './log-files.ts';
+import { timingAt } from './timing-at.ts';
 
 export interface ReplayParts extends DataDirectory {
   readonly halting: Halting;
@@ -43,7 +43,7 @@ export function replayLog(
       after: (delayMs, callback) => REAL_LOOP.after(delayMs, callback),
       throttle: new BackgroundThrottle().take,
       observe,
-      timing: TIMING,
+      timing: timingAt(options.addresses.host),
       storeListener: hub,
       makeGate: (through) => capacityCheck.around(trail.begin(through)),
       onLoading: capacityCheck.reviewLoading,

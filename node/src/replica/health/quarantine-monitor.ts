@@ -88,5 +88,5 @@ export function quarantineReason({ unheard, needsNewSlot }: QuarantineStatus): s
     return `${state}, and does not vote until it has heard from ${voters}`;
   }
   if (!needsNewSlot) return state;
-  return `${state}, and waits for a leader to confirm that it is up to date (an election with a copy needs every voter and every connected replica)`;
+  return `${state}, and waits for a leader to confirm that it is up to date (a copy waits up to 40 s for peers before an election, which needs every voter and every connected replica)`;
 }

@@ -115,6 +115,10 @@ export class Pod {
     return (await promisify(execFile)('unshare', [...inPod, ...command], { env })).stdout;
   }
 
+  async status(): Promise<Status> {
+    return await this.until('answers', '/v1/status', () => true);
+  }
+
   async ready(): Promise<Status> {
     return await this.until('is ready', '/v1/status', ({ ready }) => ready);
   }

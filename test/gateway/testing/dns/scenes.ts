@@ -1,9 +1,9 @@
 /**
- * Rolling updates during which DNS keeps returning the old addresses. Whatever depends on DNS thus fails,
- * and no scene has to measure a delay. `cached-dns.test.ts` runs this file.
+ * Restarts during which DNS keeps returning the old addresses. Whatever depends on DNS thus fails, and no
+ * scene has to measure a delay. `cached-dns.test.ts` runs this file.
  */
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { ShardsOverview } from '../../../../node/lib/admin-api/shards.ts';
@@ -11,6 +11,7 @@ import { eventually } from '../../../../node/lib/testing/eventually.ts';
 import { Authority } from '../../../../node/lib/tls/testing/certificates.ts';
 import { RunningArchiver } from '../../../paxosctl/archive/testing/running-archiver.ts';
 import { paxosctl, PROGRAM, succeeded, succeeds } from '../../../testing/paxosctl.ts';
+import { poll } from '../../../testing/poll.ts';
 import { RealGateway } from '../../../testing/real-gateway.ts';
 import { releasesAt, sourcesMissing, writePrograms } from '../../../testing/releases.ts';
 import { RespConnection } from '../../../testing/resp-connection.ts';
@@ -20,6 +21,7 @@ import { PAXOSCTL_DOMAIN, Pod, roll, runDuring, startPods } from './pods.ts';
 
 const SERVICE = 'kv-peers.shop.svc';
 const SECRET = 'a-secret-that-is-long-enough-for-a-cluster';
+const DNS_CACHE_MS = 30_000;
 const OK = '+OK\r\n';
 
 async function connect(t: TestContext, { port }: RealGateway): Promise<RespConnection> {
@@ -191,6 +193,44 @@ test('a shard follows the rolling update of another, and sends few queries when 
   const rate = await queriesPerSecond(names);
   t.diagnostic(`three replicas and a gateway sent ${rate} queries per second`);
   assert.ok(rate < 90, `${rate} queries per second`);
+});
+
+test('an old copy waits until DNS shows it to the replicas that were added later', async (t) => {
+  const names = await NameServer.start(t);
+  const pods = [0, 1, 2].map((ordinal) => new Pod(t, names, `kv-${ordinal}.${SERVICE}`));
+  const [first, ...added] = pods as [Pod, Pod, Pod];
+  const start = (some: readonly Pod[]): void => {
+    for (const pod of some) pod.start();
+    names.expireCache();
+  };
+  start(pods);
+  await first.status();
+  await first.paxosctl('bootstrap');
+  await first.ready();
+  await first.stop();
+  const copy = path.join(scratchDirectory(), 'copy');
+  cpSync(first.directory, copy, { recursive: true });
+  start([first]);
+  await first.ready();
+  for (const pod of added)
+    await first.paxosctl('member', 'add', (await pod.status()).id, pod.host, '--promote');
+  await first.paxosctl('put', 'greeting', 'acknowledged');
+  await Promise.all(pods.map((pod) => pod.stop()));
+
+  rmSync(first.directory, { recursive: true });
+  cpSync(copy, first.directory, { recursive: true });
+  start(added);
+  await Promise.all(added.map((pod) => pod.ready()));
+  first.start();
+  const outlastsCache = async (): Promise<boolean> => {
+    const { leader, uptimeMs } = await first.status();
+    assert.equal(leader, null, `the copy has elected itself after ${uptimeMs} ms`);
+    return uptimeMs > DNS_CACHE_MS;
+  };
+  await poll('the cache is due to expire', outlastsCache, 4 * DNS_CACHE_MS);
+  names.expireCache();
+  await first.ready();
+  assert.match(await first.paxosctl('get', 'greeting'), /acknowledged/);
 });
 
 // The releases of this cluster version have gateways, but know no locations.
