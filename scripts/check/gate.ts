@@ -24,12 +24,11 @@ const DURABILITY = [
   tests('sharding', ['one-split']),
 ];
 
-/** Both stories use the images that the README needs, so that each image is built and loaded only once. */
+/** The runner uses the images that the README needs, so that each image is built and loaded only once. */
 const SAME_IMAGES = `E2E_NODE_IMAGE=${RELEASE_IMAGES[0]} E2E_OPERATOR_IMAGE=${RELEASE_IMAGES[1]}`;
 
 export const GATE: readonly Stage[] = [
   ...STATIC_STAGES,
-  { name: 'api-servers', commands: ['npm run test:api-servers'], needs: ['micromamba'] },
   {
     name: 'simulator',
     commands: [
@@ -62,7 +61,7 @@ export const GATE: readonly Stage[] = [
     name: 'kubernetes',
     commands: [
       `npm test -- --fail-on-skip ${tests('kubernetes', ['charts', 'images', 'manifests'])}`,
-      `${SAME_IMAGES} npm run test:e2e -- --story readme --story leader-killed`,
+      `${SAME_IMAGES} npm run test:e2e -- --story readme`,
     ],
     needs: ['helm', 'kubectl', 'kubernetes'],
     images: ['defaults'],

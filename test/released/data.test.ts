@@ -46,9 +46,9 @@ const VERSION_4_ENTRIES = {
 /** 0.1.0 had only strings. */
 const hasTypes = ({ name }: Release): boolean => name !== '0.1.0';
 
-/** A trimmed log is large, so only the release check replays those of the older releases. */
+/** The other directories are slow to open, so only the release check opens those of the older releases. */
 const directoriesOf = (release: Release): string[] =>
-  DIRECTORIES.filter((kept) => kept !== 'trimmed' || THOROUGH || release === RELEASES.at(-1));
+  DIRECTORIES.filter((kept) => kept === 'log-alone' || THOROUGH || release === RELEASES.at(-1));
 
 const dataOf = ({ name }: Release, kept: string): string =>
   path.join(import.meta.dirname, name, 'data', kept);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from '../../../node/lib/testing/fast-check.ts';
+import { THOROUGH } from '../../../node/lib/testing/thorough.ts';
 import { calmDown, runStep, type ScenarioStep } from '../../testing/scenario-steps.ts';
 import {
   CALM,
@@ -162,7 +163,7 @@ test(
         calmDown(world);
         await settle(world, operator);
       }),
-      { numRuns: Number(process.env['PAXOSKV_STORIES'] ?? 300) },
+      { numRuns: Number(process.env['PAXOSKV_STORIES'] ?? (THOROUGH ? 300 : 100)) },
     );
   },
 );

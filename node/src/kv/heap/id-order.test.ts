@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from '../../../lib/testing/fast-check.ts';
+import { THOROUGH_ONLY } from '../../../lib/testing/thorough.ts';
 import { IdOrder, type OrderReader, type Places } from './id-order.ts';
 import { RecordHeap } from './record-heap.ts';
 import { KeyPlaces } from './record-places.ts';
@@ -124,51 +125,55 @@ test('IdOrder finds what a sorted list finds, and a reader what was there when i
   );
 });
 
-test('IdOrder stays right while it is swept between changes and readers, and gives its memory back', () => {
-  fc.assert(
-    fc.property(fc.integer(), (seed) => {
-      let state = seed | 1;
-      const draw = (below: number) => {
-        state = (Math.imul(state, 1664525) + 1013904223) | 0;
-        return (state >>> 8) % below;
-      };
-      const numbered = new Numbered();
-      const { order, ids } = numbered;
-      const addSome = (from: number, width: number, count: number) => {
-        for (let left = count; left > 0; left -= 1) {
-          const place = from + draw(width);
-          if (!ids.has(place)) numbered.add(place);
+test(
+  'IdOrder stays right while it is swept between changes and readers, and gives its memory back',
+  THOROUGH_ONLY,
+  () => {
+    fc.assert(
+      fc.property(fc.integer(), (seed) => {
+        let state = seed | 1;
+        const draw = (below: number) => {
+          state = (Math.imul(state, 1664525) + 1013904223) | 0;
+          return (state >>> 8) % below;
+        };
+        const numbered = new Numbered();
+        const { order, ids } = numbered;
+        const addSome = (from: number, width: number, count: number) => {
+          for (let left = count; left > 0; left -= 1) {
+            const place = from + draw(width);
+            if (!ids.has(place)) numbered.add(place);
+          }
+        };
+        for (let round = 0; round < 2; round += 1) {
+          addSome(0, 200_000, 30_000);
+          for (const place of ids.keys()) if (draw(3) === 0) numbered.remove(place);
+          for (let isMore = true; isMore;) {
+            isMore = order.tidy();
+            const expected = numbered.sorted;
+            const reader = draw(4) === 0 ? order.open(0) : undefined;
+            // Blocks are split, merged and dropped on both sides of the sweep.
+            addSome(draw(200_000), 1_000, draw(600));
+            const from = draw(expected.length);
+            for (const place of expected.slice(from, from + draw(600))) numbered.remove(place);
+            if (reader === undefined) continue;
+            order.tidy();
+            assert.deepEqual(placesOf(numbered, readAll(reader)), expected);
+            reader.close();
+            while (order.hasGarbage) order.reclaim(1_000);
+            isMore = true;
+          }
+          assert.deepEqual(placesOf(numbered, order.from(0)), numbered.sorted);
+          for (const [place, id] of ids) assert.equal(order.from(place).next().value, id);
+          assert.ok(order.bytes < ids.size * 14, `${order.bytes} bytes for ${ids.size} ids`);
         }
-      };
-      for (let round = 0; round < 2; round += 1) {
-        addSome(0, 200_000, 30_000);
-        for (const place of ids.keys()) if (draw(3) === 0) numbered.remove(place);
-        for (let isMore = true; isMore;) {
-          isMore = order.tidy();
-          const expected = numbered.sorted;
-          const reader = draw(4) === 0 ? order.open(0) : undefined;
-          // Blocks are split, merged and dropped on both sides of the sweep.
-          addSome(draw(200_000), 1_000, draw(600));
-          const from = draw(expected.length);
-          for (const place of expected.slice(from, from + draw(600))) numbered.remove(place);
-          if (reader === undefined) continue;
-          order.tidy();
-          assert.deepEqual(placesOf(numbered, readAll(reader)), expected);
-          reader.close();
-          while (order.hasGarbage) order.reclaim(1_000);
-          isMore = true;
-        }
-        assert.deepEqual(placesOf(numbered, order.from(0)), numbered.sorted);
-        for (const [place, id] of ids) assert.equal(order.from(place).next().value, id);
-        assert.ok(order.bytes < ids.size * 14, `${order.bytes} bytes for ${ids.size} ids`);
-      }
-      for (const place of ids.keys()) numbered.remove(place);
-      while (order.tidy());
-      assert.equal(order.bytes, 0);
-    }),
-    { numRuns: 5 },
-  );
-});
+        for (const place of ids.keys()) numbered.remove(place);
+        while (order.tidy());
+        assert.equal(order.bytes, 0);
+      }),
+      { numRuns: 5 },
+    );
+  },
+);
 
 test('IdOrder finds each key after a sweep has put keys with different beginnings into one block', () => {
   const heap = new RecordHeap();

@@ -74,7 +74,7 @@ for (const [order, valueBytes, list] of [
   );
 }
 
-test('memory stays within a tenth of the size after a large collection is deleted', () => {
+test('memory stays within a tenth of the size after a large collection is deleted', THOROUGH_ONLY, () => {
   assertMemoryFollowsSize(`
     for (const [index, key] of keys.entries()) {
       run('HSET', 'hash', key, 'x'.repeat(500));

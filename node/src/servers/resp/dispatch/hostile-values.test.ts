@@ -185,7 +185,7 @@ test('the requests cover every command in the table', () => {
   );
 });
 
-for (const version of [3, VERSION]) {
+for (const version of THOROUGH ? [3, VERSION] : [VERSION]) {
   test(`under version ${version}, commands give well-formed replies alone, in transactions, sessions and scripts`, () => {
     for (const seed of SEEDS) {
       const random = new HostileRequests(seed * 10 + version);
