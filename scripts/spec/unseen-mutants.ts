@@ -25,6 +25,10 @@ export const UNSEEN_MUTANTS: Readonly<Record<string, readonly string[]>> = {
     'removed replica may be added again',
     'old members leave as soon as the new ones vote',
   ],
+  'The specification has no connections or clocks, and leaves out copies from before the cluster grew': [
+    'copy elects without the connected peers',
+    'copy elects before peers have connected',
+  ],
   'The specification forbids it, but the recorded runs do not reach the situation': [
     'announced vote: a lease read waits only for the chosen mark',
     'ballot of an entry above the promise forgotten',
