@@ -34,6 +34,8 @@ export interface QuarantineStatus {
   readonly unheard: readonly ReplicaId[];
   /** True until a slot is applied that was proposed after the start. */
   readonly needsNewSlot: boolean;
+  /** How long after its start the replica takes part in no election. */
+  readonly peerWaitMs: number;
 }
 
 /** True if the candidate leads only with the promises of all voters: see `Prepare.transferredFrom`. */
@@ -78,7 +80,11 @@ export class Quarantine {
   }
 
   get status(): QuarantineStatus {
-    return { unheard: this.#unheard(), needsNewSlot: this.#needsNewSlot };
+    return {
+      unheard: this.#unheard(),
+      needsNewSlot: this.#needsNewSlot,
+      peerWaitMs: this.#timing.peerWaitMs,
+    };
   }
 
   /** True when the promised ballot is at least as high as any that the directory has forgotten. */

@@ -81,12 +81,12 @@ export class QuarantineMonitor implements ReplySink {
 }
 
 /** Explains why a quarantined replica is not ready. */
-export function quarantineReason({ unheard, needsNewSlot }: QuarantineStatus): string {
+export function quarantineReason({ unheard, needsNewSlot, peerWaitMs }: QuarantineStatus): string {
   const state = 'it is quarantined because its data directory is a copy';
   if (unheard.length > 0) {
     const voters = `${unheard.length === 1 ? 'voter' : 'voters'} ${unheard.map(replicaText).join(', ')}`;
     return `${state}, and does not vote until it has heard from ${voters}`;
   }
   if (!needsNewSlot) return state;
-  return `${state}, and waits for a leader to confirm that it is up to date (a copy waits up to 40 s for peers before an election, which needs every voter and every connected replica)`;
+  return `${state}, and waits for a leader to confirm that it is up to date (a copy waits ${peerWaitMs / 1000} s for peers before an election, which needs every voter and every connected replica)`;
 }
