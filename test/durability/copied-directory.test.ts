@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
+import { copyOf } from '../testing/directory-copy.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
@@ -14,16 +15,6 @@ import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases
 import { RespConnection } from '../testing/resp-connection.ts';
 
 const [A, B, C] = [0, 1, 2] as const;
-
-/** Copies the directory of a stopped replica, and returns a function that puts the copy in its place. */
-function copyOf(t: TestContext, cluster: RealCluster, index: number): () => void {
-  const [directory, copy] = [cluster.directoryOf(index), temporaryDirectory(t, 'copy')];
-  cpSync(directory, copy, { recursive: true });
-  return () => {
-    rmSync(directory, { recursive: true });
-    cpSync(copy, directory, { recursive: true });
-  };
-}
 
 async function ask(cluster: RealCluster, index: number, ...words: string[]): Promise<string | undefined> {
   const connection = await RespConnection.open(cluster.address(index).redisPort);
@@ -67,7 +58,7 @@ test('an old copy forms no quorum with a replica that missed a write, and the wr
   const cluster = await RealCluster.start(t);
   const idOfA = await idOf(cluster, A);
   await cluster.kill(B);
-  const restore = copyOf(t, cluster, B);
+  const restore = copyOf(cluster.directoryOf(B));
   cluster.restart(B);
   await cluster.ready(B);
   await cluster.kill(C);
@@ -96,7 +87,7 @@ test('a copy that is restored twice is quarantined twice, and the write in betwe
   const cluster = await RealCluster.start(t);
   const idOfA = await idOf(cluster, A);
   await cluster.kill(A, B, C);
-  const restore = copyOf(t, cluster, B);
+  const restore = copyOf(cluster.directoryOf(B));
   restore();
   for (const index of cluster.indexes) cluster.restart(index);
   await untilTrusted(cluster, B);
@@ -118,7 +109,7 @@ test('a cluster whose directories were all restored starts, and an operator can 
   const [idOfA, idOfB] = [await idOf(cluster, A), await idOf(cluster, B)];
   await answer(cluster, A, 'SET', 'key', 'kept');
   await cluster.kill(A, B, C);
-  for (const index of cluster.indexes) copyOf(t, cluster, index)();
+  for (const index of cluster.indexes) copyOf(cluster.directoryOf(index))();
   for (const index of cluster.indexes) cluster.restart(index);
   for (const index of cluster.indexes) await untilTrusted(cluster, index);
   assert.equal(await answer(cluster, B, 'GET', 'key'), '$4\r\nkept\r\n');
@@ -129,7 +120,7 @@ test('a cluster whose directories were all restored starts, and an operator can 
     'the survivor does not lead',
     async () => ((await cluster.status(C))?.role ?? 'leader') !== 'leader',
   );
-  copyOf(t, cluster, B)();
+  copyOf(cluster.directoryOf(B))();
   cluster.restart(B);
   await assertWaitsFor(cluster, B, idOfA);
   const trust = ['member', 'trust', idOfB];
@@ -145,7 +136,7 @@ test('the only voter starts from a copy', async (t) => {
   const cluster = await RealCluster.start(t, 1);
   await answer(cluster, A, 'SET', 'key', 'kept');
   await cluster.kill(A);
-  copyOf(t, cluster, A)();
+  copyOf(cluster.directoryOf(A))();
   cluster.restart(A);
   await untilTrusted(cluster, A);
   assert.equal(await answer(cluster, A, 'GET', 'key'), '$4\r\nkept\r\n');
@@ -169,7 +160,7 @@ for (const [before, after] of [
     await cluster.ready(A);
     for (const index of first.slice(1)) await promote(index);
     await cluster.kill(...first);
-    const restores = first.map((index) => copyOf(t, cluster, index));
+    const restores = first.map((index) => copyOf(cluster.directoryOf(index)));
     for (const index of first) cluster.restart(index);
     for (const index of first) await cluster.ready(index);
     for (const index of added) await promote(index);
@@ -228,7 +219,7 @@ test(
 
     // Only a copy can become the leader now, and it needs the promise of the earlier release.
     await cluster.kill(B, C);
-    for (const index of [B, C]) copyOf(t, cluster, index)();
+    for (const index of [B, C]) copyOf(cluster.directoryOf(index))();
     for (const index of [B, C]) await restartAs(REPLICA_PROGRAM, index);
     for (const index of [B, C]) await untilTrusted(cluster, index);
 

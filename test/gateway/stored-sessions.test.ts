@@ -1,9 +1,10 @@
 /** What happens to the sessions of a real gateway when data is restored, and when replies are large. */
 import assert from 'node:assert/strict';
-import { cpSync, renameSync, rmSync } from 'node:fs';
+import { renameSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
+import { copyOf } from '../testing/directory-copy.ts';
 import { paxosctl, paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
@@ -64,11 +65,7 @@ test('a connection survives a start from one copied directory, but not from noth
   const client = await connect(t, gateway.port);
   const restartFromCopies = async (copied: readonly number[]): Promise<void> => {
     await cluster.kill(...cluster.indexes);
-    for (const directory of copied.map((index) => cluster.directoryOf(index))) {
-      renameSync(directory, `${directory}-old`);
-      cpSync(`${directory}-old`, directory, { recursive: true });
-      rmSync(`${directory}-old`, { recursive: true });
-    }
+    for (const index of copied) copyOf(cluster.directoryOf(index))();
     for (const index of cluster.indexes) cluster.restart(index);
   };
   assert.equal(await client.ask('INCR', 'n'), ':1\r\n');

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { freePortBase } from '../../../node/local/free-ports.ts';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { Authority, withoutOpenssl } from '../../../node/lib/tls/testing/certificates.ts';
+import { copyOf } from '../../testing/directory-copy.ts';
 import { execute } from '../../testing/keys-of-all-types.ts';
 import { RealOperator } from '../../testing/operator.ts';
 import { paxosctlAt, succeeded } from '../../testing/paxosctl.ts';
@@ -95,14 +96,14 @@ test('a gap is reported and ended by a new backup, and moments before it stay', 
 });
 
 test('the archiver follows new members, stands still without a quorum, and keeps other histories apart', async (t) => {
-  const [portBase, to, copy] = [await freePortBase(2), scratchDirectory(), scratchDirectory()];
+  const [portBase, to] = [await freePortBase(2), scratchDirectory()];
   const cluster = await RealCluster.startUnjoined(t, 2, { portBase });
   const archiver = await RunningArchiver.start(t, cluster, ['--to', to]);
   const operator = new RealOperator(cluster);
   await operator.found(0);
   const { cluster: old } = await archiver.caughtUp();
   await cluster.kill(0);
-  cpSync(cluster.directoryOf(0), copy, { recursive: true });
+  const restore = copyOf(cluster.directoryOf(0));
   cluster.restart(0);
   await operator.add(1);
   await execute(cluster, ['SET key old']);
@@ -120,8 +121,7 @@ test('the archiver follows new members, stands still without a quorum, and keeps
   );
 
   await cluster.kill(0);
-  rmSync(cluster.directoryOf(0), { recursive: true });
-  cpSync(copy, cluster.directoryOf(0), { recursive: true });
+  restore();
   cluster.restart(0);
   await archiver.until('the old disk is noticed', ({ errors }) =>
     /differs from its archive/.test(errors.log ?? ''),

@@ -3,13 +3,14 @@
  * scene has to measure a delay. `cached-dns.test.ts` runs this file.
  */
 import assert from 'node:assert/strict';
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { ShardsOverview } from '../../../../node/lib/admin-api/shards.ts';
 import { eventually } from '../../../../node/lib/testing/eventually.ts';
 import { Authority } from '../../../../node/lib/tls/testing/certificates.ts';
 import { RunningArchiver } from '../../../paxosctl/archive/testing/running-archiver.ts';
+import { copyOf } from '../../../testing/directory-copy.ts';
 import { paxosctl, PROGRAM, succeeded, succeeds } from '../../../testing/paxosctl.ts';
 import { poll } from '../../../testing/poll.ts';
 import { RealGateway } from '../../../testing/real-gateway.ts';
@@ -208,8 +209,7 @@ test('an old copy waits until DNS shows it to the replicas that were added later
   await first.paxosctl('bootstrap');
   await first.ready();
   await first.stop();
-  const copy = path.join(scratchDirectory(), 'copy');
-  cpSync(first.directory, copy, { recursive: true });
+  const restore = copyOf(first.directory);
   start([first]);
   await first.ready();
   for (const pod of added)
@@ -217,8 +217,7 @@ test('an old copy waits until DNS shows it to the replicas that were added later
   await first.paxosctl('put', 'greeting', 'acknowledged');
   await Promise.all(pods.map((pod) => pod.stop()));
 
-  rmSync(first.directory, { recursive: true });
-  cpSync(copy, first.directory, { recursive: true });
+  restore();
   start(added);
   await Promise.all(added.map((pod) => pod.ready()));
   first.start();
