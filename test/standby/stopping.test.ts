@@ -3,12 +3,12 @@
  * and `routes.test.ts` covers a newer version.
  */
 import assert from 'node:assert/strict';
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { OTHER_SECRET, SECRET, secretsOf } from '../../node/src/auth/testing/secret-files.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
+import { copyOf } from '../testing/directory-copy.ts';
 import { RealCluster, SMALL_REPLICAS } from '../testing/real-cluster.ts';
-import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { type PairChoices, Site, StandbyPair } from '../testing/standby.ts';
 import { assertStops, logged } from './testing/replicator-checks.ts';
 import { replyOf, staleValue, storeMebibytes } from './testing/single-requests.ts';
@@ -21,11 +21,16 @@ async function seededPair(t: TestContext, choices: PairChoices = {}): Promise<St
   });
 }
 
-async function restart({ cluster }: Site, whileStopped?: (directory: string) => void): Promise<void> {
+/** Returns the result of `whileStopped`. */
+async function restart<T>(
+  { cluster }: Site,
+  whileStopped?: (directory: string) => T,
+): Promise<T | undefined> {
   await cluster.kill(0);
-  whileStopped?.(cluster.directoryOf(0));
+  const result = whileStopped?.(cluster.directoryOf(0));
   cluster.restart(0);
   await cluster.allReady();
+  return result;
 }
 
 test('a wrong secret stops a standby until the file is corrected', async (t) => {
@@ -51,15 +56,11 @@ test('a standby does not follow an unrelated cluster', async (t) => {
 
 test('a standby stops if its primary returns with an older disk', async (t) => {
   const { first, second } = await StandbyPair.start(t, { replicators: false });
-  const copy = scratchDirectory();
-  await restart(first, (directory) => cpSync(directory, copy, { recursive: true }));
+  const restore = await restart(first, copyOf);
   second.startReplicator();
   assert.equal(await replyOf(first.cluster, ['SET', 'key', 'kept']), 'OK');
   await second.caughtUpWith(first);
-  await restart(first, (directory) => {
-    rmSync(directory, { recursive: true });
-    cpSync(copy, directory, { recursive: true });
-  });
+  await restart(first, restore);
   for (let count = 0; count < 20; count += 1)
     assert.equal(await replyOf(first.cluster, ['SET', 'key', 'new']), 'OK');
   await assertStops(second, 'history', /differs from the one that the standby has replayed/);
