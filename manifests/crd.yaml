@@ -168,10 +168,10 @@ spec:
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]([-a-zA-Z0-9._/]|:[0-9]+[/])*[a-zA-Z0-9](:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}|@sha256:[a-f0-9]{64}|:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}@sha256:[a-f0-9]{64})$')
-                      message: must be an image with a tag or a digest, such as paxoskv/node:0.5.0
+                      message: must be an image with a tag or a digest, such as paxoskv/node:0.6.0
                     - rule: '!self.endsWith('':latest'')'
-                      message: 'must name a version, such as paxoskv/node:0.5.0: with "latest", pods of one cluster can run different releases'
-                  default: paxoskv/node:0.5.0
+                      message: 'must name a version, such as paxoskv/node:0.6.0: with "latest", pods of one cluster can run different releases'
+                  default: paxoskv/node:0.6.0
                 imagePullPolicy:
                   description: When nodes pull the image.
                   type: string
@@ -4233,7 +4233,7 @@ spec:
                   fieldPath: .shardOf
               default:
                 replicas: 3
-                image: paxoskv/node:0.5.0
+                image: paxoskv/node:0.6.0
                 imagePullPolicy: IfNotPresent
                 storage:
                   size: 10Gi

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: caf0d58a9f7690f13bd17da142bba798a52f8e173e4bf9ac38d4f36b806384f8
+# sha256 of the chart's files: 17f3654b22b8bc66eaaae1461fe368abad77067fdb4cbfbeadd92217a314e977
 ---
 apiVersion: v1
 kind: Namespace
@@ -23,7 +23,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
 spec:
   podSelector:
     matchLabels:
@@ -64,7 +64,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -76,7 +76,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
   annotations:
     argocd.argoproj.io/sync-options: Prune=false,ServerSideApply=true
 spec:
@@ -242,10 +242,10 @@ spec:
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]([-a-zA-Z0-9._/]|:[0-9]+[/])*[a-zA-Z0-9](:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}|@sha256:[a-f0-9]{64}|:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}@sha256:[a-f0-9]{64})$')
-                      message: must be an image with a tag or a digest, such as paxoskv/node:0.5.0
+                      message: must be an image with a tag or a digest, such as paxoskv/node:0.6.0
                     - rule: '!self.endsWith('':latest'')'
-                      message: 'must name a version, such as paxoskv/node:0.5.0: with "latest", pods of one cluster can run different releases'
-                  default: paxoskv/node:0.5.0
+                      message: 'must name a version, such as paxoskv/node:0.6.0: with "latest", pods of one cluster can run different releases'
+                  default: paxoskv/node:0.6.0
                 imagePullPolicy:
                   description: When nodes pull the image.
                   type: string
@@ -4307,7 +4307,7 @@ spec:
                   fieldPath: .shardOf
               default:
                 replicas: 3
-                image: paxoskv/node:0.5.0
+                image: paxoskv/node:0.6.0
                 imagePullPolicy: IfNotPresent
                 storage:
                   size: 10Gi
@@ -5501,7 +5501,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
 rules:
   - apiGroups:
       - paxoskv.dev
@@ -5731,7 +5731,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
     servicebinding.io/controller: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
@@ -5757,7 +5757,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
 rules:
@@ -5782,7 +5782,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -5802,7 +5802,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
 rules:
   - apiGroups:
       - coordination.k8s.io
@@ -5830,7 +5830,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -5850,7 +5850,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
 spec:
   type: ClusterIP
   selector:
@@ -5874,7 +5874,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.5.0
+    app.kubernetes.io/version: 0.6.0
 spec:
   replicas: 2
   strategy:
@@ -5891,7 +5891,7 @@ spec:
         app.kubernetes.io/instance: paxoskv-operator
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: paxoskv
-        app.kubernetes.io/version: 0.5.0
+        app.kubernetes.io/version: 0.6.0
     spec:
       serviceAccountName: paxoskv-operator
       automountServiceAccountToken: true
@@ -5926,7 +5926,7 @@ spec:
               app.kubernetes.io/component: operator
       containers:
         - name: operator
-          image: paxoskv/operator:0.5.0
+          image: paxoskv/operator:0.6.0
           imagePullPolicy: IfNotPresent
           args:
             - --lease-namespace=paxoskv-system

@@ -11,10 +11,11 @@ import type { Random } from '../random.ts';
 
 /**
  * A cluster may start at any earlier version, and is upgraded when its last replica runs the current release.
+ * The number of choices stays at ten, so that a new version changes the runs of few seeds.
  */
 const VERSION_CHOICES = [
   ...Array.from({ length: VERSION - VERSION_OLDEST }, (_, index) => VERSION_OLDEST + index),
-  ...Array.from({ length: 5 }, () => VERSION),
+  ...Array.from({ length: 4 }, () => VERSION),
 ];
 /** Small, so that a run occasionally reaches the end of the window. */
 const ALPHA_CHOICES = [2, 4, 16, 256];

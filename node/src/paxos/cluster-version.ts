@@ -9,7 +9,7 @@
  */
 
 /** The newest version that this program supports. A cluster moves to it once all members support it. */
-export const VERSION = 6;
+export const VERSION = 7;
 /** The oldest version whose clusters this program can join and upgrade. */
 export const VERSION_OLDEST = 1;
 
