@@ -10,8 +10,14 @@ export interface GrowingHolder {
   readonly memoryBytes: number;
   /** Whether its request is complete and waits for the replica, not for the client. */
   readonly isInFlight: boolean;
+  /** Whether its request is complete and waits for memory for its reply. */
+  readonly awaitsReplyMemory?: boolean;
   /** Called when it may try to grow again. */
   resume(): void;
+}
+
+function isComplete(holder: GrowingHolder | undefined): boolean {
+  return holder?.isInFlight === true || holder?.awaitsReplyMemory === true;
 }
 
 export class GrowingRequests {
@@ -82,7 +88,7 @@ export class GrowingRequests {
   #watchOldest(): void {
     this.#timeout ??= this.#timeouts.start(TIMEOUTS.growth, {
       position: () => this.#oldest()?.memoryBytes ?? 0,
-      isExcused: () => this.#oldest()?.isInFlight === true,
+      isExcused: () => isComplete(this.#oldest()),
       overdue: (timeout) => {
         this.#skipIdle();
         timeout.renew();
@@ -94,7 +100,7 @@ export class GrowingRequests {
   #skipIdle(): void {
     for (let left = this.#growing.size; left > 0; left -= 1) {
       const holder = this.#oldest() as GrowingHolder;
-      if (this.#waiting.has(holder) || holder.isInFlight) return;
+      if (this.#waiting.has(holder) || isComplete(holder)) return;
       this.#growing.delete(holder);
       this.#growing.add(holder);
     }

@@ -1,15 +1,16 @@
 /**
  * Accounts for the replies of all connections, and decides which may be made while memory is short.
  *
- * A read in steps holds no memory before it begins, so it simply waits. Any other reply exists as a whole
- * once its command has run. So a request is admitted only when its expected reply fits (`admits`), and waits
- * in its socket until then, where it delays nobody else. If replies turn out longer than expected, the
- * requests that are already admitted wait before they are executed (`mustWait`).
+ * A read in steps waits before it begins, and one that grows also between its steps (`GrowingReads`). Any
+ * other reply exists as a whole once its command has run. So a request is admitted only when its expected
+ * reply fits (`admits`), and waits in its socket until then, where it delays nobody else. If replies turn out
+ * longer than expected, the requests that are already admitted wait before they are executed (`mustWait`).
  *
  * A wait ends when clients have read enough. A client is disconnected for it only if it has stopped reading,
  * or if it has held up the log for long.
  */
 import type { EventLoop } from '../event-loop.ts';
+import { GrowingReads } from './growing-reads.ts';
 import { READER_SAMPLE_MS, STREAMS_MIN, TIMEOUTS } from './limits.ts';
 import { LongReplies } from './long-replies.ts';
 import { MemoryPool, type PoolMember } from './memory-pool.ts';
@@ -26,6 +27,8 @@ export interface ReplyNeed {
   /** The expected size of its reply, or 0 if it is expected to be short. */
   readonly bytes: number;
   readonly isInLog: boolean;
+  /** The name of its command, if it is a Redis request. */
+  readonly command?: string;
 }
 
 /** What `ClientMemory` provides. */
@@ -40,6 +43,15 @@ export interface ReplyMemoryOwner {
 export class ReplyMemory {
   readonly pool: MemoryPool<ReplyHolder>;
   readonly longReplies = new LongReplies();
+  readonly growing = new GrowingReads<ReplyHolder>({
+    commandBytesMin: () => this.#limitBytes / 16,
+    // Growing reads stop early, so that other requests keep their speed.
+    isShortFor: (holder) =>
+      !this.isAmple && (this.pool.bytesBesideLargest > this.#limitBytes / 4 || this.isScarceFor(holder)),
+    hasRoomForOldest: () => this.#sendsLittle(),
+    requestTick: () => this.#owner.requestTick(),
+    review: () => this.review(),
+  });
   #limitBytes: number;
   readonly #owner: ReplyMemoryOwner;
   /** The holders with a read in steps that has begun, and those that wait to begin one, in order. */
@@ -48,7 +60,7 @@ export class ReplyMemory {
   /** The holders with a request that waits for admission, in order. */
   readonly #waitingRequests = new Map<ReplyHolder, ReplyNeed>();
   /** The holders with an admitted request that has had to wait since the last sample of the readers. */
-  readonly #delayed = new Map<ReplyHolder, { readonly isInLog: boolean }>();
+  readonly #delayed = new Map<ReplyHolder, Omit<ReplyNeed, 'bytes'>>();
   /** The expected size of the long replies whose requests are in flight. */
   #reservedBytes = 0;
   /** The number of waiting requests with a long reply. */
@@ -84,6 +96,7 @@ export class ReplyMemory {
   remove(holder: ReplyHolder): void {
     this.pool.remove(holder);
     this.#delayed.delete(holder);
+    this.growing.endDelay(holder);
     this.#endWait(holder);
     this.#waitingStreams.delete(holder);
     this.endStream(holder);
@@ -140,7 +153,7 @@ export class ReplyMemory {
    */
   admits(holder: ReplyHolder, need: ReplyNeed): boolean {
     const hasTurn = need.bytes === 0 || this.#waitingLong === 0 || this.#resumed.has(holder);
-    if (hasTurn && this.#hasRoomFor(need)) return true;
+    if (hasTurn && this.#mayAdmit(holder, need)) return true;
     if (!this.#waitingRequests.has(holder)) {
       this.#waitingRequests.set(holder, need);
       if (need.bytes > 0) this.#waitingLong += 1;
@@ -162,12 +175,14 @@ export class ReplyMemory {
   }
 
   /** Whether an admitted command whose reply holds values must not be executed yet. The caller asks again. */
-  mustWait(holder: ReplyHolder, isInLog: boolean): boolean {
-    const lacksRoom = this.#isExhausted(isInLog) || this.#holdsTooMuch(holder);
-    const mustWait = lacksRoom && this.pool.members.has(holder);
+  mustWait(holder: ReplyHolder, isInLog: boolean, command = ''): boolean {
+    const mustWait =
+      !this.isAmple &&
+      this.pool.members.has(holder) &&
+      (this.#isExhausted(isInLog) || this.#holdsTooMuch(holder) || this.growing.delays(holder, command));
     if (isInLog) this.#isLogWaiting = mustWait;
     if (!mustWait) return false;
-    if (isInLog || !this.#delayed.has(holder)) this.#delayed.set(holder, { isInLog });
+    if (isInLog || !this.#delayed.has(holder)) this.#delayed.set(holder, { isInLog, command });
     this.#owner.requestTick();
     return true;
   }
@@ -187,6 +202,10 @@ export class ReplyMemory {
 
   #holdsTooMuch(holder: ReplyHolder): boolean {
     return holder.memoryBytes > (this.#limitBytes * 3) / 4;
+  }
+
+  #mayAdmit(holder: ReplyHolder, need: ReplyNeed): boolean {
+    return this.#hasRoomFor(need) && this.growing.admits(holder, need.command ?? '');
   }
 
   /** A long reply is admitted only if there is enough memory for it and for the long replies in flight. */
@@ -223,13 +242,18 @@ export class ReplyMemory {
 
   /** Resumes the waiting holders for which there is room. Called when memory has been released. */
   review(): void {
-    if (this.#waitingStreams.size + this.#waitingRequests.size === 0 || this.#isResuming) return;
+    if (this.#waitingCount === 0 || this.#isResuming) return;
     this.#isResuming = true;
     this.#owner.loop.defer(() => {
       this.#isResuming = false;
+      this.growing.resume();
       this.#resumeStream();
       this.#resumeRequests();
     });
+  }
+
+  get #waitingCount(): number {
+    return this.#waitingStreams.size + this.#waitingRequests.size + this.growing.waitingCount;
   }
 
   #resumeStream(): void {
@@ -245,7 +269,7 @@ export class ReplyMemory {
     // A resumed holder may begin to wait again, so this iterates over a copy.
     for (const [holder, need] of Array.from(this.#waitingRequests)) {
       if (need.bytes > 0 && isLongWaiting) continue;
-      if (this.#hasRoomFor(need)) {
+      if (this.#mayAdmit(holder, need)) {
         this.#endWait(holder);
         this.#resumed.add(holder);
         holder.resume();
@@ -257,13 +281,20 @@ export class ReplyMemory {
     return this.#streaming.size < STREAMS_MIN || !this.isScarceFor(holder);
   }
 
+  /** Whether the reads in steps that do not grow are few, or hold little memory. */
+  #sendsLittle(): boolean {
+    const sending = [...this.#streaming].filter((holder) => !this.growing.isGrowing(holder));
+    const bytes = sending.reduce((sum, { memoryBytes }) => sum + memoryBytes, 0);
+    return sending.length < STREAMS_MIN || bytes <= this.#limitBytes / 4;
+  }
+
   /** Samples the readers for as long as anything waits for their memory. */
   tick(elapsedMs: number): void {
     this.#sinceSampleMs += elapsedMs;
     if (this.#sinceSampleMs < READER_SAMPLE_MS) return this.#owner.requestTick();
     const sampledMs = this.#sinceSampleMs;
     this.#sinceSampleMs = 0;
-    if (this.#waitingRequests.size + this.#waitingStreams.size + this.#delayed.size === 0) {
+    if (this.#waitingCount + this.#delayed.size === 0) {
       this.#heldLogMs = 0;
       return this.#readers.clear();
     }
@@ -305,6 +336,9 @@ export class ReplyMemory {
     if (this.#delayed.get(holder)?.isInLog === true && this.#holdsTooMuch(holder)) return true;
     const [stream] = this.#waitingStreams;
     if (stream !== undefined && this.#streaming.has(holder) && !this.#hasRoomToStream(stream)) return true;
+    if (this.#streaming.has(holder) && this.growing.awaitsStreamOf(holder)) return true;
+    for (const [other, { command = '' }] of [...this.#delayed, ...this.#waitingRequests])
+      if (this.growing.awaitsReadsOf(holder, other, command)) return true;
     for (const [other, { isInLog }] of this.#delayed)
       if ((isInLog || other !== holder) && this.#isExhausted(isInLog)) return true;
     for (const [other, need] of this.#waitingRequests)

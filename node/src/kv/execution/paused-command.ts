@@ -16,6 +16,8 @@ export class PausedRead implements MomentReader {
   /** Called if the read cannot continue because too much is kept for it. */
   onLost: ((error: ErrorReply) => void) | undefined;
   readonly cost: number;
+  /** The memory that a metered read took in its first step. It is 0 if the read has declared its memory. */
+  readonly initialBytes: number;
   /** These steps, and the parts of a lazy reply that they return, may only be taken inside `resume`. */
   readonly steps: ReadSteps;
   /** Turns an exception in a step into the reply. Without it, the exception propagates. */
@@ -27,6 +29,7 @@ export class PausedRead implements MomentReader {
 
   constructor(work: LongWork, keyspace: Keyspace, history: PageHistory, revision: number) {
     this.cost = work.cost;
+    this.initialBytes = work.heldBytes - work.declaredBytes;
     this.steps = work.steps;
     this.#work = work;
     this.#keyspace = keyspace;

@@ -33,7 +33,11 @@ export class PausedMemory {
       reserve(0);
       work.release?.();
     };
-    return new LongWork(work.cost, pausingWhile(mayPause, work.steps), { meter: work, release });
+    return new LongWork(work.cost, pausingWhile(mayPause, work.steps), {
+      heldBytes: work.declaredBytes,
+      meter: work,
+      release,
+    });
   }
 }
 

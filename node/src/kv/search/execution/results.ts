@@ -66,7 +66,7 @@ export class ResultReader {
       context.spend(COST.lookup + (value?.length ?? 0) * COST.byte);
       if (value === undefined || fields.has(name)) continue;
       bytes += HEAP_BYTES.pair + name.length + (value?.length ?? 0);
-      context.requireMemory(bytes);
+      context.growResult(bytes);
       fields.set(name, value);
     }
     return { key, score, fields: [...fields], bytes };

@@ -8,6 +8,7 @@ import { Document } from '../storage/document.ts';
 import { INDEXED_BYTES_MAX } from '../storage/extraction.ts';
 import type { Row } from '../storage/row.ts';
 import { SearchIndex } from '../storage/search-index.ts';
+import { queryBytes } from './query-memory.ts';
 
 /** The cost of finding an entry of an index. */
 export const SEEK_COST = 2 * COST.lookup;
@@ -27,6 +28,9 @@ export class SearchContext extends Effort {
   #lookups: (number | Map<string, number> | undefined)[] = [];
   /** The size of the document that was opened last, which may be in memory during a pause. */
   #documentBytes = 0;
+  /** The size of the largest result so far. A lazy reply holds one result at a time. */
+  #resultBytes = 0;
+  #queryBytes: number | undefined;
 
   constructor(keyspace: Keyspace, stored: StoredIndex, request: SearchRequest) {
     super(new CommandAllowance(keyspace));
@@ -36,8 +40,16 @@ export class SearchContext extends Effort {
     this.atMs = keyspace.expiryCutoffMs;
   }
 
+  /** The memory of a paused search. Only what was passed to `hold` counts against the memory budget. */
   override get heldBytes(): number {
-    return super.heldBytes + this.#documentBytes;
+    this.#queryBytes ??= queryBytes(this.request);
+    return super.heldBytes + this.#queryBytes + this.#documentBytes + this.#resultBytes;
+  }
+
+  /** Ends the search unless the result that is being read may grow to this size. */
+  growResult(bytes: number): void {
+    this.requireMemory(bytes);
+    this.#resultBytes = Math.max(this.#resultBytes, bytes);
   }
 
   /** Returns the values of a field, and charges for comparing each of them with a pattern. */

@@ -8,7 +8,6 @@ import type { Failure, Outcome, ReplySink } from '../../../replica/replica-api.t
 import type { Client } from '../client/client.ts';
 import type { PendingRequest, Route } from '../output/reply-queue.ts';
 import { type ClientReply, type CommandResult, LaterReply, NO_REPLY } from '../wire/client-reply.ts';
-import { ReplyStream } from '../wire/reply-stream.ts';
 import type { ConnectionParts } from './connection-parts.ts';
 import {
   type Handling,
@@ -155,9 +154,8 @@ export class Responder implements ReplySink {
   }
 
   takeSteps(token: number, read: PausedRead): true {
-    const request = this.#parts.replies.at(token);
-    request.stream = new ReplyStream(read, request.protocol);
-    if (this.#parts.replies.isClosed) request.stream.close();
+    const { replies } = this.#parts;
+    replies.stream(replies.at(token), read);
     return true;
   }
 

@@ -190,6 +190,10 @@ export class Backpressure implements MemoryHolder {
     return this.#inFlightBytes > 0;
   }
 
+  get awaitsReplyMemory(): boolean {
+    return this.#server.memory.replies.isWaiting(this.#output);
+  }
+
   resume(): void {
     this.#awaitsMemory = false;
     this.#server.loop.defer(() => this.#connection.work());

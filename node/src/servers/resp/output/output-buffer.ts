@@ -17,6 +17,8 @@ import { type TimeoutRule, TIMEOUTS, UNSENT_BYTES_MIN } from '../../../flow/memo
 import type { TimedClient, Timeout } from '../../../flow/memory/timeouts.ts';
 import type { LongReplies } from '../../../flow/memory/long-replies.ts';
 import type { ReplyHolder, ReplyMemory } from '../../../flow/memory/reply-memory.ts';
+import type { GrowingRead } from '../../../flow/memory/growing-reads.ts';
+import { GrowingStream } from './growing-stream.ts';
 import { takeReplies } from './reply-writer.ts';
 import type { ServerContext } from '../server-context.ts';
 import { ByteQueue } from '../wire/byte-queue.ts';
@@ -154,16 +156,24 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
     return this.#memory.longReplies;
   }
 
-  admits(bytes: number, isInLog: boolean): boolean {
-    return (bytes === 0 && this.#memory.isAmple) || this.#memory.admits(this, { bytes, isInLog });
+  admits(bytes: number, isInLog: boolean, command: string): boolean {
+    return (bytes === 0 && this.#memory.isAmple) || this.#memory.admits(this, { bytes, isInLog, command });
   }
 
   reserve(bytes: number): void {
     this.#memory.reserve(this, bytes);
   }
 
-  mustWait(isInLog: boolean): boolean {
-    return this.#memory.mustWait(this, isInLog);
+  mustWait(isInLog: boolean, command?: string): boolean {
+    return this.#memory.mustWait(this, isInLog, command);
+  }
+
+  endDelay(): void {
+    this.#memory.growing.endDelay(this);
+  }
+
+  openGrowing(command: string, bytes: number): GrowingRead {
+    return this.#memory.growing.open(this, command, bytes);
   }
 
   share(text: string): () => void {
@@ -248,7 +258,11 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
   }
 
   readonly #mayStream = (stream: ReplyStream): boolean => {
-    if (stream.hasBegun || !stream.isReading) return true;
+    if (!stream.isReading) return true;
+    if (stream.hasBegun) {
+      this.#awaitsRoom = stream instanceof GrowingStream && !stream.mayContinue();
+      return !this.#awaitsRoom;
+    }
     this.#endStreamIfDone();
     this.#awaitsRoom = !this.#memory.beginStream(this);
     if (!this.#awaitsRoom) this.#stream = stream;

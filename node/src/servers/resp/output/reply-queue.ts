@@ -8,7 +8,10 @@ import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
 import { memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
 import type { ClientReply, CommandResult, Protocol } from '../wire/client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
-import type { ReplyStream } from '../wire/reply-stream.ts';
+import { ReplyStream } from '../wire/reply-stream.ts';
+import { GrowingStream } from './growing-stream.ts';
+import type { GrowingRead } from '../../../flow/memory/growing-reads.ts';
+import type { PausedRead } from '../../../kv/execution/paused-command.ts';
 import type { LongReplies } from '../../../flow/memory/long-replies.ts';
 import { COMMANDS } from '../../../kv/commands/client-commands.ts';
 import { Failure } from '../../../replica/replica-api.ts';
@@ -75,11 +78,15 @@ export interface ReplyAccount {
   readonly longReplies: LongReplies;
   grew(): void;
   /** See `ReplyMemory.admits`. */
-  admits(bytes: number, isInLog: boolean): boolean;
+  admits(bytes: number, isInLog: boolean, command: string): boolean;
   /** See `ReplyMemory.reserve`. */
   reserve(bytes: number): void;
   /** See `ReplyMemory.mustWait`. */
-  mustWait(isInLog: boolean): boolean;
+  mustWait(isInLog: boolean, command?: string): boolean;
+  /** See `GrowingReads.endDelay`. */
+  endDelay(): void;
+  /** See `GrowingReads.open`. */
+  openGrowing(command: string, bytes: number): GrowingRead;
   /** See `ReplyMemory.share`. */
   share(text: string): () => void;
 }
@@ -164,7 +171,7 @@ export class ReplyQueue {
   /** Whether there is memory for the reply to a further request. If not, the connection is resumed later. */
   hasRoomFor(name: string, args: readonly string[], isRead: boolean): boolean {
     if (!isRead && !returnsValues(name, args)) return true;
-    return this.#account?.admits(this.#bytesToReserve(name, args), !isRead || this.#writes > 0) ?? true;
+    return this.#account?.admits(this.#bytesToReserve(name, args), !isRead || this.#writes > 0, name) ?? true;
   }
 
   /** A short reply usually fits into the kernel's buffer, and so needs no memory. */
@@ -186,8 +193,24 @@ export class ReplyQueue {
     if (!request.mayBeLong) return false;
     if (request.route !== 'read') return this.#account?.mustWait(true) === true;
     if (this.#delayedRead !== undefined && this.#delayedRead !== request) return true;
-    this.#delayedRead = this.#account?.mustWait(false) === true ? request : undefined;
+    if (this.#account?.mustWait(false, request.name) === true) this.#delayedRead = request;
+    else this.#endDelay(request);
     return this.#delayedRead !== undefined;
+  }
+
+  #endDelay(request: PendingRequest): void {
+    if (request !== this.#delayedRead) return;
+    this.#delayedRead = undefined;
+    this.#account?.endDelay();
+  }
+
+  /** Makes a read in steps the reply to a request, which must be settled next. */
+  stream(request: PendingRequest, read: PausedRead): void {
+    const { name, protocol } = request;
+    const growth = read.initialBytes > 0 ? this.#account?.openGrowing(name, read.initialBytes) : undefined;
+    request.stream =
+      growth === undefined ? new ReplyStream(read, protocol) : new GrowingStream(read, protocol, growth);
+    if (this.isClosed) request.stream.close();
   }
 
   /** Requests whose replies have not been sent. */
@@ -287,6 +310,7 @@ export class ReplyQueue {
     // A read in steps holds its arguments until it ends.
     request.valueBytes = request.stream === undefined ? memoryOf(request.value) : request.requestBytes;
     request.done = true;
+    if (request.stream instanceof GrowingStream) request.valueBytes += request.stream.initialBytes;
     this.#heldBytes += request.valueBytes;
     this.#unsettled -= 1;
     if (request.route !== 'server') this.#count(request, -1);
@@ -295,7 +319,7 @@ export class ReplyQueue {
       this.#longBytes = Math.max(request.valueBytes, Math.floor(this.#longBytes / 2));
       this.#learn(request);
       this.endReservation(request);
-      if (request === this.#delayedRead) this.#delayedRead = undefined;
+      this.#endDelay(request);
     }
     request.args = NO_ARGUMENTS;
     this.#grew(request.valueBytes);
