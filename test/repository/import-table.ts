@@ -7,6 +7,7 @@ const KV_BASICS = [
   'node/src/kv/refused-command.ts',
   'node/src/kv/sharding/refusals.ts',
   'node/src/kv/growing-bytes.ts',
+  'node/src/kv/replies/',
 ];
 const KV_COMMAND_IMPORTS = [
   ...KV_BASICS,
@@ -84,6 +85,11 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/kv/pages/sequence.ts',
     'type node/src/kv/metering/element-meter.ts',
     'node/lib/redis/',
+  ],
+  'node/src/kv/replies': [
+    'node/lib/redis/',
+    'node/lib/progress-counter.ts',
+    'node/src/kv/lua/shared-strings.ts',
   ],
   'node/src/kv/work': [...KV_BASICS, 'node/lib/progress-counter.ts', 'node/src/kv/keyspace/'],
   'node/src/kv/collections': [

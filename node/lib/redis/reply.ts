@@ -18,6 +18,7 @@ export type Reply =
   | PairsReply
   | KeyedReply
   | ProtocolReply
+  | PackedReply
   | NullArray
   | Resp3Scalar
   | readonly Reply[];
@@ -114,6 +115,95 @@ export class KeyedReply {
   constructor(entries: readonly (readonly [Reply, Reply])[]) {
     this.entries = entries;
   }
+}
+
+/** A reply that contains other replies. Its *members* are its elements, or its pairs. */
+export type Aggregate = readonly Reply[] | SetReply | MapReply | PairsReply | KeyedReply;
+
+export function isAggregate(reply: unknown): reply is Aggregate {
+  return Array.isArray(reply) || reply instanceof SetReply || hasPairs(reply);
+}
+
+export function hasPairs(reply: unknown): reply is MapReply | PairsReply | KeyedReply {
+  return reply instanceof MapReply || reply instanceof PairsReply || reply instanceof KeyedReply;
+}
+
+export function membersOf(reply: Aggregate): readonly Reply[] {
+  if (Array.isArray(reply)) return reply as readonly Reply[];
+  return reply instanceof SetReply ? reply.elements : (reply as MapReply).entries;
+}
+
+/** Returns an aggregate of the same kind as `type`. */
+export function aggregateLike(type: Aggregate, members: readonly Reply[]): Aggregate {
+  if (Array.isArray(type)) return members;
+  if (type instanceof SetReply) return new SetReply(members);
+  const entries = members as MapReply['entries'];
+  if (type instanceof MapReply) return new MapReply(entries);
+  return type instanceof PairsReply ? new PairsReply(entries) : new KeyedReply(entries);
+}
+
+/** Consecutive members of a `PackedReply`. */
+export interface PackedPart {
+  readonly heapBytes: number;
+  unpack(): Aggregate;
+}
+
+/** The measures of an aggregate, which are known without unpacking it. */
+export interface PackedSize {
+  /** The number of its members. */
+  readonly length: number;
+  /** The total length of its bulk strings. */
+  readonly textBytes: number;
+  /** Its length in the format in which sessions keep replies. */
+  readonly serializedLength: number;
+}
+
+/** A long aggregate in a compact form, which is read one part at a time. */
+export class PackedReply {
+  /** An empty aggregate of the same kind. */
+  readonly type: Aggregate;
+  readonly size: PackedSize;
+  /** The memory of the parts that have not been taken. */
+  heapBytes = 0;
+  /** The first part comes last. */
+  readonly #parts: PackedPart[];
+
+  constructor(type: Aggregate, size: PackedSize, parts: readonly PackedPart[]) {
+    this.type = aggregateLike(type, []);
+    this.size = size;
+    this.#parts = parts.toReversed();
+    for (const part of parts) this.heapBytes += part.heapBytes;
+  }
+
+  *parts(): Generator<Aggregate, undefined> {
+    for (const part of this.#parts.toReversed()) yield part.unpack();
+  }
+
+  /** Like `parts`, but releases each part after its use. Only the last reader of the reply may call it. */
+  *takeParts(): Generator<Aggregate, undefined> {
+    for (let part = this.#parts.pop(); part !== undefined; part = this.#parts.pop()) {
+      yield part.unpack();
+      this.heapBytes -= part.heapBytes;
+    }
+  }
+}
+
+/** Whether a reply is an array, which may be packed. */
+export function isArrayReply(reply: unknown): reply is readonly Reply[] | PackedReply {
+  return Array.isArray(reply instanceof PackedReply ? reply.type : reply);
+}
+
+export function memberCount(reply: Aggregate | PackedReply): number {
+  return reply instanceof PackedReply ? reply.size.length : membersOf(reply).length;
+}
+
+export function eachMember(reply: Aggregate | PackedReply): IteratorObject<Reply, undefined> {
+  return reply instanceof PackedReply ? reply.parts().flatMap(membersOf) : membersOf(reply).values();
+}
+
+/** Like `eachMember`. See `PackedReply.takeParts`. */
+export function takeMembers(reply: Aggregate | PackedReply): IteratorObject<Reply, undefined> {
+  return reply instanceof PackedReply ? reply.takeParts().flatMap(membersOf) : eachMember(reply);
 }
 
 /** A reply with a different structure in each protocol. The log does not know the protocol of a client. */

@@ -11,7 +11,7 @@ import { usersOf } from '../kv/acl/users.ts';
 import type { Login } from '../kv/wrappers/as-user-command.ts';
 import { knownCommand } from '../kv/execution/registry.ts';
 import { codeInDatabase } from '../kv/wrappers/in-database.ts';
-import { INTERNAL, runsScript } from '../kv/wrappers/internal-codes.ts';
+import { INTERNAL, isTransaction, runsScript } from '../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../kv/wrappers/multi-exec.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
 import { Failure, type Outcome, type ReplicaApi, type ReplySink } from '../replica/replica-api.ts';
@@ -66,9 +66,10 @@ export class ReplicaAsUser implements RequestTarget {
     if (!usersOf(this.#replica).needsChecks(this.#login)) return { code, args };
     const { access } = knownCommand(code);
     const innerCode = codeInDatabase(code, args);
-    // Only the store knows the keys that a script or a search reads.
-    if (access === 'read' && !runsScript(innerCode) && !knownCommand(innerCode).usesIndexes)
-      return { code, args };
+    // Only the store knows the keys that a script or a search reads, and a transaction may contain either.
+    const needsLogin =
+      runsScript(innerCode) || isTransaction(innerCode) || knownCommand(innerCode).usesIndexes;
+    if (access === 'read' && !needsLogin) return { code, args };
     return {
       code: access === 'read' ? INTERNAL.readAsUser : INTERNAL.asUser,
       args: encodeAsUser(this.#login, code, args),

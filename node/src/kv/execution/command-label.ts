@@ -12,6 +12,7 @@ const INNER_LABELS_MAX = 8;
 /** Internal commands that clients know by another name. */
 const PUBLIC_NAMES: ReadonlyMap<number, string> = new Map([
   [INTERNAL.exec, 'EXEC'],
+  [INTERNAL.readExec, 'EXEC'],
   [INTERNAL.select, 'SELECT'],
   [INTERNAL.once, 'PXKV.ONCE'],
 ]);

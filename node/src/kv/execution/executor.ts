@@ -7,7 +7,7 @@ import type { DatabaseStorage } from '../database/storage.ts';
 import { argumentWork, type Command, type Context, refuseArguments } from '../declaration/command.ts';
 import type { UsageTracker } from '../eviction/usage-tracker.ts';
 import { STEP_COST } from '../limits.ts';
-import { HEAP_BYTES, refuseMemory } from '../work/budgets.ts';
+import { refuseMemory } from '../work/budgets.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
 import type { OwnedSlots } from '../sharding/owned-slots.ts';
@@ -18,16 +18,17 @@ import { LongWork, refuseCost, runAtOnce } from '../work/long-work.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
 import { NO_SUCH_DATABASE } from '../error-replies.ts';
 import { codeInDatabase, decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
-import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
+import { INTERNAL, isTransaction, runsScript } from '../wrappers/internal-codes.ts';
 import { decodeUploaded } from '../wrappers/uploaded-request.ts';
 import { clientCommand, isWrapper, leadingArguments } from '../wrappers/wrapped-commands.ts';
 import { PausedRead, PausedWrite } from './paused-command.ts';
 import { PausedMemory } from './paused-memory.ts';
 import { knownCommand } from './registry.ts';
-import { textBytes } from '../work/reply-size.ts';
 import { sessionFor, SessionRequest, UNKEPT_READ } from './session-request.ts';
 import { ScriptPermissions } from '../acl/script-permissions.ts';
 import { writesIndexedKey } from './indexed-writes.ts';
+import { heapBytes } from '../replies/reply-bytes.ts';
+import { unpacked } from '../replies/reply-packer.ts';
 
 interface ExecutorScope extends StoreScope {
   readonly storage: DatabaseStorage;
@@ -39,16 +40,27 @@ interface ExecutorScope extends StoreScope {
 type Begun = Reply | PausedRead | PausedWrite;
 
 export class Executor implements NestedExecutor {
+  /** Whether a client of this replica waits for the reply to the current request. */
+  isRequestLocal = true;
   readonly #store: ExecutorScope;
   readonly #pausedMemory: PausedMemory;
   /** Set until the end of a request of a resumable connection. */
   #request: SessionRequest | undefined;
   /** In a shard, what the current request has used so far. */
   #reach: RequestReach | undefined;
+  /** Whether `kv.once` keeps the reply to the current request, and wraps it. */
+  #isOnce = false;
 
   constructor(store: ExecutorScope) {
     this.#store = store;
     this.#pausedMemory = new PausedMemory(store);
+  }
+
+  get neededReplyBytes(): number {
+    // A resumable session replaces a longer reply with an error.
+    if (this.#request !== undefined && !this.#store.scripts.isReading)
+      return Math.max(this.#request.replyBytesMax, this.#store.state.sessions.limits.replyBytesMax);
+    return this.isRequestLocal || this.#isOnce ? Infinity : 0;
   }
 
   /** Must be called before the commands of a batch. `checksum` is that of its bytes. */
@@ -61,10 +73,11 @@ export class Executor implements NestedExecutor {
 
   /**
    * Executes a command of the log or a read. Wrong arguments get an error reply, but an unknown code throws.
+   * The reply is unpacked, which a server cannot afford.
    */
   execute(code: number, args: readonly string[], context: Context): Reply {
     const begun = this.begin(code, args, context);
-    return begun instanceof PausedRead || begun instanceof PausedWrite ? begun.atOnce() : begun;
+    return unpacked(begun instanceof PausedRead || begun instanceof PausedWrite ? begun.atOnce() : begun);
   }
 
   /**
@@ -75,7 +88,8 @@ export class Executor implements NestedExecutor {
     const { state, rules, work, effects, scripts } = this.#store;
     const command = knownCommand(code);
     this.#reach = undefined;
-    this.#store.rehearsal.beginRequest();
+    this.#isOnce = false;
+    this.#store.rehearsal.beginRequest(this.isRequestLocal);
     work.charge(1);
     if (effects.recordsKeys) effects.dropReads();
     const refusal = refuseArguments(command, args, rules);
@@ -178,6 +192,7 @@ export class Executor implements NestedExecutor {
     if (namesDatabase(command.code)) return this.#performInDatabase(args, context, mayPause);
     const store = this.#store;
     const { databases } = store;
+    if (command.code === INTERNAL.once) this.#isOnce = true;
     if (databases.hasIndexes && databases.journal === undefined && writesIndexedKey(databases, command, args))
       return this.#performReversibly(command, args, context);
     // `command` and `storeCommand` guarantee that the function accepts the scope that they name.
@@ -250,7 +265,7 @@ export class Executor implements NestedExecutor {
     const request = decodeAsUser(outerArgs);
     const { code, args } = request;
     const innerCode = codeInDatabase(code, args);
-    if (runsScript(innerCode) || innerCode === INTERNAL.exec || innerCode === INTERNAL.once)
+    if (runsScript(innerCode) || isTransaction(innerCode) || innerCode === INTERNAL.once)
       return this.#perform(outer, outerArgs, context, false);
     const command = knownCommand(code);
     const { rules, state } = this.#store;
@@ -308,9 +323,10 @@ export class Executor implements NestedExecutor {
     const { effects, units } = this.#store;
     if (!effects.recordsKeys) return;
     // Notifications need only the replies of writes. Those of a script's reads may point into large values.
-    const kept = command.access === 'read' ? null : reply;
-    // The arguments and replies of other commands are in memory anyway.
-    const bytes = units.isInScript ? textBytes(args) + args.length * HEAP_BYTES.text + textBytes(kept) : 0;
+    const kept = command.access === 'read' || runsScript(command.code) ? null : reply;
+    // The arguments of a request, and the reply to it, are in memory anyway.
+    const replyBytes = units.isInScript || units.isInTransaction ? heapBytes(kept) : 0;
+    const bytes = replyBytes + (units.isInScript ? heapBytes(args) : 0);
     const database = index ?? this.#store.storage.index;
     effects.add({ kind: 'command', database, code: command.code, spelling, args, reply: kept }, bytes);
   }

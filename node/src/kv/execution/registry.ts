@@ -5,7 +5,7 @@ import { type Command, fitsArity } from '../declaration/command.ts';
 import { asUserCommands } from '../acl/commands/as-user.ts';
 import { inDatabaseCommands, SELECT } from '../commands/internal/databases.ts';
 import { ELEMENT_PAGE_COMMANDS } from '../commands/internal/element-pages.ts';
-import { EXEC } from '../commands/internal/exec.ts';
+import { EXEC, READ_EXEC } from '../commands/internal/exec.ts';
 import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
 import { GATEWAY_COMMANDS } from '../commands/internal/gateways.ts';
 import { HOUSEKEEPING_COMMANDS } from '../commands/internal/housekeeping.ts';
@@ -35,6 +35,7 @@ const BY_NAME = new Map(COMMANDS.map((command) => [command.name, command]));
 const BY_CODE = indexByCode([
   ...COMMANDS,
   EXEC,
+  READ_EXEC,
   ...KEY_REVISION_COMMANDS,
   ...HOUSEKEEPING_COMMANDS,
   ...ELEMENT_PAGE_COMMANDS,

@@ -9,7 +9,7 @@ import { asKeyword } from '../declaration/keyword.ts';
 import { knownCommand } from './registry.ts';
 import { decodeTxn } from '../wrappers/conditional-txn.ts';
 import { decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
-import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
+import { INTERNAL, isTransaction, runsScript } from '../wrappers/internal-codes.ts';
 import { decodeTransaction } from '../wrappers/multi-exec.ts';
 import { isWrapper, wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import type { OwnedSlots } from '../sharding/owned-slots.ts';
@@ -86,7 +86,7 @@ export class RequestReach {
   }
 
   #addWrapper(code: number, args: readonly string[], database: number): void {
-    if (code === INTERNAL.exec) return this.#addTransaction(args, database);
+    if (isTransaction(code)) return this.#addTransaction(args, database);
     if (namesDatabase(code)) {
       const inner = decodeInDatabase(args);
       this.add(inner.code, inner.args, inner.database);

@@ -27,7 +27,7 @@ const SCRIPTS_MAX = 1024;
 
 export class ScriptRehearsal implements ScriptObserver {
   /** Only the replica that has received a request reports its findings. */
-  isRequestLocal = true;
+  #isRequestLocal = true;
   readonly #store: Pick<StoreScope, 'state' | 'keyspace'>;
   /** The number of runs of each script in this period. */
   readonly #runs = new Map<string, number>();
@@ -46,7 +46,8 @@ export class ScriptRehearsal implements ScriptObserver {
     this.#store = store;
   }
 
-  beginRequest(): void {
+  beginRequest(isLocal: boolean): void {
+    this.#isRequestLocal = isLocal;
     this.#finding = undefined;
   }
 
@@ -71,7 +72,7 @@ export class ScriptRehearsal implements ScriptObserver {
   beginScript(name: string, keys: readonly string[], nowMs: number): void {
     this.#script = name;
     this.#isExamining = false;
-    if (!this.isRequestLocal || this.#store.state.shard !== undefined) return;
+    if (!this.#isRequestLocal || this.#store.state.shard !== undefined) return;
     if (!this.#isSampled(name, nowMs)) return;
     this.#reach = this.#declaredReach(keys);
     this.#reach.isInScript = true;

@@ -12,7 +12,7 @@ import type { StoreScope } from '../scope/store-scope.ts';
 import { CROSS_SLOT, isRerouted, SPLIT_PENDING } from '../sharding/refusals.ts';
 import { KEPT_READ_BYTES_MAX, keptReplyBytesMax } from '../state/gateway-limits.ts';
 import type { ResumableSession } from '../state/gateways.ts';
-import { replyText, replyTextLength } from '../state/reply-text.ts';
+import { replyText, replyTextLength } from '../replies/reply-text.ts';
 import { type Wait, WAITING } from '../state/waits.ts';
 import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
 import { clientCommand } from '../wrappers/wrapped-commands.ts';
@@ -73,6 +73,8 @@ export class SessionRequest {
   readonly kind: RequestKind;
   /** The arguments with which to execute the command. */
   readonly args: readonly string[];
+  /** The longest reply that the session can keep. */
+  readonly replyBytesMax: number;
   readonly #store: RequestScope;
   readonly #session: ResumableSession;
   readonly #position: number;
@@ -83,7 +85,6 @@ export class SessionRequest {
   readonly #mayBeDivided: boolean;
   readonly #revision: number;
   readonly #effectsMark: number;
-  readonly #replyBytesMax: number;
   readonly #roomBytes: number;
 
   constructor(
@@ -108,9 +109,9 @@ export class SessionRequest {
     this.#mayBeDivided = command.routing.division !== undefined && !store.rules.keepsUndividedRefusals;
     this.#revision = store.state.revision;
     this.#effectsMark = store.effects.mark();
-    this.#replyBytesMax = keptReplyBytesMax(budgetBytes);
+    this.replyBytesMax = keptReplyBytesMax(budgetBytes);
     const roomBytes = store.state.gateways.roomFor(session, budgetBytes, store.rules.gatewayFairShare);
-    this.#roomBytes = Math.min(this.#replyBytesMax, roomBytes);
+    this.#roomBytes = Math.min(this.replyBytesMax, roomBytes);
   }
 
   /** Returns the outcome if the command must not be executed. `finish` must follow in either case. */
@@ -120,7 +121,7 @@ export class SessionRequest {
     if (this.kind === 'read') return undefined;
     if (this.#awaitsSplit) return SPLIT_PENDING;
     const shortBytes = SHORT_REPLY_BYTES + REPLY_BYTES_PER_ARGUMENT * this.args.length;
-    const neededBytes = Math.min(this.#replyBytesMax, shortBytes);
+    const neededBytes = Math.min(this.replyBytesMax, shortBytes);
     return neededBytes > this.#roomBytes ? new NoRoom(neededBytes) : undefined;
   }
 
@@ -156,9 +157,9 @@ export class SessionRequest {
       return this.#keep(shown, Math.min(this.#roomBytes, KEPT_READ_BYTES_MAX)) ? undefined : UNKEPT_READ;
     if (this.#keep(shown, this.#isReversible() ? this.#roomBytes : Infinity)) return undefined;
     const neededBytes = replyTextLength(shown);
-    if (neededBytes <= this.#replyBytesMax) return new NoRoom(neededBytes);
+    if (neededBytes <= this.replyBytesMax) return new NoRoom(neededBytes);
     const error = new ErrorReply(
-      `ERR the command was rolled back and has changed nothing, because its reply exceeds the ${this.#replyBytesMax} bytes that can be kept for a gateway: request less at a time, or give the replicas more memory`,
+      `ERR the command was rolled back and has changed nothing, because its reply exceeds the ${this.replyBytesMax} bytes that can be kept for a gateway: request less at a time, or give the replicas more memory`,
     );
     this.#keep(error, Infinity);
     return error;

@@ -5,7 +5,7 @@
  * `noteCut`.
  */
 
-/** V8 copies shorter substrings. */
+/** V8 copies shorter substrings and concatenations. */
 const SLICE_LENGTH_MIN = 13;
 /** A source up to this length takes about as much memory as the record of the change that keeps it alive. */
 const SHORT_SOURCE_LENGTH_MAX = 256;
@@ -27,6 +27,18 @@ export function cut(text: string, start: number, end: number): string {
 export function detached(text: string): string {
   // To take a substring of a concatenation, V8 first copies its parts into one new string.
   return text.length < SLICE_LENGTH_MIN ? text : ` ${text}`.slice(1);
+}
+
+/** It matches no byte, so V8 does not remember a text as the input of the last match. */
+const NO_TEXT = /^\u0100/;
+
+/**
+ * V8 represents a concatenation as a tree, whose leaves may be slices of far longer strings. Searching it
+ * replaces the tree with a copy of the characters.
+ */
+export function flattened(text: string): string {
+  if (text.length >= SLICE_LENGTH_MIN) NO_TEXT.test(text);
+  return text;
 }
 
 /** Returns an equal string that V8 compares by address, as it does with the names of properties. */

@@ -145,6 +145,7 @@ export const CURRENT_RULES: StoreRules = {
   refuseExec: refuseTransaction,
   transactionWorkMax,
   runTransaction,
+  limitsHeldReplies: true,
   runTxnBranch,
   txnReplyTooLarge: TXN_REPLY_TOO_LARGE,
   sessionErrors: SESSION_ERRORS,

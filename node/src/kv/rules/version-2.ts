@@ -2,7 +2,7 @@
  * How cluster version 2 (release 0.1.0) differs from version 3. Logs and archives are replayed by these
  * rules, so no value or text here may ever change.
  */
-import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
+import { eachMember, ErrorReply, isArrayReply, type Reply } from '../../../lib/redis/reply.ts';
 import { declareGrowthRefusal } from '../error-replies.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { OLDER_COMMAND_KEYS_MAX, TXN_REPLY_BYTES_MAX } from '../limits.ts';
@@ -45,8 +45,8 @@ function readEachOnce(keyspace: Keyspace, keys: readonly string[]): Reply {
 
 export function outerTextBytes(reply: Reply): number {
   if (typeof reply === 'string') return reply.length;
-  if (!Array.isArray(reply)) return 0;
+  if (!isArrayReply(reply)) return 0;
   let length = 0;
-  for (const element of reply as readonly Reply[]) if (typeof element === 'string') length += element.length;
+  for (const element of eachMember(reply)) if (typeof element === 'string') length += element.length;
   return length;
 }

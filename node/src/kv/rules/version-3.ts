@@ -27,10 +27,10 @@ import type { StoreRules, StoreScope } from '../scope/store-scope.ts';
 import { createScriptGlobals } from '../scripts/script-globals.ts';
 import { LazyList, type ReplyPart } from '../keyspace/lazy-reply.ts';
 import type { ReadSteps } from '../work/long-work.ts';
-import { textBytes } from '../work/reply-size.ts';
 import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
 import type { Commands } from '../wrappers/multi-exec.ts';
 import { REDIS_72_FIELDS } from './version-5.ts';
+import { textBytes } from '../replies/reply-bytes.ts';
 
 const FIXED_LIMITS: FixedLimits = {
   costAtOnce: costLimit(524_288),

@@ -73,6 +73,11 @@ export interface ScriptObserver {
 }
 
 export interface NestedExecutor {
+  /**
+   * The serialized length up to which this replica needs the reply to the current request. It is 0 if only
+   * the digest needs it. It differs between replicas, and must never decide a result.
+   */
+  readonly neededReplyBytes: number;
   /** Executes a command as part of the current one, without pausing. Their changes share one revision. */
   executeWithin(code: number, args: readonly string[], context: Context): Reply;
   /** Records that a blocking command has been served, so that it causes its keyspace notifications. */

@@ -1,14 +1,18 @@
 /** Converts between replies and Lua values by the rules of Redis. Both directions use the script's budget. */
 import { spendBytes, spendHeld, spendSteps, spendString } from '../lua/budget.ts';
-import { detached } from '../lua/shared-strings.ts';
+import { detached, flattened, substrings } from '../lua/shared-strings.ts';
 import { ELEMENT_BYTES, LuaTable, type LuaValue } from '../lua/values.ts';
 import { coordinateText, doubleText } from '../../../lib/redis/double.ts';
 import {
+  type Aggregate,
   Double,
+  eachMember,
   ErrorReply,
   KeyedReply,
   MapReply,
+  memberCount,
   NullArray,
+  PackedReply,
   PairsReply,
   ProtocolReply,
   type Reply,
@@ -50,6 +54,7 @@ export function luaOfReply(reply: Reply, protocol: ScriptProtocol): LuaValue {
   if (reply instanceof ErrorReply) return tagged('err', reply.message);
   if (reply instanceof Resp3Scalar) return reply.inResp2;
   if (reply instanceof ProtocolReply) return luaOfReply(reply.in(protocol), protocol);
+  if (reply instanceof PackedReply) return luaOfPacked(reply, protocol);
   return (protocol === 2 ? luaOfResp2 : luaOfResp3)(reply as DependsOnProtocol);
 }
 
@@ -69,15 +74,39 @@ function luaOfResp2(reply: DependsOnProtocol): LuaValue {
 
 function luaOfResp3(reply: DependsOnProtocol): LuaValue {
   if (reply instanceof Double) return tagged('double', reply.value);
+  return tableOfResp3(reply, reply);
+}
+
+function tableOfResp3(type: Aggregate, reply: Aggregate | PackedReply): LuaTable {
+  // Creating a table is charged, and the charge for a list of pairs includes this one.
   const table = new LuaTable();
-  if (reply instanceof SetReply) {
-    for (const element of reply.elements) table.set(luaOfReply(element, 3), true);
+  const members = eachMember(reply);
+  if (type instanceof PairsReply) return listOfEach(members, memberCount(reply), 3);
+  if (type instanceof SetReply) {
+    for (const element of members) table.set(luaOfReply(element, 3), true);
     return tagged('set', table);
   }
-  const { entries } = reply;
-  if (reply instanceof PairsReply) return listOf(entries, 3);
-  for (const [key, value] of entries) table.set(luaOfReply(key, 3), luaOfReply(value, 3));
+  for (const [key, value] of members as Iterable<[Reply, Reply]>)
+    table.set(luaOfReply(key, 3), luaOfReply(value, 3));
   return tagged('map', table);
+}
+
+/** The script is charged exactly as for the unpacked reply. */
+function luaOfPacked(reply: PackedReply, protocol: ScriptProtocol): LuaTable {
+  const { type, size } = reply;
+  if (protocol === 3 && !Array.isArray(type)) return tableOfResp3(type, reply);
+  const members = eachMember(reply);
+  if (!(type instanceof MapReply || type instanceof PairsReply))
+    return listOfEach(members, size.length, protocol);
+  const elements = members.flatMap((pair) => pair as readonly Reply[]);
+  return listOfEach(elements, 2 * size.length, protocol);
+}
+
+function listOfEach(elements: Iterable<Reply>, length: number, protocol: ScriptProtocol): LuaTable {
+  const values = arrayOfLength(length);
+  let index = 0;
+  for (const element of elements) values[index++] = luaOfReply(element, protocol);
+  return new LuaTable(values);
 }
 
 function listOf(elements: readonly Reply[], protocol: ScriptProtocol): LuaTable {
@@ -101,7 +130,7 @@ export function replyOfLua(value: LuaValue, protocol: ScriptProtocol, depth = 0)
   spendBytes(ELEMENT_BYTES);
   if (typeof value === 'string') {
     spendString(value.length);
-    return value;
+    return compact(value);
   }
   if (typeof value === 'number') return truncated(value);
   if (typeof value === 'boolean' && protocol === 3) return new Resp3Scalar(value ? '#t' : '#f');
@@ -114,6 +143,11 @@ export function replyOfLua(value: LuaValue, protocol: ScriptProtocol, depth = 0)
     ? (scalarOf(value) ?? aggregateOf(value, protocol, depth + 1))
     : undefined;
   return special ?? arrayOf(value, protocol, depth + 1);
+}
+
+/** A reply outlives its script, and must not keep more than its own characters in memory. */
+function compact(text: string): string {
+  return substrings.mayHoldSource ? detached(text) : flattened(text);
 }
 
 /** Truncates like a 64-bit cast on x86, which gives the lowest integer for any value out of range. */
@@ -138,7 +172,7 @@ function scalarOf(table: LuaTable): Reply | undefined {
   const [format, text] = [verbatim.get('format'), verbatim.get('string')];
   if (typeof format !== 'string' || typeof text !== 'string') return undefined;
   spendString(text.length);
-  return new Resp3Scalar(`=${format.slice(0, 3).padEnd(3)}:${text}`);
+  return new Resp3Scalar(`=${format.slice(0, 3).padEnd(3)}:${compact(text)}`);
 }
 
 function aggregateOf(table: LuaTable, protocol: ScriptProtocol, depth: number): Reply | undefined {
@@ -166,5 +200,5 @@ function arrayOf({ elements }: LuaTable, protocol: ScriptProtocol, depth: number
 /** Replaces line breaks, which would end the reply on the wire. */
 export function oneLine(text: string): string {
   spendSteps(8 * text.length);
-  return text.replaceAll(/[\r\n]/g, ' ');
+  return compact(text.replaceAll(/[\r\n]/g, ' '));
 }

@@ -6,17 +6,19 @@
 import {
   Double,
   ErrorReply,
-  KeyedReply,
+  hasPairs,
   MapReply,
+  membersOf,
   NullArray,
   OK,
+  PackedReply,
   PairsReply,
   ProtocolReply,
   Resp3Scalar,
   SetReply,
   Status,
 } from '../../../lib/redis/reply.ts';
-import type { Reply } from '../../../lib/redis/reply.ts';
+import type { Aggregate, PackedPart, PackedSize, Reply } from '../../../lib/redis/reply.ts';
 
 /**
  * Strings up to this length are hashed whole. Longer ones are sampled at this many evenly spaced positions.
@@ -116,35 +118,80 @@ export class Digest {
     else if (reply instanceof Status) this.#mixText(KIND.status, reply.text);
     else if (reply instanceof ErrorReply) this.#mixText(KIND.error, reply.message);
     else if (reply instanceof Double) this.#mixText(KIND.double, String(reply.value));
-    else if (reply instanceof MapReply) this.#mixPairs(KIND.map, reply.entries);
-    else if (reply instanceof PairsReply) this.#mixPairs(KIND.pairs, reply.entries);
-    else if (reply instanceof KeyedReply) this.#mixPairs(KIND.keyed, reply.entries);
-    else if (reply instanceof SetReply) this.#mixElements(KIND.set, reply.elements);
     else if (reply instanceof NullArray) this.mix(KIND.nullArray);
     else if (reply instanceof Resp3Scalar) this.#mixText(KIND.resp3Scalar, reply.signed);
-    else if (reply instanceof ProtocolReply) this.#mixElements(KIND.byProtocol, [reply.resp2, reply.resp3]);
-    else this.#mixElements(KIND.array, reply);
+    else if (reply instanceof ProtocolReply) this.#mixAggregate([reply.resp2, reply.resp3], KIND.byProtocol);
+    else if (reply instanceof HashedReply) reply.digest.mixInto(this);
+    else if (reply instanceof PackedReply) {
+      this.mix(kindOf(reply.type));
+      this.mix(reply.size.length);
+      for (const part of reply.parts()) this.#mixMembers(part);
+    } else this.#mixAggregate(reply, kindOf(reply));
   }
 
-  #mixPairs(kind: number, entries: readonly (readonly [Reply, Reply])[]): void {
+  #mixAggregate(reply: Aggregate, kind: number): void {
     this.mix(kind);
-    this.mix(entries.length);
-    for (const [first, second] of entries) {
-      this.mixReply(first);
-      this.mixReply(second);
-    }
+    this.mix(membersOf(reply).length);
+    this.#mixMembers(reply);
   }
 
-  #mixElements(kind: number, elements: readonly Reply[]): void {
-    this.mix(kind);
-    this.mix(elements.length);
-    for (const element of elements) this.mixReply(element);
+  #mixMembers(reply: Aggregate): void {
+    if (hasPairs(reply)) {
+      for (const [first, second] of reply.entries) {
+        this.mixReply(first);
+        this.mixReply(second);
+      }
+    } else for (const element of membersOf(reply)) this.mixReply(element);
   }
 
   #mixText(kind: number, text: string): void {
     this.mix(kind);
     this.mixString(text);
   }
+}
+
+/** Hashes the elements of an array reply while they are produced, so that they need not be held. */
+export class EarlyDigest {
+  readonly #start: DigestState;
+  readonly #digest = new Digest();
+
+  constructor({ state }: Digest, length: number) {
+    this.#start = state;
+    this.#digest.restore(state);
+    this.#digest.mix(KIND.array);
+    this.#digest.mix(length);
+  }
+
+  add(element: Reply): void {
+    this.#digest.mixReply(element);
+  }
+
+  /**
+   * If `digest` has not changed in the meantime, the result is that of mixing the whole reply. Otherwise it
+   * depends on the element at which hashing began, which must then be the same on every replica.
+   */
+  mixInto(digest: Digest): void {
+    const { state } = this.#digest;
+    if (digest.first === this.#start[0] && digest.second === this.#start[1]) digest.restore(state);
+    else for (const word of state) digest.mix(word);
+  }
+}
+
+/** An array that was hashed early. Its parts hold what was kept for a client, which may be nothing. */
+export class HashedReply extends PackedReply {
+  readonly digest: EarlyDigest;
+
+  constructor(size: PackedSize, parts: readonly PackedPart[], digest: EarlyDigest) {
+    super([], size, parts);
+    this.digest = digest;
+  }
+}
+
+function kindOf(type: Aggregate): number {
+  if (Array.isArray(type)) return KIND.array;
+  if (type instanceof SetReply) return KIND.set;
+  if (type instanceof MapReply) return KIND.map;
+  return type instanceof PairsReply ? KIND.pairs : KIND.keyed;
 }
 
 function hexadecimal(word: number): string {

@@ -6,16 +6,7 @@
 import type { ReplyContent } from '../keyspace/data-rules.ts';
 import { freeBytes } from './budgets.ts';
 import { COPIED_BYTES } from '../limits.ts';
-import {
-  type ErrorReply,
-  KeyedReply,
-  limitError,
-  MapReply,
-  PairsReply,
-  ProtocolReply,
-  type Reply,
-  SetReply,
-} from '../../../lib/redis/reply.ts';
+import { type ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 
 /** Smaller replies are negligible for any budget, so most commands skip the budget lookup. */
@@ -64,21 +55,6 @@ export function refusePopped(
   content: ReplyContent = 'elements',
 ): ErrorReply | undefined {
   return refuseBuilt(keyspace, keyspace.rules.poppedReplyBytes(count, bytes), content);
-}
-
-/** Returns the total size of the bulk strings in a reply, at any depth. */
-export function textBytes(reply: Reply): number {
-  if (typeof reply === 'string') return reply.length;
-  if (typeof reply !== 'object') return 0;
-  if (Array.isArray(reply)) {
-    let bytes = 0;
-    for (const element of reply as readonly Reply[]) bytes += textBytes(element);
-    return bytes;
-  }
-  if (reply instanceof SetReply) return textBytes(reply.elements);
-  if (reply instanceof ProtocolReply) return textBytes(reply.resp3);
-  const hasEntries = reply instanceof MapReply || reply instanceof PairsReply || reply instanceof KeyedReply;
-  return hasEntries ? textBytes(reply.entries) : 0;
 }
 
 /** Reads a string for each item, or returns an error as soon as they exceed the size of one reply. */

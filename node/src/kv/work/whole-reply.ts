@@ -1,14 +1,6 @@
-/** Turns a lazy reply into an ordinary one, for callers that cannot stream it. */
+/** Turns a lazy reply into a complete one, which may be packed, for callers that cannot stream it. */
 import { noteProgress } from '../../../lib/progress-counter.ts';
-import {
-  type ErrorReply,
-  KeyedReply,
-  MapReply,
-  PairsReply,
-  ProtocolReply,
-  type Reply,
-  SetReply,
-} from '../../../lib/redis/reply.ts';
+import { type ErrorReply, KeyedReply, ProtocolReply, type Reply } from '../../../lib/redis/reply.ts';
 import { TOO_LONG_TO_READ_WHOLE } from '../error-replies.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { LONG_STRING_BYTES_MAX } from '../limits.ts';
@@ -17,13 +9,14 @@ import {
   elementsOf,
   isLazy,
   LazyByProtocol,
+  type LazyKeyed,
   LazyList,
-  type LazyPart,
   type LazyReply,
   LazyText,
   type ReplyPart,
 } from '../keyspace/lazy-reply.ts';
-import { textBytes } from './reply-size.ts';
+import { ReplyPacker, TRANSIENT_OVERHEAD_BYTES_MAX } from '../replies/reply-packer.ts';
+import { textBytes } from '../replies/reply-bytes.ts';
 
 /** Builds a reply as a whole. Returns an error as soon as it exceeds the memory budget. */
 export function buildWhole(keyspace: Keyspace, reply: LazyReply): Reply {
@@ -35,6 +28,7 @@ export function buildWhole(keyspace: Keyspace, reply: LazyReply): Reply {
 class WholeBuilder {
   refusal: ErrorReply | undefined;
   readonly #keyspace: Keyspace;
+  /** What the command is charged. It does not depend on packing. */
   #bytes = 0;
 
   constructor(keyspace: Keyspace) {
@@ -55,7 +49,13 @@ class WholeBuilder {
     if (reply instanceof LazyList) return this.#buildList(reply);
     if (reply instanceof LazyByProtocol)
       return new ProtocolReply(this.build(reply.in(2)), this.build(reply.in(3)));
-    return new KeyedReply(reply.entries.map(([key, list]) => [key, this.build(list)]));
+    return this.#buildKeyed(reply);
+  }
+
+  #buildKeyed({ entries }: LazyKeyed): Reply {
+    const packer = new ReplyPacker(new KeyedReply([]), TRANSIENT_OVERHEAD_BYTES_MAX);
+    for (const [key, list] of entries) packer.add([key, this.build(list)]);
+    return packer.finish();
   }
 
   #fits(): boolean {
@@ -64,16 +64,13 @@ class WholeBuilder {
   }
 
   #buildList({ parts }: LazyList): Reply {
-    const elements: Reply[] = [];
-    let first: ReplyPart | LazyPart | undefined;
+    let packer: ReplyPacker | undefined;
     for (const part of parts) {
-      first ??= part;
-      for (const element of elementsOf(part)) elements.push(this.build(element));
+      packer ??= new ReplyPacker(part as ReplyPart, TRANSIENT_OVERHEAD_BYTES_MAX);
+      for (const element of elementsOf(part)) packer.add(this.build(element));
       noteProgress();
       if (!this.#fits()) return null;
     }
-    if (first instanceof SetReply) return new SetReply(elements);
-    if (first instanceof MapReply) return new MapReply(elements as [Reply, Reply][]);
-    return first instanceof PairsReply ? new PairsReply(elements as [Reply, Reply][]) : elements;
+    return packer?.finish() ?? [];
   }
 }

@@ -4,6 +4,8 @@
  */
 export const INTERNAL = {
   exec: 200,
+  /** A transaction that only reads. It never enters the log, because older releases do not know it. */
+  readExec: 207,
   put: 201,
   delete: 202,
   get: 203,
@@ -69,6 +71,10 @@ export const INTERNAL = {
   deleteUsers: 643,
   manageUser: 644,
 } as const;
+
+export function isTransaction(code: number): boolean {
+  return code === INTERNAL.exec || code === INTERNAL.readExec;
+}
 
 /**
  * The commands that run scripts. Like wrappers they execute other commands, so their codes are needed here.

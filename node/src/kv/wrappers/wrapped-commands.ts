@@ -11,6 +11,7 @@ type Unwrap = (args: readonly string[]) => Commands;
 
 const WRAPPERS: ReadonlyMap<number, Unwrap> = new Map<number, Unwrap>([
   [INTERNAL.exec, (args) => decodeTransaction(args).commands],
+  [INTERNAL.readExec, (args) => decodeTransaction(args).commands],
   [INTERNAL.txn, bothBranches],
   [INTERNAL.once, (args) => [commandOfOnce(args)]],
   [INTERNAL.asUser, (args) => [decodeAsUser(args)]],

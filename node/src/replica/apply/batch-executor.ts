@@ -262,9 +262,9 @@ export class BatchExecutor {
   ): Reply | PausedRead | PausedWrite {
     const store = this.store;
     store.longArgument = longArgument;
-    store.rehearsal.isRequestLocal = isLocal;
+    store.executor.isRequestLocal = isLocal;
     const begun = store.executor.begin(code, args, this.#context, sessionTag);
-    store.rehearsal.isRequestLocal = true;
+    store.executor.isRequestLocal = true;
     store.longArgument = undefined;
     return begun;
   }

@@ -9,7 +9,6 @@ import { SESSION_GONE, SESSION_MOVED } from '../../kv/commands/internal/gateways
 import { FENCED, NoRoom, OUT_OF_TURN, UNKEPT_READ } from '../../kv/execution/session-request.ts';
 import { keptReplyBytesMax } from '../../kv/state/gateway-limits.ts';
 import { type KeptReply, keptReplies, NO_HANDLE, type ResumableSession } from '../../kv/state/gateways.ts';
-import { replyOfText } from '../../kv/state/reply-text.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { ErrorReply } from '../../../lib/redis/reply.ts';
@@ -17,6 +16,7 @@ import { Failure, failureReply, type Outcome, type ReplicaApi, type ReplySink } 
 import { isSpaceFailure } from '../space-failures.ts';
 import { QueuedRequest, type RequestOwner } from './queued-request.ts';
 import { type AttachedSession, SessionLoss } from './sessions-api.ts';
+import { packedOfText } from '../../kv/replies/reply-packer.ts';
 
 /** What all sessions of a process share. */
 export interface SessionHost {
@@ -150,7 +150,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
     const kept = this.#replay.pop();
     if (kept?.position !== request.position) return this.#lose(MISMATCH);
     this.#dequeue(request);
-    request.deliver(replyOfText(kept.text));
+    request.deliver(packedOfText(kept.text));
   }
 
   /** A lower budget may have made the reply too large, which the next attempt reports. */

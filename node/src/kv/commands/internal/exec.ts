@@ -13,11 +13,13 @@ import {
   type Transaction,
 } from '../../wrappers/multi-exec.ts';
 import { ErrorReply, isLimitError, OK, type Reply } from '../../../../lib/redis/reply.ts';
-import { textBytes } from '../../work/reply-size.ts';
 import { chargeTransaction } from './transaction-bounds.ts';
 import { command } from '../../declaration/declaration.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { isShardRefusal } from '../../sharding/refusals.ts';
+import { textBytes } from '../../replies/reply-bytes.ts';
+import { TransactionReplies } from './transaction-replies.ts';
+import { heldRepliesBytesMax } from '../../replies/held-limit.ts';
 
 // Whether it enlarges the data depends on the commands inside: see `growsData`.
 export const EXEC: Command = storeCommand({
@@ -31,6 +33,16 @@ export const EXEC: Command = storeCommand({
     decodeTransaction(args).watches.some(({ database }) => database !== undefined)
       ? SINCE.databases
       : VERSION_OLDEST,
+  run: execute,
+});
+
+export const READ_EXEC: Command = storeCommand({
+  syntax: 'kv.exec.read watch-count arg ...',
+  summary: 'Execute a transaction that only reads',
+  group: 'internal',
+  code: INTERNAL.readExec,
+  since: 1,
+  flags: ['readonly'],
   run: execute,
 });
 
@@ -59,7 +71,7 @@ export const ROLLBACK_ON_ERROR: Command = command({
   run: () => new ErrorReply('ERR PXKV.ROLLBACKONERROR without MULTI'),
 });
 
-/** The memory of a simple reply, without its text. */
+/** What each reply is charged against the memory budget, in addition to its bulk strings. */
 const REPLY_BYTES = 32;
 
 export const STOPPED = new ErrorReply(
@@ -102,7 +114,7 @@ export function runTransaction(
 ): Reply {
   const reply = store.units.runTransaction(() => executeWhole(store, commands, workMax, context));
   recordRunaway(store, context.nowMs);
-  store.scripts.host.onWork?.(store.work.counted);
+  if (!store.scripts.isReading) store.scripts.host.onWork?.(store.work.counted);
   return reply;
 }
 
@@ -117,22 +129,17 @@ function watchesHold(store: StoreScope, { watches, storeRevision }: Transaction)
 }
 
 /** Returns an error as soon as any limit is reached, and leaves the rollback to the caller. */
-function executeWhole(
-  store: StoreScope,
-  commands: Commands,
-  workMax: number,
-  context: Context,
-): Reply[] | ErrorReply {
-  const replies: Reply[] = [];
+function executeWhole(store: StoreScope, commands: Commands, workMax: number, context: Context): Reply {
+  const replies = new TransactionReplies(store, commands);
   const budgetBytes = store.units.memoryBudgetBytes;
   let keptBytes = 0;
   let mode: number | undefined;
   for (const { code, args } of commands) {
-    if (mode === STOP_ON_ERROR.code && replies.at(-1) instanceof ErrorReply) replies.push(STOPPED);
-    else if (code === INTERNAL.exec) replies.push(NESTED);
+    if (mode === STOP_ON_ERROR.code && replies.last instanceof ErrorReply) replies.add(STOPPED);
+    else if (code === INTERNAL.exec) replies.add(NESTED);
     else if (code === STOP_ON_ERROR.code || code === ROLLBACK_ON_ERROR.code) {
       mode = code;
-      replies.push(OK);
+      replies.add(OK);
     } else {
       if (store.work.counted > workMax)
         return tooLarge(
@@ -153,14 +160,15 @@ function executeWhole(
         mode === ROLLBACK_ON_ERROR.code || (code === INTERNAL.select && context.permissions !== undefined);
       if (mustSucceed && reply instanceof ErrorReply)
         return rolledBack(`its command ${replies.length + 1} failed: ${reply.message}`);
-      // The texts are held until the whole reply has been sent, and are read for the digest.
       const bytes = textBytes(reply);
       keptBytes += REPLY_BYTES + bytes + commandOverheadBytes(store.commands.byCode(code), args);
       store.work.charge(bytes / COPIED_BYTES);
-      replies.push(reply);
+      replies.add(reply);
     }
+    if (replies.areTooLong && (store.rules.limitsHeldReplies || store.scripts.isReading))
+      return tooLarge(`its replies exceeded ${heldRepliesBytesMax(budgetBytes)} bytes`);
   }
-  return replies;
+  return replies.finish();
 }
 
 function tooLarge(reason: string): ErrorReply {

@@ -6,7 +6,7 @@ import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { commandOfOnce } from '../../wrappers/session-command.ts';
 import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
 import type { Reply } from '../../../../lib/redis/reply.ts';
-import { replyOfText, replyText } from '../../state/reply-text.ts';
+import { replyOfText, replyText } from '../../replies/reply-text.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { SCANNED_BYTES } from '../../limits.ts';

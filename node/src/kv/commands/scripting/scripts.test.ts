@@ -6,7 +6,7 @@ import { PROOF } from '../../acl/users.ts';
 import { queued } from '../../testing/commands.arbitrary.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { encodeTransaction } from '../../wrappers/multi-exec.ts';
-import { replyOfText, replyText } from '../../state/reply-text.ts';
+import { replyOfText, replyText } from '../../replies/reply-text.ts';
 import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import { FUNCTIONS_MAX, SCRIPT_BYTES_MAX, STORED_SCRIPTS_MAX } from '../../scripts/limits.ts';
 import { Caller } from '../../testing/caller.ts';

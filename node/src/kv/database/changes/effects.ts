@@ -25,7 +25,7 @@ export interface ExecutedCommand {
   /** The name as a script has written it. It is undefined outside of scripts. */
   readonly spelling: string | undefined;
   readonly args: readonly string[];
-  /** It is null for a read. */
+  /** It is null for a read and for a script. */
   readonly reply: Reply;
 }
 

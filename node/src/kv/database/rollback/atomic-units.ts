@@ -166,8 +166,8 @@ export class AtomicUnits implements AtomicUnitLimits {
   /**
    * Runs the commands of a transaction, and rolls them back if they return an error or exceed the ceiling.
    */
-  runTransaction(execute: () => Reply[] | ErrorReply): Reply[] | ErrorReply {
-    const commands = (): Reply[] | ErrorReply => {
+  runTransaction<Replies extends Reply>(execute: () => Replies): Replies | ErrorReply {
+    const commands = (): Replies | ErrorReply => {
       const replies = execute();
       return !isFailure(replies) && this.exceedsCeiling ? OVER_CEILING : replies;
     };

@@ -13,8 +13,7 @@ import {
   SESSION_PATTERN,
 } from '../../../kv/wrappers/session-command.ts';
 import { quotable, unknownSubcommand } from '../../../kv/error-replies.ts';
-import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
-import type { Reply } from '../../../../lib/redis/reply.ts';
+import { eachMember, ErrorReply, isArrayReply, OK } from '../../../../lib/redis/reply.ts';
 import { inDatabase } from '../../../kv/wrappers/in-database.ts';
 import { encodeTransaction, type QueuedCommand } from '../../../kv/wrappers/multi-exec.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
@@ -150,7 +149,7 @@ function once(
     args: encodeOnce(key, fingerprintOf(code, args), code, args),
     local,
     // The inner command's reply is wrapped in an array. A bare error concerns the session or a lack of space.
-    finish: (outcome) => (Array.isArray(outcome) ? finish((outcome as Reply[])[1] ?? null) : outcome),
+    finish: (outcome) => (isArrayReply(outcome) ? finish([...eachMember(outcome)][1] ?? null) : outcome),
   };
 }
 

@@ -10,10 +10,11 @@ import type { Transaction } from '../commands/transaction/transaction.ts';
 export function admissionKind(
   entry: CommandEntry,
   replies: Pick<ReplyQueue, 'writes'>,
-  transaction: Pick<Transaction, 'open'>,
+  transaction: Pick<Transaction, 'open' | 'onlyReads'>,
   { readOnly, isResumable }: Pick<Client, 'readOnly' | 'isResumable'>,
 ): 'read' | 'write' | undefined {
-  if (entry.kind === 'session' || entry.transaction === 'exec') return 'write';
+  if (entry.kind === 'session') return 'write';
+  if (entry.transaction === 'exec') return transaction.onlyReads && replies.writes === 0 ? 'read' : 'write';
   const { data } = entry;
   if (transaction.open || (data === undefined && entry.transaction !== 'watch')) return undefined;
   // Whatever follows an unanswered write goes through the log too.

@@ -137,7 +137,7 @@ export class Dispatcher {
     if (entry.isPubSub && !transaction.open && this.#waitsForSubscription(entry)) return false;
     const kind = admissionKind(entry, replies, transaction, this.#caller.client);
     if (!this.#resumption.admits(entry, args, kind === 'write')) return false;
-    const isRead = entry.data?.access === 'read' && !entry.isPubSub && !transaction.open;
+    const isRead = transaction.open ? kind === 'read' : entry.data?.access === 'read' && !entry.isPubSub;
     if ((isRead || kind === 'write') && !replies.hasRoomFor(entry.name, args, isRead)) return false;
     return kind === undefined || backpressure.isAdmitted(kind, this.#expectedCost);
   }

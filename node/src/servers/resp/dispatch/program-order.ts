@@ -6,6 +6,10 @@
 import { mayBeUploaded } from '../../../kv/wrappers/uploaded-request.ts';
 import type { CommandEntry } from '../commands/command-entry.ts';
 import type { ConnectionParts } from './connection-parts.ts';
+import { OUTSTANDING_BYTES_MAX, OUTSTANDING_REQUESTS_MAX } from '../limits.ts';
+
+/** The reply queue counts only the bytes of EXEC, so this keeps a full queue within its memory. */
+const PIPELINED_TRANSACTION_BYTES_MAX = OUTSTANDING_BYTES_MAX / OUTSTANDING_REQUESTS_MAX;
 
 /** Whether a request must wait until the replica has answered earlier ones of its connection. */
 export function mustWaitForEarlier(
@@ -41,6 +45,12 @@ export function mustWaitForEarlier(
   // EXEC needs the revisions that WATCH returns.
   if (transaction.awaitsWatch && (isSubmitted || entry.transaction !== undefined || entry.name === 'reset')) {
     return true;
+  }
+  if (entry.transaction === 'exec' && transaction.onlyReads) {
+    // Long transactions stay out of the log, and are in flight one at a time.
+    return transaction.bytes > PIPELINED_TRANSACTION_BYTES_MAX
+      ? reads + writes > 0
+      : reads > 0 && messages > 0;
   }
   return reads > 0 && (isSubmitted || entry.transaction === 'exec');
 }

@@ -89,7 +89,7 @@ export class RequestRouter {
     else if (this.#caller.client.readOnly && !mayBlock && this.#mayBeStale(command))
       this.#readStale(name, args, sent.code, sent.args);
     else if (this.#parts.server.replica.pendingPops.involves(args[0] ?? ''))
-      this.#readAfterPops(name, args[0] ?? '', sent.code, sent.args);
+      this.#readAfterPops(args[0] ?? '', sent.code, sent.args, this.#responder.open(name, 'read'));
     else this.#read(sent.code, sent.args, this.#responder.open(name, 'read'));
   }
 
@@ -117,8 +117,7 @@ export class RequestRouter {
     this.#parts.backpressure.repliedLocally();
   }
 
-  #readAfterPops(name: string, key: string, code: number, args: readonly string[]): void {
-    const request = this.#responder.open(name, 'read');
+  #readAfterPops(key: string, code: number, args: readonly string[], request: PendingRequest): void {
     this.#awaitOutcome();
     this.#parts.server.replica.pendingPops.after(key, () => this.#read(code, args, request));
   }
@@ -283,7 +282,11 @@ export class RequestRouter {
   }
 
   #exec(): void {
-    const execution = this.#parts.transaction.take(this.#caller);
+    const { transaction, server } = this.#parts;
+    const { pendingPops } = server.replica;
+    const isRead = transaction.onlyReads && !this.#readsInLog();
+    const poppedKey = isRead ? transaction.findKey((key) => pendingPops.involves(key)) : undefined;
+    const execution = transaction.take(this.#caller);
     if (execution instanceof ErrorReply) return this.#responder.reply('exec', execution);
     if (execution.hasLostWatches && !this.#resumption.isKept)
       return this.#responder.reply('exec', NULL_ARRAY);
@@ -293,9 +296,13 @@ export class RequestRouter {
       return this.#responder.settleExecuted(request, execution.finish([]));
     }
     if (execution.local) this.#awaitOutcome();
-    const request = this.#responder.open('exec', 'write');
+    const access = isRead ? 'read' : 'write';
+    const request = this.#responder.open('exec', access);
     request.finish = execution.finish;
-    const { code, args } = inDatabase(this.#caller.client.database, 'write', INTERNAL.exec, execution.args);
-    this.#write(code, args, request);
+    const execCode = isRead ? INTERNAL.readExec : INTERNAL.exec;
+    const { code, args } = inDatabase(this.#caller.client.database, access, execCode, execution.args);
+    if (!isRead) this.#write(code, args, request);
+    else if (poppedKey === undefined) this.#read(code, args, request);
+    else this.#readAfterPops(poppedKey, code, args, request);
   }
 }

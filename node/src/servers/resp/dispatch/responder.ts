@@ -123,7 +123,8 @@ export class Responder implements ReplySink {
     backpressure.executed(route);
     this.#endLargeWrite(token);
     if (shown === undefined) return;
-    if (route === 'read' || route === 'readInLog') server.diagnostics.countRead(outcome);
+    if ((route === 'read' && request.name !== 'exec') || route === 'readInLog')
+      server.diagnostics.countRead(outcome);
     this.settleExecuted(request, request.finish === undefined ? shown : request.finish(shown), endMs);
     if (this.#client.tracking !== undefined) {
       replies.keepAheadOfPushes(request);

@@ -236,6 +236,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
     const { bounds, bytes, limitBytes } = this.#server.memory;
     const next = this.#replies.ready();
     if (!this.#readsLater || next === undefined) return false;
+    this.#replies.compact();
     const isNeeded =
       this.#replies.length >= OUTSTANDING_REQUESTS_MAX
         ? this.heldBytes <= bounds.unreadBytes && !this.#isScarce()

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
-import { memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
+import { compacted, memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
 import type { ClientReply, CommandResult, Protocol } from '../wire/client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
@@ -15,6 +15,7 @@ import type { PausedRead } from '../../../kv/execution/paused-command.ts';
 import type { LongReplies } from '../../../flow/memory/long-replies.ts';
 import { COMMANDS } from '../../../kv/commands/client-commands.ts';
 import { Failure } from '../../../replica/replica-api.ts';
+import { TRANSIENT_OVERHEAD_BYTES_MAX } from '../../../kv/replies/reply-packer.ts';
 
 const NO_ARGUMENTS: readonly string[] = [];
 const RING_START = 8;
@@ -24,6 +25,8 @@ const PUSHES_BYTES = WHOLE_REPLY_BYTES_MAX;
 const SHORT_PUSH_BYTES = 1024;
 /** Less growth than this is accounted at the end of the turn. */
 const REPORTED_BYTES = 2048;
+/** A packed reply has an overhead of its own, which is about half of this. */
+const WAITING_OVERHEAD_BYTES_MAX = 1024;
 /** Tokens stay small integers, which V8 passes without allocating. */
 const TOKEN_MASK = 0x3fff_ffff;
 
@@ -139,6 +142,8 @@ export class ReplyQueue {
   #ring: PendingRequest[] = Array.from({ length: RING_START }, () => new PendingRequest());
   #first = 0;
   #length = 0;
+  /** The number of replies at the front that `compact` has seen. */
+  #compacted = 0;
   #heldBytes = 0;
   #unsettled = 0;
   #reads = 0;
@@ -312,6 +317,7 @@ export class ReplyQueue {
     request.done = true;
     if (request.stream instanceof GrowingStream) request.valueBytes += request.stream.initialBytes;
     this.#heldBytes += request.valueBytes;
+    this.#compact(request, TRANSIENT_OVERHEAD_BYTES_MAX);
     this.#unsettled -= 1;
     if (request.route !== 'server') this.#count(request, -1);
     if (request.mayBeLong) {
@@ -323,6 +329,28 @@ export class ReplyQueue {
     }
     request.args = NO_ARGUMENTS;
     this.#grew(request.valueBytes);
+  }
+
+  /** Packs the replies that are known, because they have to wait for the client. */
+  compact(): void {
+    for (; this.#compacted < this.#length; this.#compacted += 1) {
+      const request = this.#ring[(this.#first + this.#compacted) & (this.#ring.length - 1)] as PendingRequest;
+      if (!request.done) return;
+      this.#compact(request, WAITING_OVERHEAD_BYTES_MAX);
+    }
+  }
+
+  #compact(request: PendingRequest, overheadBytesMax: number): void {
+    if (request.valueBytes <= overheadBytesMax || request.stream !== undefined) return;
+    request.value = compacted(request.value, request.protocol, overheadBytesMax);
+    this.recount(request);
+  }
+
+  /** Must be called when the memory of a reply has changed. */
+  recount(request: PendingRequest): void {
+    const bytes = memoryOf(request.value);
+    this.#heldBytes += bytes - request.valueBytes;
+    request.valueBytes = bytes;
   }
 
   #learn({ name, args, valueBytes }: PendingRequest): void {
@@ -409,6 +437,7 @@ export class ReplyQueue {
     request.resend = undefined;
     this.#first = (this.#first + 1) & TOKEN_MASK;
     this.#length -= 1;
+    if (this.#compacted > 0) this.#compacted -= 1;
   }
 
   /** Whether an unsent reply says that the replica could not execute its request. */

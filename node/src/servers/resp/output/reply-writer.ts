@@ -8,6 +8,7 @@ import { STREAMED_BYTES_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import type { ServerContext } from '../server-context.ts';
 import { DoneCommands } from './done-commands.ts';
 import type { ReplyQueue } from './reply-queue.ts';
+import { PackedReply } from '../../../../lib/redis/reply.ts';
 
 /**
  * Encodes and removes replies until there are `room` bytes of text. A long reply may be taken only in part.
@@ -32,6 +33,8 @@ export function takeReplies(
       } else {
         const stream = (reply.stream ??= new ReplyStream(reply.value, reply.protocol));
         if (mayStream(stream)) text += stream.take(Math.min(room - text.length, STREAMED_BYTES_MAX));
+        // A packed reply releases its parts as they are sent.
+        if (reply.value instanceof PackedReply) replies.recount(reply);
         if (!stream.isDone || stream.failure !== undefined) break;
       }
     }

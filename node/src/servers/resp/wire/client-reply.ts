@@ -1,20 +1,11 @@
 /**
  * The replies that a client can receive: outcomes from the replica, and types specific to the Redis protocol.
  */
-import {
-  ErrorReply,
-  KeyedReply,
-  MapReply,
-  OK,
-  PairsReply,
-  ProtocolReply,
-  type Reply,
-  Resp3Scalar,
-  SetReply,
-  Status,
-} from '../../../../lib/redis/reply.ts';
-import type { Outcome } from '../../../replica/replica-api.ts';
+import { isAggregate, OK, ProtocolReply, type Reply, Status } from '../../../../lib/redis/reply.ts';
+import { Failure, type Outcome } from '../../../replica/replica-api.ts';
 import { STREAMED_BYTES_MAX } from '../limits.ts';
+import { heapBytes } from '../../../kv/replies/reply-bytes.ts';
+import { packed } from '../../../kv/replies/reply-packer.ts';
 
 /** Sends nothing, as after `CLIENT REPLY OFF`. */
 export class NoReply {
@@ -86,45 +77,20 @@ export type CommandResult = ClientReply | LaterReply;
 /** The protocol version of a connection: RESP2 until `HELLO 3`. */
 export type Protocol = 2 | 3;
 
-/** A reply that contains other replies. */
-export type Aggregate = readonly Reply[] | SetReply | MapReply | PairsReply | KeyedReply;
-
-export function isAggregate(reply: ClientReply): reply is Aggregate {
-  return (
-    Array.isArray(reply) ||
-    reply instanceof SetReply ||
-    reply instanceof MapReply ||
-    reply instanceof PairsReply ||
-    reply instanceof KeyedReply
-  );
-}
-
-/** Returns the elements of an aggregate, or its pairs. */
-export function membersOf(reply: Aggregate): readonly Reply[] {
-  if (Array.isArray(reply)) return reply as readonly Reply[];
-  return reply instanceof SetReply ? reply.elements : (reply as MapReply).entries;
-}
-
-/** The overhead of one element, both in memory and on the wire. */
-const ELEMENT_BYTES = 16;
-
-/** Returns about how much memory a reply holds. */
+/** Returns the memory that a reply holds, beyond the record of its request. */
 export function memoryOf(reply: ClientReply): number {
   if (typeof reply === 'string') return reply.length;
-  return typeof reply !== 'object' || reply === null || reply === OK ? 0 : memoryOfObject(reply);
+  if (typeof reply !== 'object' || reply === null || reply === OK) return 0;
+  if (reply instanceof Status || reply instanceof Verbatim) return reply.text.length;
+  if (reply instanceof Confirmations) return heapBytes(reply.pushes);
+  if (reply instanceof RawReply) return STREAMED_BYTES_MAX;
+  return reply instanceof Failure || reply instanceof NoReply || reply instanceof Pushes
+    ? 0
+    : heapBytes(reply);
 }
 
-function memoryOfObject(reply: ClientReply): number {
-  if (isAggregate(reply)) {
-    let bytes = 0;
-    for (const element of membersOf(reply)) bytes += ELEMENT_BYTES + memoryOf(element);
-    return bytes;
-  }
-  if (reply instanceof Status || reply instanceof Verbatim) return reply.text.length;
-  if (reply instanceof ErrorReply) return reply.message.length;
-  if (reply instanceof Confirmations) return memoryOf(reply.pushes);
-  // Both forms share their strings.
-  if (reply instanceof ProtocolReply) return memoryOf(reply.resp3);
-  if (reply instanceof RawReply) return STREAMED_BYTES_MAX;
-  return reply instanceof Resp3Scalar ? reply.signed.length : 0;
+/** Returns the reply in the form in which it waits for a client. See `packed` for `overheadBytesMax`. */
+export function compacted(reply: ClientReply, protocol: Protocol, overheadBytesMax: number): ClientReply {
+  const shown = reply instanceof ProtocolReply ? reply.in(protocol) : reply;
+  return isAggregate(shown) ? packed(shown, overheadBytesMax) : shown;
 }

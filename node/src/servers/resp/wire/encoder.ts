@@ -12,18 +12,21 @@ import {
   ErrorReply,
   KeyedReply,
   MapReply,
+  membersOf,
   NullArray,
   OK,
+  PackedReply,
   PairsReply,
   ProtocolReply,
   Resp3Scalar,
   SetReply,
   Status,
 } from '../../../../lib/redis/reply.ts';
-import type { Reply } from '../../../../lib/redis/reply.ts';
+import type { Aggregate, Reply } from '../../../../lib/redis/reply.ts';
 import { Failure, failureReply } from '../../../replica/replica-api.ts';
-import { Confirmations, membersOf, NoReply, Pushes, RawReply, Verbatim } from './client-reply.ts';
-import type { Aggregate, ClientReply, Protocol } from './client-reply.ts';
+import { Confirmations, NoReply, Pushes, RawReply, Verbatim } from './client-reply.ts';
+import type { ClientReply, Protocol } from './client-reply.ts';
+import { unpacked } from '../../../kv/replies/reply-packer.ts';
 
 const LINE_ENDS = /[\r\n]/g;
 const BIG_NUMBER = /^\([+-]?\d+$/;
@@ -71,6 +74,7 @@ function appendReply(text: string, reply: Reply, protocol: Protocol): string {
   if (reply instanceof NullArray) return text + (protocol === 3 ? '_\r\n' : '*-1\r\n');
   if (reply instanceof Resp3Scalar) return text + encodeScalar(reply, protocol);
   if (reply instanceof ProtocolReply) return appendReply(text, reply.in(protocol), protocol);
+  if (reply instanceof PackedReply) return appendReply(text, unpacked(reply), protocol);
   const elements = membersOf(reply);
   let joined = text + encodeHeader(reply, elements.length, protocol);
   if (!hasFlatPairs(reply, protocol)) return appendElements(joined, elements, protocol);

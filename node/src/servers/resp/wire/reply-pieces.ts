@@ -13,15 +13,16 @@ import {
   type LazyReply,
   LazyText,
 } from '../../../kv/keyspace/lazy-reply.ts';
-import { KeyedReply, ProtocolReply, type Reply } from '../../../../lib/redis/reply.ts';
 import {
   type Aggregate,
-  type ClientReply,
   isAggregate,
+  KeyedReply,
   membersOf,
-  type Protocol,
-  RawReply,
-} from './client-reply.ts';
+  PackedReply,
+  ProtocolReply,
+  type Reply,
+} from '../../../../lib/redis/reply.ts';
+import { type ClientReply, type Protocol, RawReply } from './client-reply.ts';
 import { encodeHeader, encodeReply, hasFlatPairs } from './encoder.ts';
 
 /** Short elements are joined into pieces of about this size. */
@@ -52,6 +53,7 @@ class PieceEncoder {
     else if (reply instanceof ProtocolReply || reply instanceof LazyByProtocol)
       yield* this.encode(reply.in(this.#protocol));
     else if (isAggregate(reply)) yield* this.#aggregate(reply, membersOf(reply));
+    else if (reply instanceof PackedReply) yield* this.#packed(reply);
     else if (reply instanceof RawReply) yield* reply.rawPieces;
     else this.text += encodeReply(reply, this.#protocol);
   }
@@ -66,6 +68,11 @@ class PieceEncoder {
   *#aggregate(type: Aggregate, elements: readonly unknown[]): Generator<string> {
     this.text += encodeHeader(type, elements.length, this.#protocol);
     yield* this.#elements(type, elements as LazyPart);
+  }
+
+  *#packed(reply: PackedReply): Generator<string> {
+    this.text += encodeHeader(reply.type, reply.size.length, this.#protocol);
+    for (const part of reply.takeParts()) yield* this.#elements(part, membersOf(part));
   }
 
   *#list(list: LazyList): Generator<string> {
@@ -112,7 +119,11 @@ const SHORT_ARRAY_LENGTH = 8;
 function isShort(element: Reply | LazyReply, depth = 2): boolean {
   if (typeof element === 'string') return element.length < PIECE_BYTES;
   if (!Array.isArray(element))
-    return !isLazy(element) && !isAggregate(element) && !(element instanceof ProtocolReply);
+    return (
+      !isLazy(element) &&
+      !isAggregate(element) &&
+      !(element instanceof ProtocolReply || element instanceof PackedReply)
+    );
   const elements = element as LazyPart;
   return (
     depth > 0 && elements.length <= SHORT_ARRAY_LENGTH && elements.every((each) => isShort(each, depth - 1))

@@ -9,6 +9,7 @@ import { CommandPacker, type QueuedCommand as LogEntry, unpack } from '../../../
 import type { Run } from '../connection-command.ts';
 import { QUEUED_COMMAND_BYTES } from '../../limits.ts';
 import { OLDER_REQUEST_BYTES_MAX } from '../../../../replica/request-limits.ts';
+import { isPublish } from '../../../../kv/commands/pubsub/publish.ts';
 
 /** A command that can be queued: the replica executes `data`, the connection calls `run`. */
 export interface QueuedCommand {
@@ -32,6 +33,8 @@ export class CommandQueue implements Iterable<Queued> {
   bytes = 0;
   /** Whether the connection runs some of the commands itself. */
   hasLocal = false;
+  hasWrite = false;
+  hasPublish = false;
   /** The argument of the last `SELECT` that the replica executes. */
   selected: number | undefined;
   readonly #commands: QueuedCommand[] = [];
@@ -52,6 +55,8 @@ export class CommandQueue implements Iterable<Queued> {
     this.#commands.push(command);
     this.bytes += bytes;
     this.hasLocal ||= command.data === undefined;
+    this.hasWrite ||= command.data?.access === 'write';
+    this.hasPublish ||= isPublish(command.data?.code ?? LOCAL);
     if (command.data?.code === INTERNAL.select) this.selected = Number(args[0]);
     if (command.data !== undefined && this.#isLong() && this.#pack(command.data.code, args)) return;
     this.#endPack();

@@ -3,7 +3,6 @@
  * revisions of the watched keys: it has the same result on any leader.
  */
 import type { Request } from '../../../../kv/acl/selector.ts';
-import { isPublish, messageOf } from '../../../../kv/commands/pubsub/publish.ts';
 import { VERSION_3_COMMAND_KEYS_MAX } from '../../../../kv/limits.ts';
 import { keysOfRequest } from '../../../../kv/declaration/command-keys.ts';
 import { qualifiedKey } from '../../../../kv/keyspace/qualified-key.ts';
@@ -11,14 +10,10 @@ import { isRerouted, isShardRefusal } from '../../../../kv/sharding/refusals.ts'
 import { INTERNAL, runsScript } from '../../../../kv/wrappers/internal-codes.ts';
 import { encodeTransaction, type Watch } from '../../../../kv/wrappers/multi-exec.ts';
 import { keySlot } from '../../../../../lib/redis/key-slot.ts';
-import { ErrorReply, NULL_ARRAY, NullArray, OK } from '../../../../../lib/redis/reply.ts';
-import type { Reply } from '../../../../../lib/redis/reply.ts';
-import { Failure } from '../../../../replica/replica-api.ts';
+import { ErrorReply, isArrayReply, NULL_ARRAY, OK } from '../../../../../lib/redis/reply.ts';
 import type { ReplicaApi } from '../../../../replica/replica-api.ts';
-import { Confirmations, LaterReply, NoReply, Pushes, RawReply, Verbatim } from '../../wire/client-reply.ts';
 import type { ClientReply, CommandResult } from '../../wire/client-reply.ts';
 import type { Caller } from '../../client/caller.ts';
-import { fullName } from '../connection-command.ts';
 import { CommandQueue, type QueuedCommand } from './command-queue.ts';
 import {
   countedKeysOf,
@@ -26,6 +21,7 @@ import {
   refuseKeyCount,
   requestLimitsOf,
 } from '../../../../replica/request-limits.ts';
+import { execReply } from './exec-reply.ts';
 
 const EXEC_ABORT = new ErrorReply('EXECABORT Transaction discarded because of previous errors.');
 /** The memory of a watched key beyond its name. */
@@ -93,6 +89,18 @@ export class Transaction {
   /** The database that the last queued `SELECT` names, unless that is the one of the connection anyway. */
   get selected(): number | undefined {
     return this.#queue.selected;
+  }
+
+  /** Whether a transaction is open, and none of its commands needs the log. */
+  get onlyReads(): boolean {
+    return this.open && !this.#queue.hasWrite;
+  }
+
+  /** Returns the first watched key, or first argument of a queued command, for which `test` holds. */
+  findKey(test: (key: string) => boolean): string | undefined {
+    for (const { key } of this.#watches.values()) if (test(key)) return key;
+    for (const { args } of this.#queue) if (test(args[0] ?? '')) return args[0];
+    return undefined;
   }
 
   get watchedKeys(): number {
@@ -196,7 +204,7 @@ export class Transaction {
   /** Like `watch`, for a WATCH that had run before the connection moved. */
   repeatWatch(): (outcome: ClientReply) => ClientReply {
     this.hasLostWatches = true;
-    return (outcome) => (Array.isArray(outcome) ? OK : outcome);
+    return (outcome) => (isArrayReply(outcome) ? OK : outcome);
   }
 
   #noteRevisions(database: number, keys: readonly string[], revisions: readonly number[]): void {
@@ -257,7 +265,7 @@ export class Transaction {
       args: nothing ? undefined : encodeTransaction(watches, storeRevision, commands),
       local: queue.hasLocal || queue.selected !== undefined,
       hasLostWatches,
-      finish: (outcome) => combine(queue, outcome, caller, database),
+      finish: (outcome) => replyOfOutcome(queue, outcome, caller, database),
     };
   }
 }
@@ -274,8 +282,7 @@ function aborted(error: ErrorReply): ErrorReply {
   return new ErrorReply(`EXECABORT Transaction discarded because of: ${reason}`);
 }
 
-/** Runs the connection's own commands, and puts their replies between those of the replica. */
-function combine(
+function replyOfOutcome(
   queue: CommandQueue,
   outcome: ClientReply,
   caller: Caller,
@@ -284,64 +291,5 @@ function combine(
   if (outcome === null) return NULL_ARRAY;
   // As in Redis, the errors that concern hash slots keep their codes, by which clients recognize them.
   if (outcome instanceof ErrorReply) return isShardRefusal(outcome) ? outcome : aborted(outcome);
-  if (!Array.isArray(outcome)) return outcome;
-  // The array is too short if a gateway has repeated another transaction than the one that ran.
-  const executed = outcome as readonly Reply[];
-  const replies: Reply[] = [];
-  const later = new Map<number, LaterReply>();
-  let next = 0;
-  let database = firstDatabase;
-  for (const { entry, args } of queue) {
-    if (entry.data === undefined) {
-      const result = entry.run === undefined ? OK : entry.run(caller, args);
-      if (result instanceof LaterReply) later.set(replies.length, result);
-      replies.push(result instanceof LaterReply ? OK : replyOf(result));
-    } else {
-      // The log does not know the subscribers, so the receivers of a message are counted here.
-      const { code } = entry.data;
-      const isCounted = isPublish(code) && executed[next] === 0;
-      replies.push(
-        isCounted
-          ? caller.server.replica.broker.subscriptions.receivers(messageOf(code, args))
-          : (executed[next] ?? null),
-      );
-      if (code === INTERNAL.select && !(executed[next] instanceof ErrorReply))
-        caller.client.database = database = Number(args[0]);
-      next += 1;
-    }
-    const call = { command: fullName(entry, args), spelling: entry.name, args, database };
-    caller.server.diagnostics.executedWithin(caller.client, call, replies.at(-1) as Reply);
-  }
-  const { tracking } = caller.client;
-  // The effect of a queued `CLIENT CACHING` ends with the transaction.
-  if (tracking !== undefined && next < queue.length) tracking.isException = false;
-  return later.size === 0 ? replies : completed(replies, later);
-}
-
-/** Replaces the placeholders in `replies` as the replies at these positions become known. */
-function completed(replies: Reply[], later: ReadonlyMap<number, LaterReply>): LaterReply {
-  return new LaterReply((resolve) => {
-    let missing = later.size;
-    for (const [position, each] of later) {
-      each.whenKnown((reply) => {
-        replies[position] = replyOf(reply);
-        missing -= 1;
-        if (missing === 0) resolve(replies);
-      });
-    }
-  });
-}
-
-/** Converts a reply into an element of EXEC's array, in which every command must have one. */
-function replyOf(reply: ClientReply): Reply {
-  if (
-    reply instanceof NoReply ||
-    reply instanceof NullArray ||
-    reply instanceof Failure ||
-    reply instanceof Pushes ||
-    reply instanceof RawReply
-  )
-    return OK;
-  if (reply instanceof Confirmations) return reply.pushes.flat();
-  return reply instanceof Verbatim ? reply.text : reply;
+  return isArrayReply(outcome) ? execReply(queue, outcome, caller, firstDatabase) : outcome;
 }

@@ -55,12 +55,12 @@ test('any reply comes back from its text as it was', () => {
 test('a reply over the limit is given up early, however long it is', () => {
   const element = 'x'.repeat(1_000);
   let read = 0;
-  const counted = {
+  const counted = Object.assign([], {
     length: 1_000_000,
     *[Symbol.iterator]() {
       for (; read < 1_000_000; read += 1) yield element;
     },
-  };
+  });
   assert.equal(replyText([element, element], 1_500), undefined);
   assert.equal(replyText(counted as unknown as Reply[], 10_000), undefined);
   assert.ok(read < 20, `${read} elements were looked at`);

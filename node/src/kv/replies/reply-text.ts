@@ -1,6 +1,6 @@
 /**
- * Serializes replies for sessions, so that a reply's memory is its length and a snapshot can store it
- * unchanged. Each reply starts with a character for its kind, and strings are length-prefixed.
+ * Serializes replies for sessions and for packing, so that a reply's memory is its length and a snapshot can
+ * store it unchanged. Each reply starts with a character for its kind, and strings are length-prefixed.
  *
  *     nil _ · number #n; · bigint (n; · double ,n; · coordinate .n; · string $length:text ·
  *     status +length:text · error -length:text
@@ -11,28 +11,41 @@
  */
 import assert from 'node:assert/strict';
 import {
+  aggregateLike,
   Double,
   ErrorReply,
+  hasPairs,
   KeyedReply,
   MapReply,
+  membersOf,
   NULL_ARRAY,
   NullArray,
   OK,
+  PackedReply,
   PairsReply,
   ProtocolReply,
   Resp3Scalar,
   SetReply,
   Status,
 } from '../../../lib/redis/reply.ts';
-import type { Reply } from '../../../lib/redis/reply.ts';
+import type { Aggregate, Reply } from '../../../lib/redis/reply.ts';
+import { flattened } from '../lua/shared-strings.ts';
 
 const OK_TEXT = '+2:OK';
 /** A long text is copied in parts of this length, because the nodes of its tree take more memory than it. */
 const PART_LENGTH = 16 * 1024;
-/** V8 copies shorter strings when it joins them. */
-const TREE_LENGTH_MIN = 13;
-/** It matches no reply, so V8 does not remember the text as the input of the last match. */
-const NO_REPLY = /^x/;
+/** The headers of short bulk strings, by length. Formatting one costs more than copying such a string. */
+const BULK_HEADERS = Array.from({ length: 100 }, (_, length) => `$${length}:`);
+/** An empty aggregate for each sign. */
+const TYPES = {
+  '*': [],
+  '~': new SetReply([]),
+  '%': new MapReply([]),
+  '&': new PairsReply([]),
+  '!': new KeyedReply([]),
+} as const;
+const ZERO = '0'.charCodeAt(0);
+const COLON = ':'.charCodeAt(0);
 
 /**
  * Serializes a reply, or returns undefined if it exceeds `lengthMax`. It never builds much more than that.
@@ -51,9 +64,24 @@ export function replyTextLength(reply: Reply): number {
   return writer.length;
 }
 
+/** Returns the length of what precedes the members of an aggregate, or the characters of a string. */
+export function headerLength(count: number): number {
+  return count < 10 ? 3 : 2 + String(count).length;
+}
+
+/** Builds an aggregate of the same kind as `type`. It must call `next` once for each member. */
+type Collect = (type: Aggregate, length: number, next: () => Reply) => Reply;
+
+function collectWhole(type: Aggregate, length: number, next: () => Reply): Reply {
+  // oxlint-disable-next-line unicorn/no-new-array -- `Array.from` is slow, and `push` reserves spare places
+  const members = new Array<Reply>(length);
+  for (let index = 0; index < length; index += 1) members[index] = next();
+  return aggregateLike(type, members);
+}
+
 /** Parses the result of `replyText`. */
-export function replyOfText(text: string): Reply {
-  const reader = new Reader(text);
+export function replyOfText(text: string, collect: Collect = collectWhole): Reply {
+  const reader = new Reader(text, collect);
   const reply = reader.next();
   assert(reader.atEnd, 'reply-text-is-whole: a kept reply ends where its text does');
   return reply;
@@ -85,33 +113,39 @@ class Writer {
     else if (reply instanceof ErrorReply) this.#string('-', reply.message);
     else if (reply instanceof Double)
       this.#add(`${reply.isCoordinate ? '.' : ','}${numberText(reply.value)};`);
-    else if (reply instanceof MapReply) this.#pairs('%', reply.entries);
-    else if (reply instanceof PairsReply) this.#pairs('&', reply.entries);
-    else if (reply instanceof KeyedReply) this.#pairs('!', reply.entries);
-    else if (reply instanceof SetReply) this.#elements('~', reply.elements);
     else if (reply instanceof NullArray) this.#add('@');
     else if (reply instanceof Resp3Scalar) this.#string('=', reply.signed);
-    else if (reply instanceof ProtocolReply) this.#elements('|', [reply.resp2, reply.resp3]);
-    else this.#elements('*', reply);
+    else if (reply instanceof ProtocolReply) this.#aggregate('|', [reply.resp2, reply.resp3]);
+    else if (reply instanceof PackedReply) this.#packed(reply);
+    else this.#aggregate(signOf(reply), reply);
   }
 
   #string(sign: string, text: string): void {
-    this.#add(`${sign}${text.length}:`, text);
+    if (this.#mode === 'count') this.length += headerLength(text.length) + text.length;
+    else this.#add((sign === '$' && BULK_HEADERS[text.length]) || `${sign}${text.length}:`, text);
   }
 
-  #pairs(sign: string, entries: readonly (readonly [Reply, Reply])[]): void {
-    this.#add(`${sign}${entries.length}:`);
-    for (const [first, second] of entries) {
-      this.write(first);
-      this.write(second);
-      if (this.length > this.#lengthMax) return;
+  #aggregate(sign: string, reply: Aggregate): void {
+    this.#add(`${sign}${membersOf(reply).length}:`);
+    this.#members(reply);
+  }
+
+  #packed(reply: PackedReply): void {
+    const { length, serializedLength } = reply.size;
+    const endLength = this.length + serializedLength;
+    if (this.#mode === 'build' && endLength <= this.#lengthMax) {
+      this.#add(`${signOf(reply.type)}${length}:`);
+      for (const part of reply.parts()) this.#members(part);
+      assert(this.length === endLength, 'reply-text-is-whole: no part of a kept reply has been discarded');
     }
+    this.length = endLength;
   }
 
-  #elements(sign: string, elements: readonly Reply[]): void {
-    this.#add(`${sign}${elements.length}:`);
-    for (const element of elements) {
-      this.write(element);
+  #members(reply: Aggregate): void {
+    const arePairs = hasPairs(reply);
+    for (const member of membersOf(reply)) {
+      if (arePairs) for (const half of member as readonly Reply[]) this.write(half);
+      else this.write(member);
       if (this.length > this.#lengthMax) return;
     }
   }
@@ -126,13 +160,11 @@ class Writer {
   }
 }
 
-/**
- * V8 represents a concatenation as a tree, whose leaves may be slices of far longer strings. Searching it
- * replaces the tree with a copy of the characters.
- */
-function flattened(text: string): string {
-  if (text.length >= TREE_LENGTH_MIN) NO_REPLY.test(text);
-  return text;
+function signOf(type: Aggregate): string {
+  if (Array.isArray(type)) return '*';
+  if (type instanceof SetReply) return '~';
+  if (type instanceof MapReply) return '%';
+  return type instanceof PairsReply ? '&' : '!';
 }
 
 /** Handles negative zero, whose sign `String` would drop. */
@@ -142,9 +174,13 @@ function numberText(value: number): string {
 
 class Reader {
   readonly #text: string;
+  readonly #collect: Collect;
+  readonly #nextElement = (): Reply => this.next();
+  readonly #nextPair = (): Reply => [this.next(), this.next()];
   #offset = 0;
 
-  constructor(text: string) {
+  constructor(text: string, collect: Collect) {
+    this.#collect = collect;
     this.#text = text;
   }
 
@@ -175,19 +211,17 @@ class Reader {
       case '-':
         return new ErrorReply(this.#string());
       case '*':
-        return this.#elements();
       case '~':
-        return new SetReply(this.#elements());
+        return this.#collect(TYPES[sign], this.#count(), this.#nextElement);
       case '%':
-        return new MapReply(this.#pairs());
       case '&':
-        return new PairsReply(this.#pairs());
       case '!':
-        return new KeyedReply(this.#pairs());
+        return this.#collect(TYPES[sign], this.#count(), this.#nextPair);
       case '=':
         return new Resp3Scalar(this.#string());
       case '|':
-        return new ProtocolReply(...(this.#elements() as [Reply, Reply]));
+        this.#count();
+        return new ProtocolReply(this.next(), this.next());
       case '@':
         return NULL_ARRAY;
       default:
@@ -195,16 +229,20 @@ class Reader {
     }
   }
 
-  #elements(): Reply[] {
-    return Array.from({ length: Number(this.#until(':')) }, () => this.next());
-  }
-
-  #pairs(): (readonly [Reply, Reply])[] {
-    return Array.from({ length: Number(this.#until(':')) }, () => [this.next(), this.next()] as const);
+  /** Reads the number before a colon, without creating a string for it. */
+  #count(): number {
+    let count = 0;
+    for (;;) {
+      const code = this.#text.charCodeAt(this.#offset++);
+      if (code === COLON) return count;
+      if (!(code >= ZERO && code < COLON))
+        assert.fail('reply-text-is-whole: a count in a kept reply has an end');
+      count = 10 * count + code - ZERO;
+    }
   }
 
   #string(): string {
-    const length = Number(this.#until(':'));
+    const length = this.#count();
     const start = this.#offset;
     this.#offset = start + length;
     assert(

@@ -1,0 +1,24 @@
+/** Limits the replies of one transaction, which are all held until it ends. */
+import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
+import { replyTextLength } from './reply-text.ts';
+
+const MIB = 1024 * 1024;
+
+/**
+ * Returns the limit of their serialized length, which is also their memory. The memory budget counts only
+ * their bulk strings. This limit adds room for the headers, and for the second protocol of a search. It is
+ * part of the rules of the cluster version.
+ */
+export function heldRepliesBytesMax(budgetBytes: number): number {
+  return Math.max(32 * MIB, 2 * budgetBytes, 3 * budgetBytes - 32 * MIB);
+}
+
+/** Beyond the limit, this error replaces the long replies of a transaction that cannot be rolled back. */
+export const REPLY_DROPPED = new ErrorReply(
+  'ERR the transaction was executed, but this reply was dropped because its replies exceeded the memory budget; split it into smaller transactions',
+);
+
+/** Whether replacing the reply with `REPLY_DROPPED` saves memory. */
+export function isWorthDropping(reply: Reply): boolean {
+  return replyTextLength(reply) > 2 * REPLY_DROPPED.message.length;
+}
