@@ -20,6 +20,7 @@ const DURABILITY = [
   tests('durability', ['bootstrap', 'exactly-once', 'full-disk', 'kill', 'restart', 'whole-transactions']),
   tests('paxosctl', ['archive/restore']),
   tests('local', ['start']),
+  tests('load', ['transaction-replies']),
   tests('standby', ['round-trip']),
   tests('sharding', ['one-split']),
 ];

@@ -205,7 +205,9 @@ export class Program {
    * Given the reply to `EXEC`, `failure` returns the reply that is due if the transaction must not have run.
    */
   #transaction(failure?: (reply: Value) => Value | undefined): Request[] {
-    const inner = [this.#readCounter(), this.increment(), this.#append()];
+    // A transaction that only reads bypasses the log, unless it follows a pending write.
+    const writes = this.#random.chance(0.3) ? [] : [this.increment(), this.#append()];
+    const inner = [this.#readCounter(), ...writes];
     return [
       fixed(['MULTI']),
       ...inner.map(({ words }) => fixed(words, 'QUEUED')),

@@ -53,6 +53,7 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.exec 0 0 500*(#SET,2,new,v); kv.exec 0 0 500*(#HEXISTS,2,hash:long,e1); kv.exec 0 0 9*(#GET,1,string)
   kv.exec 0 0 9*(#SET,2,new,$A); kv.exec 0 0 9*(#LRANGE,3,list:many,0,-1); kv.exec 0 0 500*(#SETBIT,3,other,9,1)
   kv.exec 0 0 50*(#EVALSHA,2,$SHA,0); kv.exec 0 0 9*(#EVAL,2,$SCRIPT,0); kv.exec 0 2000 2000*(key1,2)
+  kv.exec.read 0 0 500*(#HEXISTS,2,hash:long,e1); kv.exec.read 0 0 9*(#LRANGE,3,list:many,0,-1)
   kv.exec 99999 2000 2000*(absent,0); kv.exec 99999 9 9*($KEY,0)
   kv.exec 0 0 #PXKV.STOPONERROR 0 #INCR 1 word 2000*(#GET,1,k)
   kv.exec 0 0 #PXKV.ROLLBACKONERROR 0 #DEL 500 $NAMES #SET 2 string v #FLUSHALL 0 #INCR 0 => rolled back

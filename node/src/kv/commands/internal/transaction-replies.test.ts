@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ErrorReply, type Reply, Status } from '../../../../lib/redis/reply.ts';
+import { VERSION } from '../../../paxos/cluster-version.ts';
+import { commandByName } from '../../execution/registry.ts';
+import { heapBytes } from '../../replies/reply-bytes.ts';
+import { unpacked } from '../../replies/reply-packer.ts';
+import { Digest } from '../../state/digest.ts';
+import { setScriptMemory } from '../../state/script-memory.ts';
+import { Caller } from '../../testing/caller.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
+import { encodeTransaction, type QueuedCommand } from '../../wrappers/multi-exec.ts';
+import { encodeOnce } from '../../wrappers/session-command.ts';
+
+const MIB = 1024 * 1024;
+const SESSION = '0123456789abcdef';
+const ELEMENTS = Array.from({ length: 3_000 }, (_, index) => String(index));
+const READS = Array.from({ length: 20 }, () => 'LRANGE list 0 -1');
+/** The memory budget does not count the text of a status. */
+const LONG_STATUS = `EVAL return{ok=string.rep('x',${MIB})} 0`;
+const TOO_LONG = ['INCR n', ...Array.from({ length: 40 }, () => LONG_STATUS), 'INCR n'];
+
+function transaction(lines: readonly string[]): QueuedCommand {
+  const commands = lines.map((line) => {
+    const [name = '', ...args] = line.split(' ');
+    return { code: commandByName(name)?.code ?? 0, args };
+  });
+  return { code: INTERNAL.exec, args: encodeTransaction([], 0, commands) };
+}
+
+function apply({ code, args }: QueuedCommand, hasClient: boolean, version = VERSION) {
+  const caller = new Caller();
+  const { state, executor } = caller.store;
+  state.agreedVersion = version;
+  setScriptMemory(state, 16 * MIB);
+  caller.words('RPUSH', 'list', ...ELEMENTS);
+  caller.call(LONG_STATUS);
+  executor.execute(INTERNAL.openSession, [SESSION], caller);
+  const before = state.digest.state;
+  executor.isRequestLocal = hasClient;
+  const reply = executor.begin(code, args, caller) as Reply;
+  const digestWith = (expected: Reply): string => {
+    const digest = new Digest();
+    digest.restore(before);
+    digest.mixReply(expected);
+    digest.mix(state.revision);
+    return digest.text;
+  };
+  return { reply, digest: state.digest.text, digestWith, counter: caller.call('GET n') };
+}
+
+test('replies that no client needs are hashed and discarded (RepliesAreBounded)', () => {
+  const expected = [1, ...READS.map(() => ELEMENTS)];
+  const request = transaction(['INCR n', ...READS]);
+  const [local, remote] = [apply(request, true), apply(request, false)];
+  assert.deepEqual(unpacked(local.reply), expected);
+  assert.equal(local.digest, local.digestWith(expected));
+  assert.equal(remote.digest, local.digest);
+  assert.ok(heapBytes(local.reply) < MIB / 2);
+  assert.ok(heapBytes(remote.reply) < 1024);
+});
+
+test('the digest does not depend on the client if something else enters it before the replies', () => {
+  const { code, args } = transaction(READS);
+  for (const request of [
+    transaction([...READS, 'EVAL return(1) 0']),
+    { code: INTERNAL.once, args: encodeOnce({ session: SESSION, sequence: 1 }, 'fingerprint', code, args) },
+  ])
+    assert.equal(apply(request, false).digest, apply(request, true).digest);
+});
+
+test('a transaction whose replies are too long to hold is rolled back on every replica', () => {
+  for (const hasClient of [true, false]) {
+    const { reply, counter } = apply(transaction(TOO_LONG), hasClient);
+    assert.ok(reply instanceof ErrorReply);
+    assert.match(
+      reply.message,
+      /rolled back and has changed nothing, because its replies exceeded 33554432 /,
+    );
+    assert.equal(counter, null);
+  }
+});
+
+test('at version 6, it takes effect with the usual digest, and only its last long replies are dropped', () => {
+  const status = new Status('x'.repeat(MIB));
+  const [local, remote] = [apply(transaction(TOO_LONG), true, 6), apply(transaction(TOO_LONG), false, 6)];
+  assert.deepEqual([local.counter, remote.counter], ['2', '2']);
+  assert.equal(local.digest, local.digestWith([1, ...Array.from({ length: 40 }, () => status), 2]));
+  assert.equal(remote.digest, local.digest);
+  const replies = unpacked(local.reply) as Reply[];
+  assert.deepEqual([replies.length, replies[0], replies[31], replies[41]], [42, 1, status, 2]);
+  assert.match((replies[32] as ErrorReply).message, /^ERR the transaction was executed, but this reply/);
+
+  const withNewScript = transaction([...TOO_LONG, 'EVAL return(1) 0']);
+  assert.equal(apply(withNewScript, false, 6).digest, apply(withNewScript, true, 6).digest);
+});
