@@ -44,3 +44,19 @@ test('a fast reader that often holds up the log for a moment is not disconnected
   }
   assert.equal(disconnect.mock.callCount(), 0);
 });
+
+test('a transaction waits until most of an oversized reply has been sent, and other commands pass it', (t) => {
+  const loop = new VirtualLoop();
+  const memory = new ClientMemory(1_000, loop).replies;
+  const reader = { memoryBytes: 3_000, transport: undefined, resume: t.mock.fn(), disconnect: t.mock.fn() };
+  const other = { ...reader, memoryBytes: 0 };
+  for (const holder of [reader, other]) memory.add(holder);
+  memory.changed(reader.memoryBytes);
+  assert.equal(memory.mustWait(other, false, 'get'), false);
+  assert.equal(memory.admits(other, { bytes: 0, isInLog: true, command: 'exec' }), false);
+  reader.memoryBytes -= 1_500;
+  memory.changed(-1_500);
+  loop.advance(10);
+  assert.equal(other.resume.mock.callCount(), 1);
+  assert.equal(memory.mustWait(other, true, 'exec'), false);
+});

@@ -40,6 +40,8 @@ export interface ReplyMemoryOwner {
   requestTick(): void;
 }
 
+const TRANSACTIONS: ReadonlySet<string> = new Set(['exec', 'pxkv.once']);
+
 export class ReplyMemory {
   readonly pool: MemoryPool<ReplyHolder>;
   readonly longReplies = new LongReplies();
@@ -179,7 +181,7 @@ export class ReplyMemory {
     const mustWait =
       !this.isAmple &&
       this.pool.members.has(holder) &&
-      (this.#isExhausted(isInLog) || this.#holdsTooMuch(holder) || this.growing.delays(holder, command));
+      (this.#isExhausted(isInLog, command) || this.#holdsTooMuch(holder) || this.growing.delays(holder, command));
     if (isInLog) this.#isLogWaiting = mustWait;
     if (!mustWait) return false;
     if (isInLog || !this.#delayed.has(holder)) this.#delayed.set(holder, { isInLog, command });
@@ -191,9 +193,11 @@ export class ReplyMemory {
    * Whether no further reply with values may be made. The largest holder does not count against the others.
    * Commands in the log stop sooner than reads, so that their replies leave room for reads.
    */
-  #isExhausted(isInLog: boolean): boolean {
+  #isExhausted(isInLog: boolean, command = ''): boolean {
     const { pool } = this;
     const limitBytes = this.#limitBytes;
+    // Only the replies of a transaction can exceed the memory budget, and two of that size would not fit.
+    if (pool.bytes > 2 * limitBytes && TRANSACTIONS.has(command)) return true;
     if (pool.bytes <= limitBytes / 2 || pool.bytesBesideLargest <= limitBytes / 2) return false;
     return isInLog
       ? pool.bytes + this.#owner.requests.bytes > (limitBytes * 3) / 4
@@ -209,8 +213,8 @@ export class ReplyMemory {
   }
 
   /** A long reply is admitted only if there is enough memory for it and for the long replies in flight. */
-  #hasRoomFor({ bytes, isInLog }: ReplyNeed): boolean {
-    if (bytes === 0) return !this.#isExhausted(isInLog);
+  #hasRoomFor({ bytes, isInLog, command }: ReplyNeed): boolean {
+    if (bytes === 0) return !this.#isExhausted(isInLog, command);
     const othersBytes = this.pool.bytes + this.#reservedBytes;
     if (othersBytes <= this.#limitBytes / 2) return true;
     return othersBytes - Math.max(0, (this.pool.largest?.memoryBytes ?? 0) - bytes) <= this.#limitBytes / 2;
@@ -339,8 +343,8 @@ export class ReplyMemory {
     if (this.#streaming.has(holder) && this.growing.awaitsStreamOf(holder)) return true;
     for (const [other, { command = '' }] of [...this.#delayed, ...this.#waitingRequests])
       if (this.growing.awaitsReadsOf(holder, other, command)) return true;
-    for (const [other, { isInLog }] of this.#delayed)
-      if ((isInLog || other !== holder) && this.#isExhausted(isInLog)) return true;
+    for (const [other, { isInLog, command }] of this.#delayed)
+      if ((isInLog || other !== holder) && this.#isExhausted(isInLog, command)) return true;
     for (const [other, need] of this.#waitingRequests)
       if (other !== holder && !this.#hasRoomFor(need)) return true;
     return false;

@@ -1,4 +1,4 @@
-/** Measures replies. Whatever holds a reply counts its memory with `heapBytes`, and no command estimates it. */
+/** Measures replies. Whatever holds a reply counts its memory with `heapBytes`. */
 import {
   Double,
   ErrorReply,

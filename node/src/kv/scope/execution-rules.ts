@@ -31,7 +31,7 @@ export interface ExecutionRules<Store> extends KeyCountRules {
   readonly refuseExec: (store: Store, watchedKeys: number, commands: Commands) => ErrorReply | undefined;
   readonly transactionWorkMax: (store: Store, commands: Commands, argumentCount: number) => number;
   readonly runTransaction: (store: Store, commands: Commands, workMax: number, context: Context) => Reply;
-  /** Whether a transaction is rolled back at `heldRepliesBytesMax`. Otherwise, its long replies are dropped. */
+  /** Whether a transaction is rolled back at `heldRepliesBytesMax`. If not, its long replies are dropped. */
   readonly limitsHeldReplies: boolean;
   readonly runTxnBranch: (
     store: Store,

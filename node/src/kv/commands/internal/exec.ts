@@ -41,7 +41,8 @@ export const READ_EXEC: Command = storeCommand({
   summary: 'Execute a transaction that only reads',
   group: 'internal',
   code: INTERNAL.readExec,
-  since: 1,
+  // Only the log checks this version, so the read is served at every version.
+  since: 7,
   flags: ['readonly'],
   run: execute,
 });
