@@ -15,6 +15,8 @@ import type * as Snapshots from '../../../node/src/storage/snapshot/format/snaps
 import { modulePath } from '../../testing/module-path.ts';
 import type { Release } from '../../testing/releases.ts';
 import { codeOf, isKnown, isRead, multi, type Words } from './log-commands.ts';
+import { unpacked } from '../../../node/src/kv/replies/reply-packer.ts';
+import type { Reply } from '../../../node/lib/redis/reply.ts';
 
 /** The modules of one release. What is used of them here has kept its types, except for the store. */
 export type Sources = typeof Batches & typeof Appliers & typeof Snapshots & Pick<Release, 'name' | 'version'>;
@@ -130,7 +132,7 @@ class StateMachine {
 
 /** JSON with the class of each part: the two releases have their own classes of the same names. */
 function replyText(reply: unknown): string {
-  return JSON.stringify(reply, (_name, part: unknown) => {
+  return JSON.stringify(unpacked(reply as Reply), (_name, part: unknown) => {
     if (typeof part === 'bigint' || (typeof part === 'number' && !Number.isFinite(part))) return `(${part})`;
     if (typeof part !== 'object' || part === null || Array.isArray(part)) return part;
     return [part.constructor.name, ...(Object.values(part) as unknown[])];

@@ -181,7 +181,9 @@ export class ReplyMemory {
     const mustWait =
       !this.isAmple &&
       this.pool.members.has(holder) &&
-      (this.#isExhausted(isInLog, command) || this.#holdsTooMuch(holder) || this.growing.delays(holder, command));
+      (this.#isExhausted(isInLog, command) ||
+        this.#holdsTooMuch(holder) ||
+        this.growing.delays(holder, command));
     if (isInLog) this.#isLogWaiting = mustWait;
     if (!mustWait) return false;
     if (isInLog || !this.#delayed.has(holder)) this.#delayed.set(holder, { isInLog, command });

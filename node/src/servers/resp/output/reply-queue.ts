@@ -196,6 +196,7 @@ export class ReplyQueue {
   mustWait(token: number): boolean {
     const request = this.at(token);
     if (!request.mayBeLong) return false;
+    if (request.route === 'write') return this.#account?.mustWait(true, request.name) === true;
     if (request.route !== 'read') return this.#account?.mustWait(true) === true;
     if (this.#delayedRead !== undefined && this.#delayedRead !== request) return true;
     if (this.#account?.mustWait(false, request.name) === true) this.#delayedRead = request;
