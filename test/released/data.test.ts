@@ -6,6 +6,8 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { readRecords } from '../../node/ctl/offline/log-records.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
+import { isBuilding } from '../../node/src/kv/search/storage/search-index.ts';
+import type { Entry } from '../../node/src/paxos/entry.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
@@ -18,7 +20,8 @@ import { unpackDirectory, unpackFile } from './testing/packed-directory.ts';
 import { recorded } from './testing/recorded.ts';
 import { commandsOf, logTailOf, snapshotStateOf } from './testing/stored-state.ts';
 import { BLOCKED_CLIENTS } from './testing/stored-types.ts';
-import { CACHE_BYTES, CACHED_KEYS, CACHES, type Part } from './testing/stored-version-4.ts';
+import { CACHE_BYTES, CACHED_KEYS, CACHES, type Part, partsOf } from './testing/stored-version-4.ts';
+import { INDEXED, useIndexes } from './testing/stored-version-6.ts';
 
 const DIRECTORIES = ['log-alone', 'trimmed', 'from-a-peer'];
 
@@ -41,6 +44,13 @@ const VERSION_4_ENTRIES = {
   'transaction that fails': /^kv.in 1 200 .* 487 .*tail:undone/,
   'transaction that reaches a limit': /^kv.in 1 200 .*tail:undone.*while true/,
   'script that reaches a limit': /^kv.in 1 576 .*tail:undone.*while true/,
+};
+
+/** In a wrapper, 229 is the code of `kv.buildindex`, 745 that of `kv.purgeindex`, and 741 that of `FT.SEARCH`. */
+const VERSION_6_ENTRIES = {
+  'step of a build': /^kv.in 8 229$/,
+  'step of a purge': /^kv.in 8 745$/,
+  'search in a transaction': /^kv.in 8 200 .* 741 /,
 };
 
 /** 0.1.0 had only strings. */
@@ -121,17 +131,41 @@ for (const release of releasesSupporting(4)) {
       }
 
       const tail = await logTailOf(directory);
-      const names = new Map(recordedCommands(release.name).map(({ code, name }) => [code, name]));
-      const lines = Array.from(commandsOf(tail), ({ code, args }) => [names.get(code), ...args].join(' '));
-      for (const [what, pattern] of Object.entries(VERSION_4_ENTRIES))
-        assert.ok(
-          lines.some((line) => pattern.test(line)),
-          `the log has no ${what}`,
-        );
+      assertLogged(release, tail, VERSION_4_ENTRIES);
       for (const entry of tail) state.apply(entry);
       assert.ok(store.evictor.evictedKeys > CACHED_KEYS, 'the replay evicts keys from both caches');
     });
   }
+}
+
+for (const release of releasesSupporting(6)) {
+  for (const kept of directoriesOf(release)) {
+    test(`the data of ${release.name} has finished and unfinished indexes: ${kept}`, async (t) => {
+      const directory = temporaryDirectory(t);
+      unpackDirectory(dataOf(release, kept), directory);
+      const { store } = (await snapshotStateOf(directory)).applier;
+      const indexes = store.databases.all.flatMap(({ storage, keyspace }) =>
+        keyspace.indexes.all.map((index) => `${storage.index} ${index.name} ${isBuilding(index)}`),
+      );
+      const { built, halfBuilt } = INDEXED.snapshot;
+      const expected = [
+        ...['documents', 'hashes', 'purged'].map((name) => `${built} ${name} false`),
+        `${halfBuilt} unfinished true`,
+      ];
+      assert.deepEqual(new Set(indexes), new Set(kept === 'log-alone' ? [] : expected));
+      assertLogged(release, await logTailOf(directory), VERSION_6_ENTRIES);
+    });
+  }
+}
+
+function assertLogged(release: Release, tail: readonly Entry[], patterns: Record<string, RegExp>): void {
+  const names = new Map(recordedCommands(release.name).map(({ code, name }) => [code, name]));
+  const lines = Array.from(commandsOf(tail), ({ code, args }) => [names.get(code), ...args].join(' '));
+  for (const [what, pattern] of Object.entries(patterns))
+    assert.ok(
+      lines.some((line) => pattern.test(line)),
+      `the log has no ${what}`,
+    );
 }
 
 /** The keys of `storeVersion4` exist, and were last changed on the intended side of the snapshot. */
@@ -208,6 +242,11 @@ async function assertTypesWork(cluster: RealCluster, release: Release, kept: str
     return replies[0] !== null && replies;
   });
   assert.deepEqual(popped, ['awaited:list', 'job']);
+  if (release.version >= 6)
+    assert.deepEqual(
+      await useIndexes(cluster, partsOf(kept)),
+      recorded(release.name, `data/${kept}.searches.json`),
+    );
 }
 
 function withoutEnded(keys: Content['keys']): Content['keys'] {

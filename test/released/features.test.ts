@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { reserve } from '../../node/lib/net/free-port.ts';
+import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { PROGRAM } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { GATEWAY_PROGRAM } from '../testing/real-gateway.ts';
@@ -15,7 +16,8 @@ import { withoutMended } from './testing/mended.ts';
 import { useShards } from './testing/stored-shards.ts';
 import { useStandby } from './testing/stored-standby.ts';
 
-const RELEASES = releasesSupporting(5);
+/** Each release takes a long time, so only the release check opens the data of the older ones. */
+const RELEASES = releasesSupporting(5).slice(THOROUGH ? 0 : -1);
 const PROGRAMS = { replica: REPLICA_PROGRAM, paxosctl: PROGRAM, gateway: GATEWAY_PROGRAM };
 /** Another test file that happens to have reserved the same ports keeps them until it exits. */
 const RESERVED_MS_MAX = 600_000;

@@ -51,7 +51,7 @@ test('every link between documents leads somewhere', () => {
   assert.deepEqual(broken, []);
 });
 
-/** The READMEs, messages, consoles and dashboards of releases 0.1.0 to 0.4.0 name these sections. */
+/** The READMEs, messages, consoles and dashboards of releases 0.1.0 to 0.5.0 name these sections. */
 const PUBLISHED_SECTIONS = [
   'concepts/guarantees.md#what-remains',
   'kubernetes.md#connecting',
@@ -69,11 +69,14 @@ const PUBLISHED_SECTIONS = [
   'operate/operations.md#replacing-a-replica',
   'operate/operations.md#something-looks-wrong',
   'operate/operations.md#two-clusters-instead-of-one',
+  'operate/restore-drills.md#copies-that-are-not-recognized',
+  'operate/restore-drills.md#starting-from-a-copy',
   'operate/security.md#a-secret-in-another-encoding',
   'operate/security.md#replacing-things-step-by-step',
   'operate/security.md#the-standby-secret',
   'operate/sharding.md#check-your-applications',
   'operate/sharding.md#when-to-shard',
+  'operate/upgrades.md#enabling-json-and-search',
   'operations.md#a-replica-is-down',
   'operations.md#exit-codes',
   'operations.md#reading-status',
@@ -94,7 +97,7 @@ test('the sections that earlier releases refer to can still be found', () => {
   assert.deepEqual(lost, []);
 });
 
-/** The READMEs, programs, charts and deployment files of releases 0.1.0 to 0.4.0 name these pages. */
+/** The READMEs, programs, charts and deployment files of releases 0.1.0 to 0.5.0 name these pages. */
 const PUBLISHED_PAGES = [
   'architecture.md',
   'backups.md',
@@ -106,11 +109,13 @@ const PUBLISHED_PAGES = [
   'decisions',
   'develop/gateway.md',
   'develop/http.md',
+  'develop/json-search.md',
   'develop/programs.md',
   'develop/scripts.md',
   'develop/watch.md',
   'exactly-once.md',
   'http.md',
+  'internals/consensus.md',
   'internals/flow-control.md',
   'internals/gateway.md',
   'internals/protocol.md',
@@ -145,11 +150,13 @@ const PUBLISHED_PAGES = [
   'paxoscluster.md',
   'protocol.md',
   'reference/commands.md',
+  'reference/json.md',
   'reference/limits.md',
   'reference/logs.md',
   'reference/metrics.md',
   'reference/paxoscluster.md',
   'reference/performance.md',
+  'reference/search.md',
   'security.md',
   'start/containers.md',
   'start/install.md',

@@ -10,6 +10,7 @@ import { type PaxosctlAnswer, runPaxosctlProgram } from './paxosctl-program.ts';
 import { type Answer, type Fields, runRedisProgram } from './redis-program.ts';
 import { SENTINEL_PROGRAM, VERSION_4_PROGRAM } from './version-4-program.ts';
 import { VERSION_5_PROGRAM } from './version-5-program.ts';
+import { VERSION_6_PROGRAM } from './version-6-program.ts';
 
 export interface Answers {
   readonly redis: Readonly<Record<string, Answer>>;
@@ -25,6 +26,9 @@ export interface Answers {
   /** This and the next one are recorded from 0.4.0 on. */
   readonly version5?: Readonly<Record<string, Answer>>;
   readonly gateway?: Readonly<Record<string, Answer>>;
+  /** This and the next one are recorded from 0.5.0 on. */
+  readonly version6?: Readonly<Record<string, Answer>>;
+  readonly gatewayVersion6?: Readonly<Record<string, Answer>>;
   readonly http: Readonly<Record<string, HttpAnswer>>;
   readonly paxosctl: Readonly<Record<string, PaxosctlAnswer>>;
 }
@@ -64,6 +68,8 @@ export async function answersOf(t: TestContext, release: Release = {}): Promise<
     },
     version5: await atPort(redisPort, VERSION_5_PROGRAM),
     gateway: await atPort(gateway.port),
+    version6: await atPort(redisPort, VERSION_6_PROGRAM),
+    gatewayVersion6: await atPort(gateway.port, VERSION_6_PROGRAM),
     http,
     paxosctl,
   };

@@ -1,7 +1,7 @@
 /**
  * Records what a release offers to programs and what it stores, for the tests beside this file:
  *
- *     node_modules/.bin/node test/released/testing/record.ts 0.4.0
+ *     node_modules/.bin/node test/released/testing/record.ts 0.5.0
  *
  * It takes the release from git, runs its replicas with the same programs as the tests, and writes
  * `answers.json`, `names.json` and `commands.json` into the folder of the release. Below `data/` it keeps
@@ -25,7 +25,7 @@ import { answersOf } from './answers.ts';
 import { commandListOf } from './command-list.ts';
 import { contentOf, definitionsOf } from './content.ts';
 import { namesOf } from './names.ts';
-import { packDirectory, packFile } from './packed-directory.ts';
+import { packDirectory, packFile, unpackDirectory } from './packed-directory.ts';
 import { recordedPath, writeRecorded } from './recorded.ts';
 import { RecordedSites } from './recorded-sites.ts';
 import { fillStore, overfillLog } from './stored-data.ts';
@@ -33,7 +33,8 @@ import { recordSessions, useSessions } from './stored-sessions.ts';
 import { recordShards, useShards } from './stored-shards.ts';
 import { recordStandby, useStandby } from './stored-standby.ts';
 import { blockClients, storeTypes } from './stored-types.ts';
-import { post, snapshotDuringUpload, storeVersion4 } from './stored-version-4.ts';
+import { partsOf, post, snapshotDuringUpload, storeVersion4 } from './stored-version-4.ts';
+import { storeVersion6, useIndexes } from './stored-version-6.ts';
 
 const { name: releaseName, commit } = releaseNamed(process.argv[2] ?? '');
 
@@ -66,6 +67,7 @@ test(`records the snapshots of ${releaseName}`, async (t) => {
   await fillStore(full, await full.leader());
   await storeTypes(full, await full.leader());
   await storeVersion4(full, await full.leader(), 'snapshot');
+  await storeVersion6(full, await full.leader(), 'snapshot');
   await full.kill(left);
   await overfillLog(full, await full.leader());
   // Replicas postpone their snapshots while clients overwrite the same keys.
@@ -95,6 +97,7 @@ test(`records the snapshots of ${releaseName}`, async (t) => {
     await blockClients(t, cluster, last);
     await snapshotDuringUpload(cluster, last);
     await storeVersion4(cluster, last, 'tail');
+    await storeVersion6(cluster, last, 'tail');
     const connection = await RespConnection.open(cluster.address(last).redisPort);
     await connection.ask('SET', 'written last', name);
     connection.close();
@@ -103,6 +106,16 @@ test(`records the snapshots of ${releaseName}`, async (t) => {
   }
   rmSync(copy, { recursive: true, force: true });
 });
+
+for (const kept of ['log-alone', 'trimmed', 'from-a-peer']) {
+  test(`records the searches of ${releaseName}: ${kept}`, async (t) => {
+    const { replica: program } = programsIn(checkout(t));
+    const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-searched-'));
+    unpackDirectory(recordedPath(releaseName, `data/${kept}`), path.join(directory, 'replica-0'));
+    const cluster = await RealCluster.start(t, 1, { program, directory });
+    writeRecorded(releaseName, `data/${kept}.searches.json`, await useIndexes(cluster, partsOf(kept)));
+  });
+}
 
 for (const [feature, record, use] of [
   ['sessions', recordSessions, useSessions],
@@ -140,6 +153,7 @@ async function recordAlone(t: TestContext, program: string, paxosctl: string): P
   await fillStore(alone, 0);
   await storeTypes(alone, 0);
   await storeVersion4(alone, 0, 'tail');
+  await storeVersion6(alone, 0, 'tail');
   await blockClients(t, alone, 0);
   await describe(alone, 0, 'log-alone');
   const backup = path.join(alone.directory, 'backup');

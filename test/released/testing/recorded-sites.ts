@@ -9,7 +9,7 @@ import { freePortBase } from '../../../node/local/free-ports.ts';
 import { RunningArchiver } from '../../paxosctl/archive/testing/running-archiver.ts';
 import { addressesFor, jsonOf, paxosctl, type Said, succeeded } from '../../testing/paxosctl.ts';
 import { type ClusterChoices, RealCluster } from '../../testing/real-cluster.ts';
-import type { ReleasePrograms } from '../../testing/releases.ts';
+import { releaseNamed, type ReleasePrograms } from '../../testing/releases.ts';
 import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { Site } from '../../testing/standby.ts';
 import { fieldsOf } from './http-program.ts';
@@ -29,6 +29,11 @@ export class RecordedSites {
     this.#release = release;
     this.#folder = folder;
     this.programs = programs;
+  }
+
+  /** Whether the release has stored JSON documents and search indexes. */
+  get hasDocuments(): boolean {
+    return releaseNamed(this.#release).version >= 6;
   }
 
   path(name: string): string {

@@ -14,10 +14,13 @@ import { succeeded } from '../../testing/paxosctl.ts';
 import { RealGateway } from '../../testing/real-gateway.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import type { RecordedSites } from './recorded-sites.ts';
+import { requests } from './redis-program.ts';
 
 const LINK_ACCEPTED = '+OK\r\n';
 const IN_SNAPSHOT = '$5\r\nfirst\r\n';
 const IN_LOG = '*2\r\n$6\r\nsecond\r\n:1\r\n';
+/** It is in the snapshot too, which keeps the reply to a search in the forms of both protocols. */
+const SEARCHED = '*2\r\n$3\r\n[1]\r\n*3\r\n:1\r\n$8\r\ndocument\r\n*2\r\n$1\r\n$\r\n$7\r\n{"n":1}\r\n';
 const AWAITED = '*2\r\n$7\r\nawaited\r\n$4\r\nlate\r\n';
 
 export async function recordSessions(t: TestContext, sites: RecordedSites): Promise<void> {
@@ -40,6 +43,11 @@ export async function recordSessions(t: TestContext, sites: RecordedSites): Prom
     return connection;
   };
   const [early, late, blocked] = [await client(), await client(), await client()];
+  const searching = await client();
+  await searching.pipeline(
+    requests(`FT.CREATE index ON JSON SCHEMA $.n AS n NUMERIC | JSON.SET document $ {"n":0}
+      MULTI | JSON.NUMINCRBY document $.n 1 | FT.SEARCH index *`).map((line) => line.split(' ')),
+  );
   await early.ask('RPUSH', 'jobs', 'first', 'second', 'third');
   void blocked.ask('BLPOP', 'awaited', '0');
   await links.seesBlockedClient();
@@ -48,6 +56,8 @@ export async function recordSessions(t: TestContext, sites: RecordedSites): Prom
   links.loseOutput();
   void early.ask('LPOP', 'jobs');
   await links.hasLost(IN_SNAPSHOT);
+  void searching.ask('EXEC');
+  await links.hasLost(SEARCHED);
   succeeded(await site.paxosctl(['snapshot']));
   void late.ask('EXEC');
   await links.hasLost(IN_LOG);
@@ -61,7 +71,7 @@ export async function recordSessions(t: TestContext, sites: RecordedSites): Prom
   // Without output, the gateway sends no confirmations, whose validity would depend on timing.
   links.loseOutput();
   cluster.restart(0);
-  for (const reply of [IN_SNAPSHOT, IN_LOG]) await links.hasLost(reply);
+  for (const reply of [IN_SNAPSHOT, SEARCHED, IN_LOG]) await links.hasLost(reply);
   sites.write('resumption.json', sent);
 }
 
@@ -75,7 +85,7 @@ export async function useSessions(t: TestContext, sites: RecordedSites): Promise
   link.write(resumption, 'latin1');
   await replyOf(cluster, ['SELECT', '2'], ['RPUSH', 'awaited', 'late']);
 
-  const expected = [IN_SNAPSHOT, IN_LOG, AWAITED].toSorted();
+  const expected = [IN_SNAPSHOT, IN_LOG, AWAITED, ...(sites.hasDocuments ? [SEARCHED] : [])].toSorted();
   const outputs = await eventually('every connection has its reply', () => {
     const received = outputsIn(Buffer.concat(chunks));
     return received.length >= expected.length && received;
@@ -91,6 +101,8 @@ export async function useSessions(t: TestContext, sites: RecordedSites): Promise
     [['third'], '1', 0],
     'no request has run twice',
   );
+  if (sites.hasDocuments)
+    assert.equal(await replyOf(cluster, ['SELECT', '2'], ['JSON.GET', 'document']), '{"n":1}');
 }
 
 function outputsIn(received: Buffer): string[] {

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { freePortBase } from '../../../node/local/free-ports.ts';
 import { addressesOf } from '../../../node/local/options.ts';
-import { assertOneOwner } from '../../sharding/testing/rebuilt-shards.ts';
+import { askShard, assertOneOwner } from '../../sharding/testing/rebuilt-shards.ts';
 import { incrementSpreadKeys, SPREAD_KEYS } from '../../sharding/testing/spread-keys.ts';
 import { replyOf } from '../../standby/testing/single-requests.ts';
 import { jsonOf, succeeded } from '../../testing/paxosctl.ts';
@@ -22,10 +22,19 @@ const SHARD_PROGRAM = requests(`
   SWAPDB 0 1 | SELECT 1 | GET {a}whole
 `);
 
+/** The keys of a JSON document in each shard. */
+const DOCUMENTS = ['{b}document', '{a}document'];
+const DOCUMENT = '{"t":"running"}';
+
 export async function recordShards(_t: TestContext, sites: RecordedSites): Promise<void> {
   const source = await sites.start();
   const { clusterPort, redisPort } = source.cluster.address(0);
   assert.equal(await replyOf(source.cluster, ['SELECT', '1'], ['SET', '{a}whole', 'on shard 0']), 'OK');
+  for (const key of DOCUMENTS)
+    assert.equal(await replyOf(source.cluster, ['JSON.SET', key, '$', DOCUMENT]), 'OK');
+  const create = 'FT.CREATE index ON JSON SCHEMA $.t AS t TEXT'.split(' ');
+  assert.equal(await replyOf(source.cluster, ['SELECT', '1'], create), 'OK');
+  assert.equal(await replyOf(source.cluster, ['SELECT', '1'], ['JSON.SET', 'indexed', '$', DOCUMENT]), 'OK');
   succeeded(await source.paxosctl(['shards', 'enable']));
   await incrementSpreadKeys(clusterPort, 1);
   succeeded(await source.paxosctl(['snapshot']));
@@ -60,7 +69,7 @@ export async function useShards(t: TestContext, sites: RecordedSites): Promise<v
     const shards = await Promise.all(
       portBases.map((portBase, shard) => sites.open(`shard-${shard}`, { portBase })),
     );
-    const first = await assertServe(step, shards);
+    const first = await assertServe(step, sites, shards);
     await sites.run('shards status', ['--endpoints', first.endpoints]);
     for (const [shard, site] of shards.entries()) {
       await sites.get(`shard ${shard}`, site, '/v1/replication');
@@ -75,7 +84,7 @@ export async function useShards(t: TestContext, sites: RecordedSites): Promise<v
 
   const join = async (step: TestContext, shards: readonly Site[]): Promise<void> => {
     await sites.run('shards join', ['--shards=2', ...shards.map(({ endpoints }) => `--group=${endpoints}`)]);
-    await assertServe(step, shards);
+    await assertServe(step, sites, shards);
   };
   await t.test('the shards are restored from their backups', async (step) => {
     const first = await sites.create(['restore', sites.path('backup.shard-0'), '--shard=0']);
@@ -92,10 +101,23 @@ export async function useShards(t: TestContext, sites: RecordedSites): Promise<v
 }
 
 /** Returns shard 0. */
-async function assertServe(t: TestContext, shards: readonly Site[]): Promise<Site> {
+async function assertServe(t: TestContext, sites: RecordedSites, shards: readonly Site[]): Promise<Site> {
   const [first = assert.fail('there is no shard')] = shards;
+  if (sites.hasDocuments) await takeDocuments(t, first, shards);
   await assertOneOwner(t, shards, Object.fromEntries(SPREAD_KEYS.map((key) => [key, '3'])));
   await incrementSpreadKeys(first.cluster.address(0).clusterPort, 4);
   assert.equal(await replyOf(first.cluster, ['SELECT', '1'], ['GET', '{a}whole']), 'on shard 0');
   return first;
+}
+
+/** Checks the documents, and deletes those of database 0, so that only strings remain there. */
+async function takeDocuments(t: TestContext, first: Site, shards: readonly Site[]): Promise<void> {
+  for (const [shard, site] of shards.entries()) {
+    const key = DOCUMENTS[shard] ?? '';
+    await untilSwept(site);
+    assert.equal(await askShard(t, site, 'JSON.GET', key), DOCUMENT);
+    assert.equal(await askShard(t, site, 'JSON.DEL', key), 1);
+  }
+  const found = await replyOf(first.cluster, ['SELECT', '1'], ['FT.SEARCH', 'index', 'runs']);
+  assert.deepEqual(found, [1, 'indexed', ['$', DOCUMENT]]);
 }

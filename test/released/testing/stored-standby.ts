@@ -11,6 +11,7 @@ import type { Site } from '../../testing/standby.ts';
 import { contentOf, definitionsOf } from './content.ts';
 import type { RecordedSites } from './recorded-sites.ts';
 import { storeTypes } from './stored-types.ts';
+import { storeVersion6, useIndexes } from './stored-version-6.ts';
 
 export async function recordStandby(_t: TestContext, sites: RecordedSites): Promise<void> {
   const primary = await sites.start();
@@ -20,6 +21,7 @@ export async function recordStandby(_t: TestContext, sites: RecordedSites): Prom
   startReplicators(primary, standby);
   succeeded(await primary.paxosctl(['switchover', ...standby.argumentsAs('to')]));
   assert.equal(await replyOf(standby.cluster, ['INCR', 'writes']), 1);
+  await storeVersion6(standby.cluster, 0, 'snapshot');
   for (const site of [primary, standby]) succeeded(await site.paxosctl(['snapshot']));
   succeeded(await standby.paxosctl(['switchover', ...primary.argumentsAs('to')]));
   assert.equal(await replyOf(primary.cluster, ['INCR', 'writes']), 2);
@@ -36,9 +38,10 @@ export async function recordStandby(_t: TestContext, sites: RecordedSites): Prom
 
 export async function useStandby(t: TestContext, sites: RecordedSites): Promise<void> {
   const [primary, standby] = await Promise.all([sites.open('primary'), sites.open('standby')]);
-  const assertServes = async (site: Site): Promise<void> => {
+  const assertServes = async (site: Site, name: string): Promise<void> => {
     assert.deepEqual(await dataOf(site), sites.read('content.json'));
     assert.equal(await replyOf(site.cluster, ['INCR', 'writes']), 4);
+    if (sites.hasDocuments) sites.answers[`${name} searches`] = await useIndexes(site.cluster, ['snapshot']);
   };
 
   await t.test('the standby continues to follow, and takes over', async () => {
@@ -49,7 +52,7 @@ export async function useStandby(t: TestContext, sites: RecordedSites): Promise<
     startReplicators(primary, standby);
     await standby.assertSameContentAs(primary);
     await sites.run('switchover', ['--endpoints', primary.endpoints, ...standby.argumentsAs('to')]);
-    await assertServes(standby);
+    await assertServes(standby, 'switchover');
     await primary.assertSameContentAs(standby);
     await sites.run('seed', [...standby.argumentsAs('primary'), '--dir', scratchDirectory()]);
   });
@@ -63,7 +66,7 @@ export async function useStandby(t: TestContext, sites: RecordedSites): Promise<
     const archive = ['--archive', sites.path('archive')];
     const stopped = [...primary.argumentsAs('primary'), '--primary-is-stopped', '--archive-quiet=0s'];
     await sites.run('promote', ['--endpoints', site.endpoints, ...archive, ...stopped]);
-    await assertServes(site);
+    await assertServes(site, 'promotion');
   });
 }
 

@@ -9,6 +9,9 @@ import { snapshotStateOf } from './stored-state.ts';
 /** The part of a directory that the writes are meant for. It is the prefix of their keys. */
 export type Part = 'snapshot' | 'tail';
 
+/** A directory that has its whole log has no data in its snapshot. */
+export const partsOf = (kept: string): Part[] => (kept === 'log-alone' ? ['tail'] : ['snapshot', 'tail']);
+
 /** Each database is a cache that has room for fewer than `CACHED_KEYS` keys. */
 export const CACHES: Readonly<Record<Part, Readonly<Record<number, string>>>> = {
   snapshot: { 3: 'allkeys-lru', 4: 'volatile-ttl' },
