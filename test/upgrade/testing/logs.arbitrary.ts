@@ -10,6 +10,7 @@ import {
   words,
 } from '../../testing/families/family.ts';
 import { dataRequestArbitrary } from '../../testing/requests.arbitrary.ts';
+import { DOCUMENTS } from './documents.arbitrary.ts';
 import {
   asUser,
   beginWait,
@@ -214,6 +215,7 @@ const inSession = (command: Words): Words => once(0, command);
 
 /** Versions 1 and 2 have only strings. */
 export function familiesAt(version: number): typeof LOG_FAMILIES {
+  if (version >= 6) return { ...LOG_FAMILIES, 'JSON documents and indexes': DOCUMENTS };
   return version >= 3 ? LOG_FAMILIES : STRING_FAMILIES;
 }
 

@@ -23,6 +23,7 @@ import {
   writePrograms,
 } from '../../testing/releases.ts';
 import { scratchDirectory } from '../../testing/scratch-directory.ts';
+import { searchCases } from '../../testing/searches.arbitrary.ts';
 import { asUser, growth, isKnown, multi, script, setUser } from './log-commands.ts';
 import {
   CALL,
@@ -36,11 +37,13 @@ import {
 } from './logs.arbitrary.ts';
 import { COMMAND_CASES } from './rule-cases/commands.ts';
 import { LIMIT_CASES } from './rule-cases/limits.ts';
+import { LONG_REPLY_CASES } from './rule-cases/long-replies.ts';
 import { PAYLOAD_CASES } from './rule-cases/payloads.ts';
-import { assertSome, type RuleCase } from './rule-cases/rule-case.ts';
+import { assertSome, inEachUnit, type RuleCase } from './rule-cases/rule-case.ts';
 import { STRING_CASES } from './rule-cases/strings.ts';
 import { VERSION_4_CASES } from './rule-cases/version-4.ts';
 import { VERSION_5_CASES } from './rule-cases/version-5.ts';
+import { VERSION_6_CASES } from './rule-cases/version-6.ts';
 import { loadSources, type Sources, StateMachines } from './state-machines.ts';
 
 /** The number of random logs for each family and version. */
@@ -133,6 +136,23 @@ function luaPrograms(machines: StateMachines, seed: number): void {
   }
 }
 
+function randomSearches(machines: StateMachines, seed: number): void {
+  const kinds = [false, true].flatMap((isJson) => [1, 2].map((dialect) => searchCases(isJson, dialect)));
+  const replies: string[] = [];
+  for (const { definition, rounds } of kinds.flatMap((kind) => fc.sample(kind, { seed, numRuns: 3 }))) {
+    machines.apply(['FLUSHALL'], ['FT.CREATE', 'idx', ...definition]);
+    for (const { writes, searches } of rounds) {
+      for (const write of writes) machines.apply(write);
+      machines.restart();
+      for (const search of searches)
+        replies.push(
+          ...machines.apply(...inEachUnit(['FT.SEARCH', 'idx', ...search, 'WITHSCORES']).slice(1)),
+        );
+    }
+  }
+  assertSome(replies, /"d:\d"/);
+}
+
 /** Data that was written under the rules of one version is used under those of a later one. */
 function upgrade(machines: StateMachines, version: number): void {
   const use = (): void => {
@@ -168,6 +188,8 @@ function casesAt(version: number): RuleCase[] {
     ...COMMAND_CASES,
     ...VERSION_4_CASES,
     ...VERSION_5_CASES,
+    ...VERSION_6_CASES,
+    ...LONG_REPLY_CASES,
     { name: 'names that only later versions know', since: 3, run: newerNames },
   ];
   for (const later of RELEASED_VERSIONS.filter((each) => each > version))
@@ -181,6 +203,11 @@ function casesAt(version: number): RuleCase[] {
       name: `random Lua programs, seed ${seed}`,
       since: 3,
       run: (machines) => luaPrograms(machines, seed),
+    });
+    cases.push({
+      name: `random searches, seed ${seed}`,
+      since: 6,
+      run: (machines) => randomSearches(machines, seed),
     });
     for (const [name, family] of Object.entries(familiesAt(version)))
       cases.push({

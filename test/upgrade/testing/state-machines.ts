@@ -4,7 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import path from 'node:path';
+import type { Reply } from '../../../node/lib/redis/reply.ts';
 import type * as Batches from '../../../node/src/codec/command-batch.ts';
+import { unpacked } from '../../../node/src/kv/replies/reply-packer.ts';
 import type { SessionTag } from '../../../node/src/kv/wrappers/session-tag.ts';
 import type { Store } from '../../../node/src/kv/store.ts';
 import type { Configuration } from '../../../node/src/paxos/configuration.ts';
@@ -15,8 +17,6 @@ import type * as Snapshots from '../../../node/src/storage/snapshot/format/snaps
 import { modulePath } from '../../testing/module-path.ts';
 import type { Release } from '../../testing/releases.ts';
 import { codeOf, isKnown, isRead, multi, type Words } from './log-commands.ts';
-import { unpacked } from '../../../node/src/kv/replies/reply-packer.ts';
-import type { Reply } from '../../../node/lib/redis/reply.ts';
 
 /** The modules of one release. What is used of them here has kept its types, except for the store. */
 export type Sources = typeof Batches & typeof Appliers & typeof Snapshots & Pick<Release, 'name' | 'version'>;
@@ -41,6 +41,7 @@ export async function loadSources(
 }
 
 const PROCESS = 7;
+const OTHER_PROCESS = 8;
 const BALLOT = { round: 1, replica: 1 };
 const ADDRESSES = { host: 'a', peerPort: 1, redisPort: 2, clusterPort: 3, httpPort: 4, adminPort: 5 };
 const START_MS = 1_800_000_000_000;
@@ -89,6 +90,11 @@ class StateMachine {
     this.#outcomes = [];
     this.#applier.apply(entry);
     return this.#outcomes;
+  }
+
+  /** The outcome of the last command, as far as a replica without its client knows it. */
+  get unanswered(): Outcome {
+    return { reply: '', ...countersOf(this.#applier.store) };
   }
 
   snapshot(configuration: Configuration): Buffer {
@@ -203,6 +209,14 @@ export class StateMachines {
     return this.#applyBatch([words], tag).join('');
   }
 
+  /** Applies a request that another replica has received, so nobody here waits for its reply. */
+  applyWithoutClient(words: Words): void {
+    const entry = this.#batchOf(OTHER_PROCESS, [words]);
+    for (const machine of [...this.#released, this.#present]) assert.deepEqual(machine.apply(entry), []);
+    for (const { sources, unanswered } of this.#released)
+      this.#compare(sources, words, unanswered, this.#present.unanswered);
+  }
+
   /** Continues from a real snapshot with the entries that follow it, and compares the state after each. */
   replay(snapshot: Buffer, entries: readonly Entry[]): void {
     const machines = [...this.#released, this.#present];
@@ -214,10 +228,10 @@ export class StateMachines {
     }
   }
 
-  #applyBatch(commands: readonly Words[], firstTag?: SessionTag): string[] {
+  #batchOf(process: number, commands: readonly Words[], firstTag?: SessionTag): Entry {
     for (const words of commands)
       assert.ok(isKnown(words, this.#version), `version ${this.#version} has no command ${words[0]}`);
-    const writer = new this.#encoder.BundleWriter(PROCESS);
+    const writer = new this.#encoder.BundleWriter(process);
     if (firstTag !== undefined) writer.addTag(firstTag);
     for (const words of commands) writer.add(codeOf(words), words.slice(1));
     this.#batches += 1;
@@ -228,7 +242,11 @@ export class StateMachines {
       expire: this.#batches % 3 === 0,
     };
     const { bytes } = this.#encoder.encodeBatch(header, [writer.seal(1)]);
-    const entry = this.#nextEntry({ kind: 'commands', bytes });
+    return this.#nextEntry({ kind: 'commands', bytes });
+  }
+
+  #applyBatch(commands: readonly Words[], firstTag?: SessionTag): string[] {
+    const entry = this.#batchOf(PROCESS, commands, firstTag);
     const actual = this.#present.apply(entry);
     for (const machine of this.#released) {
       const expected = machine.apply(entry);

@@ -4,11 +4,11 @@ import { beginWait, commandsIn, configure, inDatabase, multi, script, type Words
 import type { StateMachines } from '../state-machines.ts';
 import { assertChange, assertSome, inEachUnit, range, type RuleCase } from './rule-case.ts';
 
-const SMALL_MEMORY = ['kv.scriptmemory', String(16 << 20)];
+export const SMALL_MEMORY = ['kv.scriptmemory', String(16 << 20)];
 const CLUSTER = 'c'.repeat(32);
-const OTHER = 'd'.repeat(32);
+export const OTHER = 'd'.repeat(32);
 
-const step = (name: string, fields: object = {}): Words => [
+export const step = (name: string, fields: object = {}): Words => [
   'kv.replicate',
   JSON.stringify({ step: name, ...fields, cluster: CLUSTER }),
 ];
@@ -69,7 +69,7 @@ function messagesAndSettings(machines: StateMachines): void {
 }
 
 /** Applies each step twice, and probes what is then served. Only `{a}` is in the upper hash slots. */
-function takeSteps(machines: StateMachines, steps: readonly Words[]): void {
+export function takeSteps(machines: StateMachines, steps: readonly Words[]): void {
   const probes = commandsIn('INCR {a}, INCR {b}, MSET {a} 1 {b} 1, DBSIZE, MOVE {b} 1').flatMap(inEachUnit);
   for (const each of steps) {
     assert.match(machines.apply(each, each)[0] ?? '', /OK/, each[1]);
