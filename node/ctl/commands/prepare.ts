@@ -8,6 +8,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Corruption, InvalidInput } from '../../lib/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
+import { SEGMENT_SIZES } from '../../src/storage/segments/segment-size.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf } from '../client/endpoint.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
@@ -136,7 +137,9 @@ interface Place {
 async function identityOf(directory: string): Promise<DirectoryIdentity | undefined> {
   if (!existsSync(directory)) return undefined;
   try {
-    const found = await ReplicaDirectory.open(directory, new ReadOnlyFiles(directory));
+    const found = await ReplicaDirectory.open(directory, new ReadOnlyFiles(directory), {
+      sizes: SEGMENT_SIZES,
+    });
     await found.close();
     return { replica: replicaText(found.replica), cluster: found.cluster, isDamaged: false };
   } catch (error) {

@@ -6,6 +6,7 @@ import { replicaText } from '../../src/paxos/ballot.ts';
 import { SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import { DirectoryNotLocked, lockForReading } from '../../src/storage/files/lock.ts';
+import { SEGMENT_SIZES } from '../../src/storage/segments/segment-size.ts';
 import { snapshotSlot } from '../../src/storage/snapshot/file-name.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
@@ -247,7 +248,7 @@ async function verifyDirectory(directory: string, progress: Progress): Promise<R
 }
 
 async function logDetail(directory: string, files: ReadOnlyFiles): Promise<string> {
-  const found = await ReplicaDirectory.open(directory, files);
+  const found = await ReplicaDirectory.open(directory, files, { sizes: SEGMENT_SIZES });
   // Read every entry back. A running replica does this only when a peer requests the entry.
   for (let slot = found.covered + 1; slot <= found.chosen;)
     slot += (await found.read(slot, found.chosen)).length;
@@ -257,9 +258,10 @@ async function logDetail(directory: string, files: ReadOnlyFiles): Promise<strin
     recovery.cutBytes === 0
       ? ''
       : `; ${recovery.cutBytes} bytes at the end were never synced, and are removed at the next start`;
+  const mark = recovery.markWarning === undefined ? '' : `; ${recovery.markWarning}`;
   return (
     `replica ${replicaText(replica)}, cluster ${cluster ?? 'none'}, ${recovery.segments} segments, ` +
-    `chosen to slot ${chosen}, ${accepted.length} accepted above${torn}`
+    `chosen to slot ${chosen}, ${accepted.length} accepted above${torn}${mark}`
   );
 }
 

@@ -4,7 +4,7 @@ import type { Entry } from '../../src/paxos/entry.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import type { File, Files } from '../../src/storage/files/files.ts';
 import { LogReader } from '../../src/storage/log-reader.ts';
-import { type Recovery, recover } from '../../src/storage/recovery.ts';
+import { type LossCheck, type Recovery, recover } from '../../src/storage/recovery.ts';
 import { snapshotSlot } from '../../src/storage/snapshot/file-name.ts';
 import { refused } from '../../lib/cli/failure.ts';
 
@@ -51,11 +51,12 @@ export class ReplicaDirectory {
 
   /**
    * Fails with `Corruption` if a replica would refuse to start, or with `CommandFailure` if there is no log.
+   * A log that has lost its end is refused only with `lossCheck`.
    */
-  static async open(name: string, files: Files): Promise<ReplicaDirectory> {
+  static async open(name: string, files: Files, lossCheck?: LossCheck): Promise<ReplicaDirectory> {
     const names = await toPromise<string[]>((done) => files.list(done));
     const covered = Math.max(0, ...names.map((each) => snapshotSlot(each) ?? 0));
-    const recovery = await toPromise<Recovery>((done) => recover(files, covered, done));
+    const recovery = await toPromise<Recovery>((done) => recover(files, covered, done, lossCheck));
     const { replica } = recovery;
     const held = recovery.current === undefined ? [] : [recovery.current.file];
     for (const file of [...held, ...recovery.spares.map((spare) => spare.file)]) await close(file);

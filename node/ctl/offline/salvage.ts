@@ -6,9 +6,10 @@
  * is missing.
  */
 import { Corruption } from '../../lib/errors.ts';
-import { LogCorruption } from '../../src/storage/failures.ts';
+import { LogCorruption, LogLoss } from '../../src/storage/failures.ts';
 import type { Done, File, Files } from '../../src/storage/files/files.ts';
 import { segmentNumber } from '../../src/storage/segments/segment.ts';
+import type { SegmentSizes } from '../../src/storage/segments/segment-size.ts';
 import { snapshotName, snapshotSlot } from '../../src/storage/snapshot/file-name.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { ReadOnlyFiles } from './read-only-files.ts';
@@ -23,12 +24,17 @@ export interface Salvaged {
 }
 
 /** Changes nothing on the disk. Throws `CommandFailure` if it is not the directory of a replica at all. */
-export async function salvage(name: string, source: Files = new ReadOnlyFiles(name)): Promise<Salvaged> {
+export async function salvage(
+  name: string,
+  source: Files = new ReadOnlyFiles(name),
+  sizes?: SegmentSizes,
+): Promise<Salvaged> {
   const files = new IntactFiles(source);
   const damage: string[] = [];
   for (;;) {
     try {
-      const directory = await ReplicaDirectory.open(name, files);
+      // Once the log is known to be damaged, it is expected to end early.
+      const directory = await ReplicaDirectory.open(name, files, damage.length === 0 ? { sizes } : undefined);
       if (directory.covered === 0) return { directory, damage };
       const snapshot = snapshotName(directory.covered);
       const finding = await snapshotDamage(files, snapshot, directory.covered);
@@ -41,6 +47,7 @@ export async function salvage(name: string, source: Files = new ReadOnlyFiles(na
       if (error instanceof CommandFailure && damage.length > 0) return { directory: undefined, damage };
       if (!(error instanceof Corruption)) throw error;
       damage.push(error instanceof LogCorruption ? error.finding : error.message);
+      if (error instanceof LogLoss) continue;
       const cut = error instanceof LogCorruption && files.endAt(error);
       if (!cut) return { directory: undefined, damage };
     }

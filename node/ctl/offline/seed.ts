@@ -14,13 +14,11 @@ import { toPromise } from '../../src/storage/to-promise.ts';
 import type { Files } from '../../src/storage/files/files.ts';
 import { WriteAheadLog } from '../../src/storage/write-ahead-log.ts';
 import type { Recovered } from '../../src/storage/write-ahead-log.ts';
+import { SEGMENT_SIZES } from '../../src/storage/segments/segment-size.ts';
 import type { SnapshotPart } from '../../src/storage/snapshot/snapshot-part.ts';
 import { Snapshots } from '../../src/storage/snapshot/snapshots.ts';
 import { withoutKeys } from './clear-expired.ts';
 import { type Revisions, withRevisions } from './new-revisions.ts';
-
-/** The size of the first segment. The replica uses its own size for later ones. */
-const SEGMENT_BYTES = 1024 * 1024;
 
 export interface SeedIdentity {
   readonly replica: ReplicaId;
@@ -119,7 +117,7 @@ async function writeLog(
     WriteAheadLog.open(
       files,
       {
-        segmentBytes: SEGMENT_BYTES,
+        segmentBytes: SEGMENT_SIZES.seedSegmentBytes,
         coveredThrough: 0,
         generateReplicaId: () => replica,
         fatal: (error) => {

@@ -1,12 +1,14 @@
 /** Reads the directories that are left after the loss of a quorum, and finds the data that can be kept. */
 import { type ReplicaId, replicaText } from '../../src/paxos/ballot.ts';
 import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
+import { SEGMENT_SIZES } from '../../src/storage/segments/segment-size.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import type { Omissions } from './omissions.ts';
 import { consequencesOf, planRecovery, type RecoveryPlan } from './recovery-plan.ts';
 import type { SavedReplication } from '../../src/replication/state.ts';
 import { recoveryNotes, stateAfterRecovery } from './replicated-data.ts';
+import { ReadOnlyFiles } from './read-only-files.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
 import type { ReplicaState } from './replica-state.ts';
 import { salvage } from './salvage.ts';
@@ -92,7 +94,7 @@ async function openAll(names: readonly string[]): Promise<Opened> {
   const survivors: ReplicaDirectory[] = [];
   const unusable: Unusable[] = [];
   for (const name of names) {
-    const { directory, damage } = await salvage(name);
+    const { directory, damage } = await salvage(name, new ReadOnlyFiles(name), SEGMENT_SIZES);
     if (directory?.cluster === undefined && damage.length > 0) unusable.push({ name, damage });
     else if (directory !== undefined) {
       directory.damage = damage;

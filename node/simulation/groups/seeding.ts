@@ -7,6 +7,7 @@ import { SnapshotRewriter, standbyHeader } from '../../src/storage/snapshot/form
 import { Snapshots } from '../../src/storage/snapshot/snapshots.ts';
 import type { Done, Files } from '../../src/storage/files/files.ts';
 import { WriteAheadLog } from '../../src/storage/write-ahead-log.ts';
+import { SEED_SEGMENT_BYTES } from '../machine/machine.ts';
 import { Process } from '../runtime/process.ts';
 import type { Time } from '../runtime/time.ts';
 import type { Group } from './group.ts';
@@ -61,7 +62,12 @@ function writeLog(
   replica: number,
   done: () => void,
 ): void {
-  const options = { segmentBytes: 4_096, coveredThrough: 0, generateReplicaId: () => replica, fatal };
+  const options = {
+    segmentBytes: SEED_SEGMENT_BYTES,
+    coveredThrough: 0,
+    generateReplicaId: () => replica,
+    fatal,
+  };
   WriteAheadLog.open(
     files,
     options,

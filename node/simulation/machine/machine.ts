@@ -37,6 +37,9 @@ import type { Time } from '../runtime/time.ts';
 
 const REPLICA_ID_MAX = 2 ** 48 - 1;
 
+/** The size of the segments in a directory that is seeded from a snapshot. */
+export const SEED_SEGMENT_BYTES = 4_096;
+
 /** Each process may have a different size. The workload's large script needs one of the upper two. */
 const AFFORDABLE_SCRIPT_MIB_CHOICES = [16, 32, 64, 64, 64, 1024, 1024, 1024];
 
@@ -183,6 +186,7 @@ export class Machine {
         files: this.disk.mount(process),
         logOptions: {
           segmentBytes: this.#owner.options.segmentBytes,
+          seedSegmentBytes: SEED_SEGMENT_BYTES,
           // The machines have different file systems. A simulated disk reserves the bytes that a write skips.
           preallocate: (_name, _bytes, done) => done(this.place % 2 === 1),
           generateReplicaId: () => random.integer(1, REPLICA_ID_MAX),

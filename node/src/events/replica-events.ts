@@ -59,6 +59,7 @@ export type NoticeName =
   | 'fresh'
   | 'frame-dropped'
   | 'halted'
+  | 'high-water-mark'
   | 'log-cut'
   | 'log-time-agrees'
   | 'log-time-ahead'

@@ -43,6 +43,7 @@ export const LINE_LEVELS = {
   fresh: 'info',
   'frame-dropped': 'warn',
   halted: 'error',
+  'high-water-mark': 'warn',
   'log-cut': 'warn',
   'log-time-agrees': 'info',
   'log-time-ahead': 'warn',

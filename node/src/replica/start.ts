@@ -42,7 +42,7 @@ export type StartOptions = Omit<
 > & {
   readonly files: Files;
   readonly reviewMemory?: NonNullable<LargeScriptsOptions['reviewMemory']>;
-  readonly logOptions: Omit<WalOptions, 'coveredThrough'>;
+  readonly logOptions: Omit<WalOptions, 'coveredThrough' | 'highWater' | 'isCopy'>;
   /** Records the digest at each slot. */
   readonly digests?: DigestHistory;
   /** Creates the links. It is called once the replica's id is known, and before the replica is assembled. */
@@ -72,8 +72,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
   const startedAtMs = options.clock.nowMs();
   Snapshots.open(options.files, (snapshotError, snapshots) => {
     if (snapshotError !== undefined) return fail(done, snapshotError);
-    const coveredThrough = snapshots.newest?.slot ?? 0;
-    WriteAheadLog.open(options.files, { ...options.logOptions, coveredThrough }, (logError, opened) => {
+    WriteAheadLog.open(options.files, logOptionsOf(options, snapshots), (logError, opened) => {
       if (logError !== undefined) return fail(done, logError);
       const pendingWrites = new PendingWrites(options.incarnation);
       const applier = new Applier(options.incarnation, (first) => pendingWrites.take(first), options);
@@ -107,6 +106,18 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
       });
     });
   });
+}
+
+function logOptionsOf(
+  { logOptions, after, observe, copied }: StartOptions,
+  snapshots: Snapshots,
+): WalOptions {
+  return {
+    ...logOptions,
+    coveredThrough: snapshots.newest?.slot ?? 0,
+    highWater: { after, warn: (text) => observe({ kind: 'notice', name: 'high-water-mark', text }) },
+    isCopy: copied !== undefined,
+  };
 }
 
 /** Assembles the replica once recovery is complete. */

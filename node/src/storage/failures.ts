@@ -15,6 +15,10 @@ export function isOutOfSpace(error: Error): boolean {
   return code === 'ENOSPC' || code === 'EDQUOT';
 }
 
+export function isMissing(error: Error): boolean {
+  return (error as NodeJS.ErrnoException).code === 'ENOENT';
+}
+
 /** The log does not hold the entry of a slot, because a snapshot covers it. */
 export class NotHeld extends NodeError {
   readonly code = 'NOT_HELD';
@@ -44,6 +48,9 @@ export class LogCorruption extends Corruption {
     this.intactBytes = intactBytes;
   }
 }
+
+/** The log is shorter than it once was. What remains of it is intact. */
+export class LogLoss extends LogCorruption {}
 
 /** Builds the error for `what` found in `file` at byte `offset`. */
 export function logCorruption(

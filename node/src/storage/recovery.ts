@@ -1,7 +1,7 @@
 /**
  * Reads the log at startup, one segment at a time and in order. Memory therefore holds only one segment and
  * the entries above the highest chosen mark seen so far. `segment-scan.ts` distinguishes torn writes from
- * corruption.
+ * corruption. The sizes of the segments and the high-water mark reveal a log that has lost its end.
  *
  * Before the result is used, the last batch is rewritten, any torn tail is zeroed, and both are synced. The
  * previous process may have exited between a write and its sync, or because a sync failed. In that case the
@@ -11,8 +11,9 @@ import { decodeRecord, type LogRecord, type Trimmed } from '../codec/wal-record.
 import { NodeError } from '../../lib/errors.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId, type Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
-import { logCorruption } from './failures.ts';
+import { logCorruption, LogLoss } from './failures.ts';
 import type { Done, File, Files } from './files/files.ts';
+import { HIGH_WATER_NAME, type HighWaterMark, readMark, type StoredMark } from './high-water-mark.ts';
 import type { FullSegment } from './log-trimmer.ts';
 import { SECTOR_BYTES } from './segments/sectors.ts';
 import {
@@ -23,6 +24,7 @@ import {
   segmentNumber,
 } from './segments/segment.ts';
 import { scanSegment, type SegmentScan } from './segments/segment-scan.ts';
+import { isTruncated, type SegmentSizes } from './segments/segment-size.ts';
 import { SlotIndex } from './segments/slot-index.ts';
 
 export interface Recovery {
@@ -54,11 +56,29 @@ export interface Recovery {
   readonly index: SlotIndex;
   /** True if the snapshot is ahead of the log's chosen mark, as when it came from a peer. */
   readonly skips: boolean;
+  /** Why the high-water mark was ignored, if it was. */
+  readonly markWarning: string | undefined;
 }
 
-/** `covered` is the slot through which a complete snapshot exists, or 0 if there is none. */
-export function recover(files: Files, covered: Slot, done: Done<Recovery>): void {
-  new Recoverer(files, covered, done).begin();
+/** What is needed to tell whether the log has lost its end. */
+export interface LossCheck {
+  /** Without them, the sizes of the segments are not checked. */
+  readonly sizes?: SegmentSizes | undefined;
+  /** True if the directory is known to be a copy, which is quarantined because it may lack writes. */
+  readonly isCopy?: boolean | undefined;
+}
+
+/**
+ * `covered` is the slot through which a complete snapshot exists, or 0 if there is none. Without `lossCheck`,
+ * a log that has lost its end is read as far as it goes, so no replica may vote with the result.
+ */
+export function recover(files: Files, covered: Slot, done: Done<Recovery>, lossCheck?: LossCheck): void {
+  if (lossCheck === undefined) return new Recoverer(files, covered, {}, undefined, done).begin();
+  // The mark is read before the log, so that it is not ahead even if a replica is writing both.
+  readMark(files, (error, mark) => {
+    if (error !== undefined) return done(error, undefined as never);
+    new Recoverer(files, covered, lossCheck, mark, done).begin();
+  });
 }
 
 class Recoverer {
@@ -97,9 +117,17 @@ class Recoverer {
   #bytes = 0;
   #firstNumber = 1;
   #lastNumber = 0;
+  readonly #lossCheck: LossCheck;
+  readonly #mark: HighWaterMark | undefined;
+  #markWarning: string | undefined;
+  /** The first segment that is too short. */
+  #truncation: LogLoss | undefined;
 
-  constructor(files: Files, covered: Slot, done: Done<Recovery>) {
+  constructor(files: Files, covered: Slot, lossCheck: LossCheck, mark: StoredMark, done: Done<Recovery>) {
     this.#files = files;
+    this.#lossCheck = lossCheck;
+    if (mark !== 'damaged') this.#mark = mark;
+    else this.#markWarning = `the file ${HIGH_WATER_NAME} is damaged, so the end of the log was not checked`;
     this.#covered = covered;
     this.#chosen = covered;
     this.#heldThrough = covered;
@@ -142,6 +170,7 @@ class Recoverer {
       if (openError !== undefined) return this.#fail(openError);
       file.size((sizeError, size) => {
         if (sizeError !== undefined) return this.#fail(sizeError);
+        this.#checkSize(number, size);
         if (size > this.#image.length) this.#image = Buffer.allocUnsafeSlow(size);
         file.readInto(0, this.#image.subarray(0, size), (readError, bytes) => {
           if (readError !== undefined) return this.#fail(readError);
@@ -149,6 +178,14 @@ class Recoverer {
         });
       });
     });
+  }
+
+  #checkSize(number: number, size: number): void {
+    const { sizes } = this.#lossCheck;
+    if (sizes === undefined || !isTruncated(number, size, sizes)) return;
+    const file = segmentName(number);
+    const finding = `${file} was truncated: it has ${size} bytes instead of ${sizes.segmentBytes}`;
+    this.#truncation ??= new LogLoss(finding, { file });
   }
 
   #take(segment: Segment, image: Uint8Array): void {
@@ -273,7 +310,30 @@ class Recoverer {
       const what = `slots ${covered + 1} to ${this.#chosen} are known to be chosen, but not all of them are in the log or in a snapshot`;
       return this.#fail(logCorruption(first, 0, what));
     }
-    this.#repair();
+    if (this.#truncation !== undefined) return this.#fail(this.#truncation);
+    this.#checkMark();
+  }
+
+  /** Runs before anything is repaired, because a batch that looks torn may be a damaged one that was synced. */
+  #checkMark(): void {
+    const mark = this.#mark;
+    const last = (this.#sequence ?? 1) - 1;
+    if (mark === undefined || mark.sequence <= last) return this.#repair();
+    // A release that does not know the mark has begun a new log in this directory.
+    if (mark.replica !== (this.#replica ?? mark.replica)) return this.#repair();
+    const file = segmentName(mark.segment);
+    const finding =
+      `${file} has lost synced writes: the log ${last === 0 ? 'is empty' : `ends with batch ${last}`}, ` +
+      `but the file ${HIGH_WATER_NAME} shows that it had reached batch ${mark.sequence}`;
+    // If the replica was running while it was copied, its mark may have been read later than its log.
+    if (this.#lossCheck.isCopy !== true || mark.isFinal || last === 0)
+      return this.#fail(new LogLoss(finding, { file }));
+    this.#markWarning = `${finding}. This is expected if the directory was copied while its replica was running`;
+    // The mark must not outlast the quarantine. The directory is synced after the repair.
+    this.#files.unlink(HIGH_WATER_NAME, (error) => {
+      if (error !== undefined) return this.#fail(error);
+      this.#repair();
+    });
   }
 
   #repair(): void {
@@ -339,6 +399,7 @@ class Recoverer {
       cutBytes: this.#torn === undefined ? 0 : this.#torn.to - this.#torn.from,
       index: this.#index,
       skips: this.#chosenHere < this.#covered,
+      markWarning: this.#markWarning,
     });
   }
 

@@ -22,6 +22,7 @@ import { type DiskWrite, DiskWriter } from './disk-writer.ts';
 import { Durability } from './durability.ts';
 import { DiskFailure } from './failures.ts';
 import type { Done, Files } from './files/files.ts';
+import { type HighWaterOptions, HighWaterWriter } from './high-water-writer.ts';
 import { type BufferedWrites, type RequiredWrite, WriteBuffer } from './write-buffer.ts';
 import { LogReader } from './log-reader.ts';
 import { LogTrimmer, type RemovableSegment } from './log-trimmer.ts';
@@ -38,6 +39,10 @@ export interface WalOptions extends SegmentOptions {
   readonly generateReplicaId: () => ReplicaId;
   /** Called when the disk has failed. Nothing is written or completed any more, and the process must exit. */
   readonly fatal: (error: Error) => void;
+  /** Without it, the high-water mark is checked but not advanced. */
+  readonly highWater?: HighWaterOptions;
+  /** See `LossCheck`. */
+  readonly isCopy?: boolean;
   /** Called when a write begins. `onSynced` reports its end, with its size and its number of records. */
   readonly onWrite?: () => void;
   readonly onSynced?: (bytes: number, records: number) => void;
@@ -100,6 +105,7 @@ export class WriteAheadLog {
   readonly #pool: SegmentPool;
   #isReserveIdle = false;
   readonly #trimmer: LogTrimmer;
+  readonly #highWater: HighWaterWriter | undefined;
 
   readonly #buffer = new WriteBuffer();
   readonly #writer = new DiskWriter({
@@ -150,6 +156,8 @@ export class WriteAheadLog {
       done: this.#onTrimmed,
     };
     this.#trimmer = new LogTrimmer(trimming, recovery.full, recovery.trimmed);
+    const markFailed = (error: Error): void => this.#fail('an update of the high-water mark', error);
+    this.#highWater = options.highWater && new HighWaterWriter(files, options.highWater, markFailed);
   }
 
   /**
@@ -161,8 +169,9 @@ export class WriteAheadLog {
     options: WalOptions,
     done: Done<{ readonly log: WriteAheadLog; readonly recovered: Recovered }>,
   ): void {
-    recover(files, options.coveredThrough, (error, recovery) => {
+    const onRecovered: Done<Recovery> = (error, recovery) => {
       if (error !== undefined) return done(error, undefined as never);
+      if (recovery.markWarning !== undefined) options.highWater?.warn(recovery.markWarning);
       const replica = recovery.replica ?? options.generateReplicaId();
       const { cluster, promised, chosen, starts, entries, cutBytes } = recovery;
       const start = recovery.replica !== undefined && starts === 0 ? 0 : starts + 1;
@@ -172,7 +181,8 @@ export class WriteAheadLog {
       if (recovery.skips) log.skipThrough(options.coveredThrough);
       log.#firstWrite((writeError) => done(writeError, { log, recovered }));
       if (recovery.replica !== undefined) log.#trimmer.remove();
-    });
+    };
+    recover(files, options.coveredThrough, onRecovered, { sizes: options, isCopy: options.isCopy });
   }
 
   /**
@@ -461,6 +471,8 @@ export class WriteAheadLog {
     this.#pool.noteWrite(batch.end - batch.writeStart);
     this.#end = batch.end;
     this.#writing = undefined;
+    const { replica, cluster } = this.#preamble;
+    this.#highWater?.advance({ replica, cluster, sequence: this.#sequence - 1, segment: segment.number });
     this.#options.onSynced?.(batch.end - batch.writeStart, buffered.writes.length);
     const onFirstWrite = this.#onFirstWrite;
     this.#onFirstWrite = undefined;
@@ -510,6 +522,7 @@ export class WriteAheadLog {
   #fail(what: string, cause: Error): void {
     if (this.#phase === 'failed') return this.#closeIfIdle();
     this.#phase = 'failed';
+    this.#highWater?.stop();
     const failure = new DiskFailure(`${what} of the log failed: ${cause.message}`, { cause });
     const onFirstWrite = this.#onFirstWrite;
     this.#onFirstWrite = undefined;
@@ -528,7 +541,10 @@ export class WriteAheadLog {
     this.#phase = 'closed';
     this.#pool.close(this.#current, (error) => {
       if (error !== undefined) return closed(error);
-      this.#reader.close(closed);
+      this.#reader.close((readerError) => {
+        if (readerError !== undefined || this.#highWater === undefined) return closed(readerError);
+        this.#highWater.close(closed);
+      });
     });
   }
 }
@@ -540,15 +556,15 @@ export class WriteAheadLog {
 class SegmentPreamble {
   /** The highest slot that the log says is chosen. */
   chosen: Slot;
-  readonly #replica: ReplicaId;
-  #cluster: string | undefined;
+  readonly replica: ReplicaId;
+  cluster: string | undefined;
   #promised: Ballot;
   #start: number;
 
   /** `start` is the number of this start of the replica, or 0 if starts are not counted. */
   constructor(replica: ReplicaId, start: number, { cluster, promised, chosen }: Recovery) {
-    this.#replica = replica;
-    this.#cluster = cluster;
+    this.replica = replica;
+    this.cluster = cluster;
     this.#promised = promised;
     this.chosen = chosen;
     this.#start = start;
@@ -556,7 +572,7 @@ class SegmentPreamble {
 
   /** Updates the state with a record that is being written. */
   note(write: RequiredWrite): void {
-    if (write.kind === 'joined') this.#cluster = write.cluster;
+    if (write.kind === 'joined') this.cluster = write.cluster;
     else if (write.kind === 'start') this.#start = write.number;
     else if (write.kind === 'promise' && compareBallots(write.ballot, this.#promised) > 0) {
       this.#promised = write.ballot;
@@ -568,7 +584,7 @@ class SegmentPreamble {
     return encodeRecord({
       kind: 'header',
       formatVersion: FORMAT_VERSION,
-      replica: this.#replica,
+      replica: this.replica,
       segment,
     });
   }
@@ -576,7 +592,7 @@ class SegmentPreamble {
   /** Encodes the state, omitting the parts that are not set. */
   records(): Uint8Array[] {
     const records: Uint8Array[] = [];
-    if (this.#cluster !== undefined) records.push(encodeRecord({ kind: 'joined', cluster: this.#cluster }));
+    if (this.cluster !== undefined) records.push(encodeRecord({ kind: 'joined', cluster: this.cluster }));
     if (compareBallots(this.#promised, BALLOT_NONE) > 0) {
       records.push(encodeRecord({ kind: 'promise', ballot: this.#promised }));
     }

@@ -9,11 +9,12 @@ import {
   supportsPreallocation,
 } from '../../storage/files/file-system.ts';
 import { preallocationWarning, Preallocator } from '../../storage/files/preallocator.ts';
+import { SEGMENT_SIZES } from '../../storage/segments/segment-size.ts';
 import { EXIT_TRY_AGAIN } from '../exit-codes.ts';
 import type { Setup } from '../setup/setup.ts';
 
-/** The size of one log segment, which holds a second or two of writes at full speed. */
-const SEGMENT_BYTES = 32 * 1024 * 1024;
+/** The tests of upgrades build a release with another value. */
+const SEGMENT_BYTES = SEGMENT_SIZES.segmentBytes;
 
 type Needs = Pick<Setup, 'options' | 'exit' | 'monitor' | 'events'>;
 
@@ -35,6 +36,7 @@ export function logOptions({ options, exit, monitor, events }: Needs): StartOpti
     ? new Preallocator(directory, (reason) => notice('preallocation-failed', preallocationWarning(reason)))
     : undefined;
   return {
+    ...SEGMENT_SIZES,
     segmentBytes: SEGMENT_BYTES,
     overwritesTakeSpace: copying !== undefined,
     preallocate: preallocator?.preallocate,

@@ -62,9 +62,10 @@ export class DiskFiles implements Files {
     this.#open(name, 'wx+', false, done);
   }
 
-  open(name: string, done: Done<File>): void {
+  open(name: string, done: Done<File>, use?: 'rarely synced'): void {
     const { O_RDWR, O_DSYNC } = fs.constants;
-    this.#open(name, DSYNC_IS_DURABLE ? O_RDWR | O_DSYNC : O_RDWR, DSYNC_IS_DURABLE, done);
+    const writesAreDurable = DSYNC_IS_DURABLE && use === undefined;
+    this.#open(name, writesAreDurable ? O_RDWR | O_DSYNC : O_RDWR, writesAreDurable, done);
   }
 
   rename(from: string, to: string, done: Done): void {

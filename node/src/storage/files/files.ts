@@ -23,8 +23,11 @@ export interface Files {
   list(done: Done<string[]>): void;
   /** Creates an empty file. Fails with EEXIST if the file exists. */
   create(name: string, done: Done<File>): void;
-  /** Opens an existing file. Fails with ENOENT if it does not exist. */
-  open(name: string, done: Done<File>): void;
+  /**
+   * Opens an existing file. Fails with ENOENT if it does not exist. Unless `use` says otherwise, each write
+   * may cost as much as a sync.
+   */
+  open(name: string, done: Done<File>, use?: 'rarely synced'): void;
   /** Renames a file, replacing any file that has the new name. */
   rename(from: string, to: string, done: Done): void;
   unlink(name: string, done: Done): void;

@@ -7,6 +7,7 @@ import type { Done, Files, Preallocate } from '../files/files.ts';
 import { PreallocationPolicy } from './preallocation-policy.ts';
 import { roundUpToSector } from './sectors.ts';
 import { fillWithZeros, prepareSegment, type Segment } from './segment.ts';
+import type { SegmentSizes } from './segment-size.ts';
 
 /** The current segment and its spare. */
 const PREPARED_SEGMENTS = 2;
@@ -17,9 +18,7 @@ const LEAD = 2;
 /** Disks of equal size fill up within about this many segments of each other. */
 const BORROWED_SEGMENTS_MAX = 2;
 
-export interface SegmentOptions {
-  /** The size of a segment, a multiple of the sector size. Only a longer record gets a longer segment. */
-  readonly segmentBytes: number;
+export interface SegmentOptions extends SegmentSizes {
   /** True on a copy-on-write file system. See `file-system.ts`. */
   readonly overwritesTakeSpace?: boolean;
   /** Undefined if the zeros of all segments must be written. See `supportsPreallocation`. */

@@ -35,9 +35,10 @@
  * hold across segments: everything after the segment with the last or the torn batch must be zero, and batch
  * numbers continue from one segment to the next, so that the loss of a full segment's end is detected.
  *
- * Two cases cannot be detected. If the disk loses a whole sector of a synced last batch and returns zeros
- * without an error, the batch looks torn. Stray bytes in the zeros after the log, beyond the sector in which
- * the next batch would begin, look like remains and are truncated, which loses nothing (case 1).
+ * The scan cannot detect two cases. If the disk returns zeros for the end of the log, or for a whole sector of
+ * its last batch, the log looks shorter or torn. That is left to the high-water mark. Stray bytes in the zeros
+ * after the log, beyond the sector in which the next batch would begin, look like remains and are truncated,
+ * which loses nothing (case 1).
  */
 import {
   BATCH_RECORD_BYTES,
@@ -143,9 +144,10 @@ class Scan {
     if (record?.kind !== 'batch') throw this.#corruption(start, 'a damaged batch record');
     const { sequence, segment, offset, bytes } = record.batch;
     const end = start + bytes;
-    if (segment !== this.#number || offset !== start || end > image.length) {
+    if (segment !== this.#number || offset !== start) {
       throw this.#corruption(start, `a batch record that belongs to segment ${segment}, byte ${offset}`);
     }
+    if (end > image.length) throw this.#corruption(start, 'the file was truncated within this batch');
     if (sequence !== (this.#sequence ?? sequence)) {
       throw this.#corruption(start, `batch ${sequence} where batch ${this.#sequence} is expected`);
     }
