@@ -127,6 +127,22 @@ MayAnswerLeader(r) ==
 
 MayElect(r, prepare) == quarantine[r].isCopy => KnowsPromises(r) /\ prepare.isUnanimous
 
+\* The replicas at the addresses that `--peers`, `npm start` or the operator names. A model may replace this.
+Named == {}
+
+\* Such copies may all have forgotten the changes that added further voters.
+CopiesAreQuorum(a) ==
+    \E configuration \in From(a.configurations, a.chosen + 1) :
+        IsQuorum(configuration, {peer \in Replicas : quarantine[peer].isCopy})
+
+\* CopiesAwaitNamedPeers: copies that are a quorum by themselves elect one of them, and only with the promises
+\* of all named replicas, except those that are empty or known to be removed.
+HasNamedPromises(r, complete) ==
+    LET a == acceptor[r]
+        removed == At(a.configurations, LatestFrom(a.configurations)).removed
+        awaited == {peer \in Named : IsJoined(acceptor[peer])} \ removed
+    IN Named # {} /\ CopiesAreQuorum(a) => quarantine[r].isCopy /\ awaited \subseteq complete
+
 \* A copy may have led before, and its peers then report that ballot.
 HasUnusedBallot(r) == quarantine[r].isCopy => acceptor[r].promised \notin Reports(r)
 
@@ -202,7 +218,7 @@ BecomeLeader(r, received) ==
     /\ HasFetched(a, received)
     /\ IsQuorumFrom(ahead, a.chosen + 1, complete)
     /\ role[r].isUnanimous => VotersFrom(ahead, a.chosen + 1) \subseteq complete
-    /\ MayElect(r, role[r]) /\ HasUnusedBallot(r)
+    /\ MayElect(r, role[r]) /\ HasUnusedBallot(r) /\ HasNamedPromises(r, complete)
     /\ Become(r, a, [kind |-> "leading", recovered |-> recovered, barrier |-> a.chosen + Len(recovered) + 1])
     /\ leaderships' = (a.promised :> leadership) @@ leaderships
     /\ UNCHANGED <<quarantine, unsynced, disk, copy, prepares, promises, learned, clients>>

@@ -43,6 +43,9 @@ Elected ==
 \* leader may as well announce each vote at once.
 OwnMark(ballot) == leaderships[ballot].marks[Owner(ballot)]
 
+\* Replaces Named.
+AllReplicas == Replicas
+
 \* Replaces MayConfigure where a change may affect any number of voters.
 AnyChange(r, configuration) == BarrierChosen(r) /\ ~ChangeUnderWay(acceptor[r])
 
@@ -154,6 +157,24 @@ PromotedCandidate(step) ==
       [] step = 7 -> Accept(3)
       [] step = 8 -> LearnChosenMark(3, 2)
       [] step = 9 -> Propose(1, Commands(101, 3))
+
+\* Replica 1 makes replicas 2 and 3 voters, one after the other. Its copy is older than both changes.
+Grown(step) ==
+    CASE step = 1 -> Propose(1, WithVoters({1, 2}))
+      [] step = 2 -> AdvanceChosen(1, 2)
+      [] step = 3 -> LearnChosenEntries(2, Snapshot(0, 2))
+      [] step = 4 -> RaisePromise(2, 101)
+      [] step = 5 -> Propose(1, Commands(101, 3))
+      [] step = 6 -> Accept(2)
+      [] step = 7 -> AdvanceChosen(1, 3)
+      [] step = 8 -> LearnChosenMark(2, 3)
+      [] step = 9 -> Propose(1, WithVoters({1, 2, 3}))
+      [] step = 10 -> Accept(2)
+      [] step = 11 -> AdvanceChosen(1, 4)
+      [] step = 12 -> LearnChosenEntries(3, Snapshot(0, 4))
+
+\* After that opening, replica 1 starts from its copy at once, and replica 3 does nothing but promise.
+CopyCampaigns(r) == restored' # {} /\ (r = 3 => promises' # promises)
 
 \* Three of seven voters accept a value, and replica 7 gets two promises. Replica 6 then has the value chosen.
 \* Only replica 4 can still vote for replica 1, and only it can give replica 7 a quorum.

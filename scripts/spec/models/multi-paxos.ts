@@ -244,6 +244,22 @@ export const MULTI_PAXOS_MODELS: readonly Model[] = [
   },
   {
     ...BASE,
+    name: 'copy before growth',
+    bounds: '1 voter becomes 3, then 1 slot, 3 ballots and 1 start from the disk of the single voter',
+    constants: {
+      ...CONSTANTS,
+      Founders: '{1}',
+      Ballots: '{201, 302}',
+      SlotMax: '5',
+      ModelAlpha: '1',
+      Copied: '{1}',
+      OpeningSteps: '12',
+    },
+    replacements: { ...INSTANT_DISKS, Opening: 'Grown', IsExplored: 'CopyCampaigns', Named: 'AllReplicas' },
+    variants: [broken('a copy does not wait for the named replicas', 'HasNamedPromises', 'Regardless')],
+  },
+  {
+    ...BASE,
     name: 'reads',
     bounds: '3 voters, 2 ballots, 1 slot, 1 read',
     constants: { ...CONSTANTS, ReadIds: '{1}' },
