@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 17f3654b22b8bc66eaaae1461fe368abad77067fdb4cbfbeadd92217a314e977
+# sha256 of the chart's files: ddada3d731559c3daa4b789c087152a175e377625a4984eb922cd9158e31c5a4
 ---
 apiVersion: v1
 kind: Namespace
@@ -4637,6 +4637,9 @@ spec:
                         type: string
                         format: date-time
                         maxLength: 40
+                      diverged:
+                        description: True if the member has stopped because a quorum has other data. It is replaced only on request.
+                        type: boolean
                       role:
                         description: The Leader and Voters vote. A Learner receives all data but does not vote yet.
                         type: string

@@ -70,6 +70,18 @@ testAlerts('integrity', [
     description:
       'Their digests differ at slot 8192: the same commands have led to different data or replies. This must never happen. Find out which replica is wrong before you restart anything.',
   },
+  ...['paxoskv_is_diverged', 'paxoskv_differing_peers'].map((faulty) => ({
+    name: 'PaxosKVReplicasDiverged',
+    series: ['paxoskv_is_diverged', 'paxoskv_differing_peers'].map((metric) => ({
+      series: ofReplica(0, metric),
+      well: 0,
+      fault: { is: metric === faulty ? 1 : 0 },
+    })),
+    labels: CLUSTER_LABELS,
+    summary: 'The replicas of shop/demo-peers have found that their data differs',
+    description:
+      'A replica that differs from a quorum has stopped. It may be the only one with some acknowledged writes, so back it up before you replace it. paxosctl status names it.',
+  })),
   {
     name: 'PaxosKVReplicaHalted',
     series: [{ series: ofReplica(0, 'paxoskv_halted_slot'), well: 0, fault: { is: 12_345_678 } }],

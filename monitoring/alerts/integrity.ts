@@ -17,6 +17,15 @@ export const INTEGRITY_ALERTS: readonly Alert[] = [
       'Their digests differ at slot {{ $value }}: the same commands have led to different data or replies. This must never happen. Find out which replica is wrong before you restart anything.',
   },
   {
+    name: 'PaxosKVReplicasDiverged',
+    severity: 'critical',
+    for: '0m',
+    expr: 'max by (namespace, job, paxoskv_dev_cluster) (paxoskv_is_diverged + paxoskv_differing_peers) > 0',
+    summary: `The replicas of ${CLUSTER} have found that their data differs`,
+    description:
+      'A replica that differs from a quorum has stopped. It may be the only one with some acknowledged writes, so back it up before you replace it. paxosctl status names it.',
+  },
+  {
     name: 'PaxosKVReplicaHalted',
     severity: 'critical',
     for: '0m',

@@ -7,6 +7,7 @@ import { credentialArguments, type CredentialFiles } from '../src/process/option
 import { sentinelArguments, type SentinelChoice } from '../src/process/options/sentinel-options.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
+import { namePeers } from '../src/storage/address-files.ts';
 import { DIRECTORY_MODE } from '../src/storage/files/disk-files.ts';
 import { addressesOf } from './options.ts';
 import { ReplicaProcess, type ReplicaProcessEvent } from './replica-process.ts';
@@ -70,7 +71,7 @@ export class Supervisor {
   }
 
   /** Changes the options of one replica from its next start on, as in a rolling restart. */
-  reconfigure(index: number, changes: Partial<Pick<SupervisorOptions, 'access' | 'program'>>): void {
+  reconfigure(index: number, changes: Partial<Pick<SupervisorOptions, 'access' | 'program' | 'join'>>): void {
     this.processes[index]?.setCommand(commandOf({ ...this.#options, ...changes }, this.addresses, index));
   }
 
@@ -84,6 +85,9 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
   const directory = path.resolve(options.directory, `replica-${index}`);
   try {
     mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
+    // A replica with --join has no --peers, but a copy must still wait for the others.
+    const problem = options.join === true ? namePeers(directory, all) : undefined;
+    if (problem !== undefined) process.emitWarning(problem);
   } catch (error) {
     const why = (error as NodeJS.ErrnoException).message;
     throw new InvalidInput('--dir', options.directory, `must be a writable directory (${why})`);

@@ -42,10 +42,11 @@ const setup: Setup = { options, logger, exit, hub, monitor, events, tracing, mem
 
 // 4. Open the data directory and replay the log.
 const endStartupGuard = guardStartup(memory.guard, budget.shares, liveness.started);
-const { copyCheck, trail } = openDirectory(setup);
-const halting = new Halting(setup, trail);
+const directory = openDirectory(setup);
+const { copyCheck } = directory;
+const halting = new Halting(setup, directory);
 const binding = new LinkBinding(setup);
-replayLog(setup, { copyCheck, trail, halting, makeLinks: binding.makeLinks }, (started) => {
+replayLog(setup, { ...directory, halting, makeLinks: binding.makeLinks }, (started) => {
   const served = observeReplica(setup, started);
   copyCheck.record();
   watchCapacity(setup, started.replica);

@@ -25,7 +25,8 @@ export const UNSEEN_MUTANTS: Readonly<Record<string, readonly string[]>> = {
     'removed replica may be added again',
     'old members leave as soon as the new ones vote',
   ],
-  'The specification has no connections or clocks, and leaves out copies from before the cluster grew': [
+  'Traces have no connections, clocks or named peers': [
+    'copy elects without the named peers',
     'copy elects without the connected peers',
     'copy elects before peers have connected',
   ],

@@ -3,7 +3,7 @@
  * must notice.
  */
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../../node/lib/testing/eventually.ts';
@@ -60,7 +60,7 @@ async function checkpoints(cluster: RealCluster, after: number): Promise<number[
   });
 }
 
-test('paxosctl verify names the replica with a flipped byte, and accepts it after a restart from a snapshot', async (t) => {
+test('paxosctl verify names the replica with a flipped byte, and accepts it when it is restarted from a snapshot', async (t) => {
   const cluster = await clusterWithVictim(t);
   await writeAllTypes(cluster);
   await execute(cluster, ['SCRIPT LOAD return(1)', 'ACL SETUSER ada on nopass']);
@@ -89,7 +89,9 @@ test('paxosctl verify names the replica with a flipped byte, and accepts it afte
   const text = await paxosctlAt(cluster, [0], ['verify']);
   assert.match(text.error, new RegExp(`^The data of replica ${damaged} differs from that of the majority`));
 
+  await poll('the replica has stopped', async () => (await cluster.status(2))?.divergence ?? undefined);
   await cluster.kill(2);
+  rmSync(path.join(cluster.directoryOf(2), 'diverged'));
   cluster.restart(2);
   await cluster.allReady();
   assert.equal((await verify(cluster)).code, 0);

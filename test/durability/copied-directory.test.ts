@@ -12,30 +12,10 @@ import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
-import { RespConnection } from '../testing/resp-connection.ts';
+import { answer, ask, idOf } from './testing/requests.ts';
+import { growBeyondCopies, untilTrusted } from './testing/copies.ts';
 
 const [A, B, C] = [0, 1, 2] as const;
-
-async function ask(cluster: RealCluster, index: number, ...words: string[]): Promise<string | undefined> {
-  const connection = await RespConnection.open(cluster.address(index).redisPort);
-  try {
-    return await connection.ask(...words);
-  } finally {
-    connection.close();
-  }
-}
-
-/** Repeats the request while the cluster has no leader. */
-async function answer(cluster: RealCluster, index: number, ...words: string[]): Promise<string> {
-  return await eventually(`${words.join(' ')} is answered`, async () => {
-    const reply = await ask(cluster, index, ...words);
-    return reply?.startsWith('-') === false ? reply : undefined;
-  });
-}
-
-async function idOf(cluster: RealCluster, index: number): Promise<string> {
-  return (await poll(`replica ${index} answers`, () => cluster.status(index))).id;
-}
 
 /** Waits until the replica has been up long enough for a copy to be elected, and waits only for `voter`. */
 async function assertWaitsFor(cluster: RealCluster, index: number, voter: string): Promise<void> {
@@ -47,11 +27,6 @@ async function assertWaitsFor(cluster: RealCluster, index: number, voter: string
     return waits && found.uptimeMs > 6_000 ? found : undefined;
   });
   assert.deepEqual([status.quarantined, status.ready, status.leader], [true, false, null]);
-}
-
-async function untilTrusted(cluster: RealCluster, index: number): Promise<void> {
-  await cluster.ready(index);
-  await eventually('the mark is removed', () => !existsSync(path.join(cluster.directoryOf(index), 'copied')));
 }
 
 test('an old copy forms no quorum with a replica that missed a write, and the write survives', async (t) => {
@@ -149,26 +124,8 @@ for (const [before, after] of [
   test(`copies of all voters rejoin a cluster that has since grown from ${before} to ${after}`, async (t) => {
     const cluster = await RealCluster.startUnjoined(t, after);
     const [first, added] = [cluster.indexes.slice(0, before), cluster.indexes.slice(before)];
-    const promote = async (index: number): Promise<void> => {
-      const { host, peerPort, adminPort, redisPort } = cluster.address(index);
-      const address = `${host}:${peerPort},admin=${adminPort},redis=${redisPort}`;
-      const id = await idOf(cluster, index);
-      succeeded(await paxosctlAt(cluster, first, ['member', 'add', id, address, '--promote']));
-    };
-    for (const index of cluster.indexes) await idOf(cluster, index);
-    succeeded(await paxosctlAt(cluster, [A], ['bootstrap']));
-    await cluster.ready(A);
-    for (const index of first.slice(1)) await promote(index);
-    await cluster.kill(...first);
-    const restores = first.map((index) => copyOf(cluster.directoryOf(index)));
-    for (const index of first) cluster.restart(index);
-    for (const index of first) await cluster.ready(index);
-    for (const index of added) await promote(index);
-    await answer(cluster, A, 'SET', 'key', 'acknowledged');
-    for (const index of added) await answer(cluster, index, 'GET', 'key');
-    await cluster.kill(...cluster.indexes);
-
-    for (const restore of restores) restore();
+    const restore = await growBeyondCopies(cluster, before);
+    restore();
     for (const index of added) cluster.restart(index);
     for (const index of added) await idOf(cluster, index);
     for (const index of first) cluster.restart(index);

@@ -6,6 +6,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -282,4 +283,23 @@ test('a restored directory replaces that of the replica only if the orders name 
     assert.deepEqual(readdirSync(volume).toSorted(), [...expected, 'orders.json'].toSorted());
   }
   assert.deepEqual(readdirSync(path.join(volume, 'before-restore')), ['old']);
+});
+
+test('prepare lists the addresses of all pods in a directory that has a log', async (t) => {
+  const volume = temporaryDirectory(t);
+  const [directory, orders] = [path.join(volume, 'replica'), path.join(volume, 'orders.json')];
+  writeFileSync(orders, JSON.stringify({ ...NOTHING, pods: ['demo-0', 'demo-1'] }));
+  const prepare = [
+    'prepare',
+    `--dir=${directory}`,
+    `--orders=${orders}`,
+    '--pod=demo-0',
+    '--address={pod}.peers',
+  ];
+  mkdirSync(directory);
+  succeeded(await paxosctl(prepare));
+  assert.deepEqual(readdirSync(directory), []);
+  writeFileSync(path.join(directory, 'log-000000000001'), '');
+  succeeded(await paxosctl(prepare));
+  assert.equal(readFileSync(path.join(directory, 'peers'), 'utf8'), 'demo-0.peers:7379\ndemo-1.peers:7379\n');
 });

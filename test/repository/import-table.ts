@@ -308,6 +308,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // I/O: files and peer links.
   'node/src/storage': [
+    'type node/lib/admin-api/divergence.ts',
+    'node/lib/net/peer-address.ts',
     'node/lib/file-lock.ts',
     'node/lib/sync-directory.ts',
     'node/src/paxos/',
@@ -434,6 +436,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/flow/',
     'type node/lib/admin-api/content-checks.ts',
     'node/lib/admin-api/replication.ts',
+    'node/lib/admin-api/divergence.ts',
     'node/lib/admin-api/halt.ts',
     'type node/src/flow/guard/',
     'type node/lib/memory/',
@@ -718,6 +721,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/lib/admin-api/archive-status.ts',
     'type node/lib/admin-api/capacity.ts',
     'node/lib/admin-api/replication.ts',
+    'node/lib/admin-api/divergence.ts',
     'node/lib/admin-api/halt.ts',
     'node/lib/admin-api/leader.ts',
     'node/lib/memory/budget.ts',

@@ -14,6 +14,7 @@ import { freePortBase } from '../../node/local/free-ports.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
 import { REPLICA_PROGRAM, Supervisor } from '../../node/local/supervisor.ts';
 import type { Capacity } from '../../node/lib/admin-api/capacity.ts';
+import type { Divergence } from '../../node/lib/admin-api/divergence.ts';
 import { compareBallotTexts, type ReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
 import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
@@ -37,6 +38,8 @@ export interface Status extends Capacity {
   /** The agreed cluster version. Older releases do not report it. */
   readonly version?: number;
   readonly uptimeMs: number;
+  readonly divergence?: Divergence | null;
+  readonly differences?: readonly string[];
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
 }
@@ -208,6 +211,12 @@ export class RealCluster {
     this.#supervisor.reconfigure(index, { access, program });
     if (access.tls !== undefined)
       this.#client = new AdminClient({ ...access, tls: { ...access.tls, allowsPlaintext: true } });
+    this.restart(index);
+  }
+
+  /** Like `restart`, and names all replicas to this one: with `--peers`, or in the file of a supervisor. */
+  restartNamingPeers(index: number, how: 'option' | 'file'): void {
+    this.#supervisor.reconfigure(index, { join: how === 'file' });
     this.restart(index);
   }
 

@@ -255,6 +255,15 @@ groups:
           summary: The replicas of {{ $labels.namespace }}/{{ $labels.job }} have different states
           description: 'Their digests differ at slot {{ $value }}: the same commands have led to different data or replies. This must never happen. Find out which replica is wrong before you restart anything.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVDigestsDiffer.md
+      - alert: PaxosKVReplicasDiverged
+        expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_is_diverged + paxoskv_differing_peers) > 0
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: The replicas of {{ $labels.namespace }}/{{ $labels.job }} have found that their data differs
+          description: A replica that differs from a quorum has stopped. It may be the only one with some acknowledged writes, so back it up before you replace it. paxosctl status names it.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVReplicasDiverged.md
       - alert: PaxosKVReplicaHalted
         expr: paxoskv_halted_slot > 0
         for: 0m

@@ -4570,6 +4570,9 @@ spec:
                         type: string
                         format: date-time
                         maxLength: 40
+                      diverged:
+                        description: True if the member has stopped because a quorum has other data. It is replaced only on request.
+                        type: boolean
                       role:
                         description: The Leader and Voters vote. A Learner receives all data but does not vote yet.
                         type: string

@@ -1,5 +1,6 @@
 /** Writes the whole state of one replica to a file, verifying it as it arrives. */
 import type { BackupStream } from '../../lib/admin-api/backup-download.ts';
+import { divergenceText } from '../../lib/admin-api/divergence.ts';
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
 import { Corruption, NewerData } from '../../lib/errors.ts';
 import { ReplicaReader } from '../archive/replica-reader.ts';
@@ -26,11 +27,12 @@ export async function downloadBackup(invocation: Invocation, found: Survey, file
   const { output, connections, signal } = invocation;
   const { source, hasLeader } = await sourceOf(invocation, found);
   const doubt = hasLeader ? await whyUnconfirmed(invocation, source) : 'no leader responds';
+  const acceptsDiverged = source.status.divergence !== undefined;
   if (doubt !== undefined)
     output.warn(`${doubt}, so the backup from ${source.status.id} may lack acknowledged writes`);
   const target = await openOutputFile(file);
   try {
-    const backup = await requestBackup(connections, source.endpoint, signal);
+    const backup = await requestBackup(connections, source.endpoint, signal, { acceptsDiverged });
     const summary = await receive(backup, target, source, invocation);
     for (const note of stalenessNotes(summary.header.applier.replication)) output.warn(note);
     return { ...summary, file, replica: source.status.id, target };
@@ -54,7 +56,7 @@ export async function finishDownloads(downloads: readonly Download[]): Promise<v
 
 /**
  * Prefers a follower, which has less load. The replica must have applied every slot that the leader knows to
- * be chosen.
+ * be chosen. A replica that has diverged is used only if `--replica` names it.
  */
 async function sourceOf(
   { line, connections, signal }: Invocation,
@@ -65,7 +67,9 @@ async function sourceOf(
     found.leader?.status.chosen ?? Math.max(...found.reached.map(({ status }) => status.applied));
   const candidates = found.reached
     .filter(({ status }) =>
-      wanted === undefined ? status.role !== 'stranger' : status.id.startsWith(wanted),
+      wanted === undefined
+        ? status.role !== 'stranger' && status.divergence === undefined
+        : status.id.startsWith(wanted),
     )
     .toSorted((a, b) => Number(a === found.leader) - Number(b === found.leader));
   const source = candidates.find(({ status }) => status.applied >= target) ?? candidates[0];
@@ -74,7 +78,8 @@ async function sourceOf(
     throw refused(`no replica ${wanted ?? 'of a cluster'} responds`, `use one of ${ids}`);
   }
   const hasLeader = found.leader !== undefined;
-  if (!hasLeader || source.status.applied >= target) return { source, hasLeader };
+  const canCatchUp = hasLeader && source.status.divergence === undefined;
+  if (!canCatchUp || source.status.applied >= target) return { source, hasLeader };
   // The requested replica lags: wait until it has caught up.
   const deadline = performance.now() + connections.timeoutMs;
   while (performance.now() < deadline && !signal.aborted) {
@@ -97,6 +102,7 @@ async function whyUnconfirmed(
   { connections, signal }: Invocation,
   { endpoint, status }: Reached,
 ): Promise<string | undefined> {
+  if (status.divergence !== undefined) return `the replica ${divergenceText(status.divergence)}`;
   try {
     await new ReplicaReader(connections, endpoint, status.cluster ?? '', signal).end();
     return undefined;

@@ -2,6 +2,7 @@
  * Decides the next step of `paxosctl heal`. The step depends only on the cluster's status, so healing can be
  * interrupted, and can run on several machines at once.
  */
+import { DIVERGENCE_REMEDY, divergenceText } from '../../lib/admin-api/divergence.ts';
 import { haltText } from '../../lib/admin-api/halt.ts';
 import type { MemberAddresses, MemberStatus, ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
@@ -15,7 +16,7 @@ export type HealingStep =
 /** A member as the leader sees it. */
 export interface Seat extends Pick<MemberStatus, 'id' | 'voter' | 'connected' | 'addresses'> {
   /** The replica that responds at the member's address. */
-  readonly occupant: Pick<ReplicaStatus, 'id' | 'cluster' | 'ready' | 'halt'> | undefined;
+  readonly occupant: Pick<ReplicaStatus, 'id' | 'cluster' | 'ready' | 'halt' | 'divergence'> | undefined;
   /** True if the occupant is one of the replicas in `--endpoints`. */
   readonly isNamed: boolean;
 }
@@ -48,6 +49,8 @@ function stepFor(
   if (occupant === undefined)
     return wait('does not respond: start it, with an empty directory if its disk is lost');
   if (occupant.id === id) {
+    if (occupant.divergence !== undefined)
+      return wait(`${divergenceText(occupant.divergence)}. ${DIVERGENCE_REMEDY}`);
     if (occupant.halt !== undefined)
       return wait(
         `has halted, because ${haltText(occupant.halt)}: restart it, with an empty directory if it halts again`,

@@ -9,6 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Corruption, InvalidInput } from '../../lib/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import { SEGMENT_SIZES } from '../../src/storage/segments/segment-size.ts';
+import { namePeers } from '../../src/storage/address-files.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf } from '../client/endpoint.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
@@ -55,7 +56,7 @@ export const PREPARE: Command = {
     'retired-ID if its cluster was replaced by a recovery. ID is the ID of the replica. If a sibling ' +
     'directory named "next" exists, moves it into the place of the replica directory. Does the same ' +
     'with "restored", if it holds the cluster that has replaced this shard. Marks the directory ' +
-    'as a copy if its volume belongs to a different PersistentVolumeClaim than before. While another pod ' +
+    'as a copy if its volume belongs to a different PersistentVolumeClaim than before, and lists the addresses of all pods in it. While another pod ' +
     'recovers the cluster from a lost quorum, waits and lets that pod read the directory.',
   options: [
     { name: 'dir', value: 'DIR', help: 'directory of the replica' },
@@ -85,6 +86,11 @@ export const PREPARE: Command = {
     parseMemberAddress('--address', placeOf(address, pod));
     // This must run before `takeNext`, so that the directory moved into place is not marked as a copy.
     await checkVolumeClaim({ directory, file, pod, note: (text) => output.note(text), signal });
+    const peers = readOrders(file).pods?.map((each) =>
+      parseMemberAddress('--address', placeOf(address, each)),
+    );
+    const problem = peers && namePeers(directory, peers);
+    if (problem !== undefined) output.note(problem);
     takeNext(directory);
     for (;;) {
       const orders = readOrders(file);

@@ -1,5 +1,6 @@
 /** `paxosctl status`: the state of every member, reachable or not. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { divergenceAdvice } from '../../lib/admin-api/divergence.ts';
 import { haltAdvice } from '../../lib/admin-api/halt.ts';
 import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 import type { Command, Invocation } from '../cli/command.ts';
@@ -44,7 +45,7 @@ export const STATUS: Command = {
     'Contacts --endpoints and discovers the other members from there. Exits with 1 if there is no leader.\n' +
     'ROLE: a "learner" does not vote. A "deposed" leader has not yet noticed that it was replaced. A ' +
     'member is "lost" if a replica with a different disk responds at its address. A "halted" replica ' +
-    'cannot apply an entry of the log.\n' +
+    'cannot apply an entry of the log. A "diverged" replica has stopped because a quorum has other data.\n' +
     'LAG: how many slots (log positions) the replica is behind the leader.\n' +
     'VERSION: the cluster version that the replicas have agreed on.\n' +
     'For a standby cluster, or a primary that has taken part in a switchover, further lines show the role ' +
@@ -83,7 +84,9 @@ async function showOnce(invocation: Invocation, before: string): Promise<ExitCod
   if (databases !== undefined) output.note(databases);
   const progress = found.reached.map(({ status }) => ({ ...status, name: status.id }));
   const advice = haltAdvice(progress, found.unreached.length);
-  if (advice !== undefined) output.note(advice);
+  for (const note of [advice, divergenceAdvice(progress)]) if (note !== undefined) output.note(note);
+  for (const { id, differences = [] } of progress)
+    for (const difference of differences) output.note(`${id} reports: ${difference}.`);
   noteSlowedGateways(found, output);
   await showShards(invocation, found);
   if (found.leader !== undefined) return EXIT.ok;
@@ -127,7 +130,7 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
   const { id, leader, ballot, chosen, applied, revision, keys, digest, ready, release, version } = status;
   return {
     id,
-    role: status.halt === undefined ? roleOf(found, status.id, status.role) : 'halted',
+    role: stoppedRole(status) ?? roleOf(found, status.id, status.role),
     leader: leader ?? null,
     ballot,
     chosen,
@@ -149,6 +152,7 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
     digest,
     uptimeMs: Math.round(status.uptimeMs),
     ...(status.halt === undefined ? {} : { halt: status.halt }),
+    ...(status.divergence === undefined ? {} : { divergence: status.divergence }),
     ...((status.slowedGateways?.length ?? 0) > 0 && { slowedGateways: status.slowedGateways }),
   };
 }
@@ -182,4 +186,9 @@ function roleOf(found: Survey, id: string, role: string): string {
 /** The lag as reported by the leader. */
 function lagOf({ leader }: Survey, id: string): number | undefined {
   return leader?.status.members.find((member) => member.id === id)?.lagSlots;
+}
+
+function stoppedRole({ halt, divergence }: ReplicaStatus): 'halted' | 'diverged' | undefined {
+  if (divergence !== undefined) return 'diverged';
+  return halt === undefined ? undefined : 'halted';
 }

@@ -1,5 +1,6 @@
 /** `paxosctl verify`: compares the data of running replicas, or checks the checksums of directories. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { DIVERGENCE_REMEDY, divergenceText } from '../../lib/admin-api/divergence.ts';
 import { counted } from '../../lib/counted.ts';
 import { NewerData, NodeError } from '../../lib/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
@@ -59,8 +60,11 @@ export const VERIFY: Command = {
 
 async function verifyRunning(invocation: Invocation): Promise<ExitCode> {
   const { connections, output, signal } = invocation;
-  const found = await survey(connections, signal);
-  warnOfOtherShards(found, output);
+  const all = await survey(connections, signal);
+  warnOfOtherShards(all, output);
+  // A replica that has diverged applies no further slot, so it cannot take part in a comparison.
+  const found = { ...all, reached: all.reached.filter(({ status }) => status.divergence === undefined) };
+  const diverged = all.reached.flatMap(divergedRow);
   const histories = await compareHistories(invocation, found);
   const { slot, verdicts } = await checkContents(invocation, found);
   const rows: Row[] = [
@@ -76,6 +80,7 @@ async function verifyRunning(invocation: Invocation): Promise<ExitCode> {
         contentDigest: contents.digest ?? null,
       };
     }),
+    ...diverged,
     ...found.unreached.map(({ member, endpoint, failure }) => ({
       id: member?.id ?? endpoint,
       state: 'unknown',
@@ -107,12 +112,25 @@ async function verifyRunning(invocation: Invocation): Promise<ExitCode> {
         `and content checks need version ${SINCE.contentChecks}. Upgrade all replicas to release 0.3.0 or later`,
     );
   }
-  for (const id of outvoted(verdicts))
-    output.note(
-      `The data of replica ${id} differs from that of the majority. Back it up as evidence, then replace it.`,
-    );
+  for (const id of [...outvoted(verdicts), ...diverged.map((row) => row.id)])
+    output.note(`The data of replica ${id} differs from that of the majority. ${DIVERGENCE_REMEDY}.`);
   if (rows.some(({ state }) => state === 'different')) return EXIT.no;
   return rows.some(({ state }) => state === 'unknown') ? EXIT.unknown : EXIT.ok;
+}
+
+function divergedRow({ status: { id, digest, contents, divergence } }: Reached): (Row & { id: string })[] {
+  if (divergence === undefined) return [];
+  const row = {
+    id,
+    state: 'different',
+    slot: digest.slot,
+    digest: digest.value,
+    reason: `it ${divergenceText(divergence)}`,
+    contents: 'unknown',
+    contentSlot: contents?.slot ?? null,
+    contentDigest: contents?.value ?? null,
+  };
+  return [row];
 }
 
 /** Compares the rolling digests, which cover the commands that were applied and their replies. */
@@ -162,6 +180,7 @@ async function checkContents(invocation: Invocation, found: Survey): Promise<Che
     slot: undefined,
     verdicts: new Map(replicas.map(({ status }) => [status.id, { state, digest: undefined, reason }])),
   });
+  if (replicas.length === 0) return withoutCheck('unknown', '');
   if (versionOf(found) < SINCE.contentChecks) return withoutCheck('unsupported', '');
   const waitMs = line.durationMs('wait') ?? 0;
   const deadline = performance.now() + waitMs;

@@ -15,6 +15,8 @@ export interface Orders {
   readonly restoredCluster?: string | undefined;
   /** The UID of each pod's volume claim, by the name of the pod. Operators before 0.3.0 do not write it. */
   readonly volumeClaims?: Readonly<Record<string, string>> | undefined;
+  /** The names of all pods that run a replica. Operators before 0.6.0 do not write it. */
+  readonly pods?: readonly string[] | undefined;
 }
 
 export interface RecoveryOrder {
@@ -83,7 +85,7 @@ export function readOrders(file: string): Orders {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new InvalidInput('--orders', file, `must hold JSON (${reason})`, { cause });
   }
-  const { removedReplicas, retiredClusters, recovery, restoredCluster, volumeClaims } = (value ??
+  const { removedReplicas, retiredClusters, recovery, restoredCluster, volumeClaims, pods } = (value ??
     {}) as Readonly<Record<string, unknown>>;
   if (!areTexts(removedReplicas) || !areTexts(retiredClusters) || !isRecoveryOrNone(recovery)) {
     throw new InvalidInput(
@@ -97,8 +99,16 @@ export function readOrders(file: string): Orders {
   }
   if (restoredCluster !== undefined && typeof restoredCluster !== 'string')
     throw new InvalidInput('--orders', file, 'must hold restoredCluster as the ID of a cluster');
-  const orders = { removedReplicas, retiredClusters, recovery: recovery ?? undefined, volumeClaims };
-  return restoredCluster === undefined ? orders : { ...orders, restoredCluster };
+  if (pods !== undefined && !areTexts(pods))
+    throw new InvalidInput('--orders', file, 'must hold pods as a list of names');
+  return {
+    removedReplicas,
+    retiredClusters,
+    recovery: recovery ?? undefined,
+    volumeClaims,
+    ...(restoredCluster !== undefined && { restoredCluster }),
+    ...(pods !== undefined && { pods }),
+  };
 }
 
 function isTextsByName(value: unknown): value is Record<string, string> {

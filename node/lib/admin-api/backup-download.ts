@@ -1,5 +1,6 @@
 /** The client of `GET /v1/backup`, for paxosctl, the archiver, seeding and the kubectl plugin. */
 import type { IncomingMessage } from 'node:http';
+import { DIVERGED_BACKUP_HEADER } from './divergence.ts';
 import type { HttpRequest } from './http-client.ts';
 import { RETAIN_HEADER, STANDBY_HEADER } from './log-headers.ts';
 
@@ -11,6 +12,8 @@ export interface BackupRequest {
   readonly withContentCheck?: boolean;
   /** The cluster ID of a standby, for which the replica then retains its log from the backup on. */
   readonly retainFor?: string;
+  /** Without it, a replica that has diverged refuses. */
+  readonly acceptsDiverged?: boolean;
   /** The longest wait for a chunk. The time that the consumer takes does not count. */
   readonly silenceMs?: number;
 }
@@ -42,12 +45,13 @@ export class BackupInterrupted extends Error {
 /** `send` reaches the admin port of the replica, and must throw unless the status of the response is 200. */
 export async function openBackup(
   send: (request: Pick<HttpRequest, 'path' | 'headers'>) => Promise<IncomingMessage>,
-  { withContentCheck = false, retainFor, silenceMs }: BackupRequest = {},
+  { withContentCheck = false, retainFor, acceptsDiverged = false, silenceMs }: BackupRequest = {},
 ): Promise<BackupStream> {
   const response = await send({
     path: '/v1/backup',
     headers: {
       ...(withContentCheck && { [CONTENT_CHECK_HEADER]: 'true' }),
+      ...(acceptsDiverged && { [DIVERGED_BACKUP_HEADER]: 'true' }),
       ...(retainFor !== undefined && { [RETAIN_HEADER]: '1', [STANDBY_HEADER]: retainFor }),
     },
   });

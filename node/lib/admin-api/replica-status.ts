@@ -20,6 +20,7 @@ import {
   textsMatching,
 } from './response-fields.ts';
 import { CAPACITY_FIELDS } from './capacity.ts';
+import { DIVERGENCE } from './divergence.ts';
 import { HALT } from './halt.ts';
 import { CLUSTER_ID, REPLICATION_STATUS } from './replication.ts';
 
@@ -137,6 +138,10 @@ const REPLICA_STATUS = object({
   contents: optional(DIGEST),
   /** Set if the replica has stopped because it cannot apply an entry. */
   halt: optional(HALT),
+  /** Set if the replica has stopped because a quorum has other data. */
+  divergence: optional(DIVERGENCE),
+  /** A sentence for each peer with other data or another history. It is absent before release 0.6.0. */
+  differences: optional(texts),
   /**
    * The role of the cluster, as far as this replica has applied the log. It is absent while the replica
    * belongs to no cluster, and up to release 0.3.0.

@@ -239,6 +239,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     const { id, replica } = machine;
     assert(id !== undefined && replica !== undefined);
     this.onStart?.(machine, this);
+    this.copies.namePeers(machine, this.machines);
     this.#countIndexes(machine);
     const status = replica.clients.status();
     this.#trace.event(`replica ${machine.place} runs, applied ${status.applied}`);

@@ -15,6 +15,7 @@ import {
 } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { CopiedDirectory } from '../../src/replica/health/quarantine-monitor.ts';
+import type { Occupant } from '../../src/replica/health/named-peers.ts';
 import { Failure, type ReplySink } from '../../src/replica/replica-api.ts';
 import type { ChosenLog } from '../checkers/agreement-checker.ts';
 import { votersOf } from '../checkers/configurations.ts';
@@ -174,6 +175,27 @@ export class CopiedDirectories {
     };
   }
 
+  /** Names all other machines to a replica that has just started, as the operator does. */
+  namePeers(machine: Machine, machines: readonly Machine[]): void {
+    const others = new Map(
+      machines.filter((other) => other !== machine).map((other) => [other.addresses.host, other]),
+    );
+    machine.replica?.quarantine.awaitPeers({
+      addresses: Array.from(others.values(), ({ addresses }) => addresses),
+      isVacated: () => false,
+      probe: ({ host }, done) => done(this.#occupantOf(others.get(host) as Machine)),
+    });
+  }
+
+  /** A machine without a member stands for an empty replica, even if it does not run. */
+  #occupantOf({ place, replica }: Machine): Occupant | undefined {
+    const id = this.#world.placement.idAt(place);
+    if (!this.#configurations.some(({ members }) => members.some((member) => member.id === id)))
+      return 'unrelated';
+    if (replica === undefined) return undefined;
+    return replica.core.role === 'unjoined' ? 'unrelated' : id;
+  }
+
   /** The machine has an empty disk now. */
   wiped(place: number): void {
     this.#endQuarantine(this.#world.placement.idAt(place) ?? 0);
@@ -200,13 +222,11 @@ export class CopiedDirectories {
 
   /**
    * Whether the replica may start from an old copy. Every quorum must keep a voter that has lost no state.
-   * That includes the quorums of earlier configurations, because copies from that time elect a leader among
-   * themselves if a partition hides the later voters.
+   * The quorums of earlier configurations need not, because copies from that time wait for the named peers.
    */
   #mayForget(id: ReplicaId): boolean {
     const forgetful = new Set(this.#forgotten.keys()).add(id);
-    return this.#world.chosen.configurations
-      .from(2)
+    return this.#configurations
       .map(votersOf)
       .every((voters) => voters.intersection(forgetful).size <= voters.size / 2);
   }

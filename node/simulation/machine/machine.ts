@@ -18,6 +18,7 @@ import {
 import type { Addresses } from '../../src/paxos/configuration.ts';
 import { SINCE, VERSION } from '../../src/paxos/cluster-version.ts';
 import type { Neighbours } from '../../src/replica/peers/peer-registry.ts';
+import type { PeerHistory } from '../../src/replica/peers/fork-evidence.ts';
 import type { CopiedDirectory } from '../../src/replica/health/quarantine-monitor.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import type { SnapshotSizes } from '../../src/storage/snapshot/keeper.ts';
@@ -155,6 +156,15 @@ export class Machine {
     return this.#started === undefined ? undefined : this.#hub;
   }
 
+  /** What the replica says about its history in a hello. */
+  get history(): PeerHistory {
+    const { replica } = this;
+    return {
+      promised: replica?.core.diskAtStart.promised ?? BALLOT_NONE,
+      history: replica?.forkGuard.position,
+    };
+  }
+
   get log(): Started['log'] | undefined {
     return this.#started?.log;
   }
@@ -271,6 +281,7 @@ export class Machine {
       },
       sendBulk: (peer, frame, sent) => send(frame, () => links.sendBulk(peer, frame, sent)),
       flush: () => links.flush(),
+      disconnect: (_peer, reason) => assert.fail(`ForksNeverMerge: ${reason}`),
       roundTripMs: () => undefined,
       shortestRoundTripMs: (peer) => links.shortestRoundTripMs?.(peer),
     };
@@ -376,9 +387,12 @@ export class Machine {
       this.#waiting.add(peer);
       return;
     }
+    const fork = replica.forkGuard.judge(peer, other.history);
+    assert(fork === undefined, `ForksNeverMerge: ${fork}`);
     this.#linked.add(peer);
     replica.router.hello(peer, {
       cluster: other.replica?.peerRegistry.cluster,
+      ...other.history,
       supports: other.supports,
       ...other.#memoryFigures,
     });

@@ -81,6 +81,17 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
     },
   },
   {
+    name: 'copy elects without the named peers',
+    file: QUARANTINE,
+    replace: ' && this.#missingPeers().length === 0',
+    by: '',
+    why: 'copies from before the cluster grew elect a leader while the later voters are down',
+    seenBy: {
+      file: TESTS,
+      name: 'a copy that is a quorum by itself campaigns only when every named peer is connected',
+    },
+  },
+  {
     name: 'copy hears only from a quorum',
     file: QUARANTINE,
     replace: 'this.#unheard().length === 0',

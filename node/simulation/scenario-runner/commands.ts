@@ -18,6 +18,7 @@
  *     fetch A B               a delayed `fetch` of A reaches B, and the reply reaches A
  *     disk A 3 in 1.B x=1     while A is down: its disk holds this acceptance
  *     copy A · restore A      A's disk is copied · while A is down: the copy replaces its disk
+ *     name A BC               the addresses of B and C are named to the copy A, and answer if they run
  *     propose A x=1 · read A  requests
  *     urgent A x=1            A proposes a write for which a client waits at a follower
  *     configure A ABC D       A proposes other members: voters, and perhaps learners
@@ -102,6 +103,7 @@ const COMMANDS: Readonly<Record<string, (world: World, words: readonly string[])
       replica.disk = replica.copy.copy();
     }
   },
+  name: (world, words) => world.name(world.replica(id(words[0])), ids(words[1] ?? '')),
   propose: (world, words) => world.propose(world.replica(id(words[0])), words.slice(1).join(' ')),
   urgent: (world, words) => world.propose(world.replica(id(words[0])), words.slice(1).join(' '), true),
   spare: (world, words) => world.addSpare(id(words[0])),

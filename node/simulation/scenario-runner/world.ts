@@ -240,6 +240,14 @@ export class World {
     }
   }
 
+  name(replica: ScenarioReplica, named: readonly ReplicaId[]): void {
+    const peers = named.map((id) => ({
+      address: nameOf(id),
+      replica: this.replica(id).isUp ? id : undefined,
+    }));
+    this.#step(replica, { kind: 'namedPeers', peers }, `${replica.name} has named peers`, 'if anything');
+  }
+
   // --- Requests ------------------------------------------------------------------------------------
 
   propose(replica: ScenarioReplica, text: string, urgent = false): void {

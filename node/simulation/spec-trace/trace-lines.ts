@@ -58,16 +58,26 @@ function plainValue(value: Exclude<Value, { kind: 'commands' }>): Term {
   return [alpha, { set: voters }, { set: removed.map((id) => ({ id })) }];
 }
 
+function roundsIn(term: Term): number[] {
+  if (typeof term !== 'object' || 'id' in term) return [];
+  if ('round' in term) return [term.round];
+  return ('set' in term ? term.set : term).flatMap(roundsIn);
+}
+
 /** `ids` has every replica that has run. */
 export function renderTrace(founding: Term, lines: readonly Line[], ids: Iterable<ReplicaId>): SpecTrace {
   const numbers = new Map([...ids].toSorted((a, b) => a - b).map((id, index) => [id, index + 1]));
+  // The integers of TLC have 32 bits, and only the order of the rounds matters.
+  const rounds = new Set([0, ...lines.flatMap(({ after = [], args }) => roundsIn([after, ...args]))]);
+  const ranks = new Map([...rounds].toSorted((a, b) => a - b).map((round, rank) => [round, rank]));
+  const ballot = ({ round, replica }: Ballot): number =>
+    round === 0 ? 0 : (ranks.get(round) ?? 0) * IDS_PER_ROUND + (numbers.get(replica) ?? 0);
   const text = (term: Term): string => {
     if (typeof term === 'number') return String(term);
     if (typeof term === 'boolean') return term ? 'TRUE' : 'FALSE';
     if ('id' in term) return String(numbers.get(term.id) ?? 0);
     if ('set' in term) return `{${term.set.map(text).join(',')}}`;
-    if ('round' in term)
-      return String(term.round === 0 ? 0 : term.round * IDS_PER_ROUND + (numbers.get(term.replica) ?? 0));
+    if ('round' in term) return String(ballot(term));
     return `<<${term.map(text).join(',')}>>`;
   };
   return {

@@ -166,3 +166,15 @@ test('encodeRefusal() cuts a long reason', () => {
   const frame = parseFirstFrame(encodeRefusal({ reason: 'x'.repeat(10_000) }));
   assert.equal(frame.kind === 'refused' && frame.reason.length, 300);
 });
+
+test('a hello carries the position in the history, and a refusal says that the histories differ', () => {
+  const history = { applied: 40, epoch: MINE.promised, configuredFrom: 2, isMember: true };
+  const sent = JSON.parse(encodeHello({ ...MINE, history })) as { history: object };
+  assert.deepEqual(parseHello(sent).history, history);
+  assert.throws(
+    () => parseHello({ ...sent, history: { ...sent.history, applied: -1 } }),
+    /hello\.history\.applied/,
+  );
+  const refusal = { reason: 'they differ', forked: true } as const;
+  assert.deepEqual(parseFirstFrame(encodeRefusal(refusal)), { kind: 'refused', ...refusal });
+});

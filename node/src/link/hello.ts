@@ -5,6 +5,7 @@
  */
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
+import type { HistoryPosition } from '../paxos/rollback-detector.ts';
 import { decodeAddresses } from '../codec/configuration.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { BALLOT_NONE, ballotText, replicaText } from '../paxos/ballot.ts';
@@ -61,6 +62,8 @@ export interface Hello {
   readonly start: number;
   readonly promised: Ballot;
   readonly held: Slot;
+  /** Releases before 0.6.0 leave it out. */
+  readonly history?: HistoryPosition | undefined;
   /** Where the sender can be reached. */
   readonly addresses: Addresses;
   /**
@@ -101,6 +104,7 @@ export function encodeHello(hello: Hello): string {
     start: hello.start,
     promised: ballotText(hello.promised),
     held: hello.held,
+    history: hello.history && { ...hello.history, epoch: ballotText(hello.history.epoch) },
     supports: hello.supports,
     versionMax: hello.versionMax,
     scriptMemory: hello.scriptMemory,
@@ -136,6 +140,7 @@ export function parseHello(value: unknown): Hello {
     bootstrapped,
     intent: parseIntent(fields),
     ...parseDiskState(fields),
+    ...parseHistory(fields['history']),
     // Version 1 has no such field.
     supports: fields['supports'] === undefined ? 1 : count(fields['supports'], 'supports'),
     ...(fields['versionMax'] === undefined ? {} : { versionMax: count(fields['versionMax'], 'versionMax') }),
@@ -171,8 +176,25 @@ function parseDiskState(fields: Record<string, unknown>): Pick<Hello, 'start' | 
   if (fields['start'] === undefined) return { start: 0, promised: BALLOT_NONE, held: 0 };
   return {
     start: count(fields['start'], 'start'),
-    promised: parseBallot(fields['promised']),
+    promised: parseBallot(fields['promised'], 'promised'),
     held: count(fields['held'], 'held'),
+  };
+}
+
+function parseHistory(value: unknown): Pick<Hello, 'history'> {
+  if (value === undefined) return {};
+  if (typeof value !== 'object' || value === null)
+    throw new InvalidInput('hello.history', value, 'must be a record');
+  const { applied, epoch, configuredFrom, isMember } = value as Record<string, unknown>;
+  if (typeof isMember !== 'boolean')
+    throw new InvalidInput('hello.history.isMember', isMember, 'must be a boolean');
+  return {
+    history: {
+      applied: count(applied, 'history.applied'),
+      epoch: parseBallot(epoch, 'history.epoch'),
+      configuredFrom: count(configuredFrom, 'history.configuredFrom'),
+      isMember,
+    },
   };
 }
 
@@ -212,6 +234,8 @@ export interface Refusal {
   readonly reason: string;
   /** Set when the other replica must stop permanently, rather than just lose this connection. */
   readonly ends?: Ends | undefined;
+  /** Set when the two replicas have different histories, which both of them report. */
+  readonly forked?: true | undefined;
 }
 
 export type Ends = 'removed' | 'forgot' | 'superseded';
@@ -224,8 +248,8 @@ function isEnds(value: unknown): value is Ends {
 }
 
 /** The frame that a side sends before it closes a connection that it does not accept. */
-export function encodeRefusal({ reason, ends }: Refusal): string {
-  return JSON.stringify({ refused: reason.slice(0, REASON_CHARACTERS_MAX), ends });
+export function encodeRefusal({ reason, ends, forked }: Refusal): string {
+  return JSON.stringify({ refused: reason.slice(0, REASON_CHARACTERS_MAX), ends, forked });
 }
 
 export type FirstFrame =
@@ -252,9 +276,10 @@ export function parseJson(text: string): unknown {
 /** Returns undefined if the value is not a refusal. */
 export function refusalIn(value: unknown): Refusal | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  const { refused, ends } = value as Record<string, unknown>;
+  const { refused, ends, forked } = value as Record<string, unknown>;
   if (typeof refused !== 'string') return undefined;
   const reason = refused.slice(0, REASON_CHARACTERS_MAX);
+  if (forked === true) return { reason, forked };
   return isEnds(ends) ? { reason, ends } : { reason };
 }
 
@@ -285,11 +310,11 @@ function parseReplica(value: unknown, name: string): ReplicaId {
   return replica;
 }
 
-function parseBallot(value: unknown): Ballot {
+function parseBallot(value: unknown, name: string): Ballot {
   const match = typeof value === 'string' ? /^(\d{1,15})\.([0-9a-f]{12})$/.exec(value) : null;
   const round = Number(match?.[1]);
   if (match === null || round >= 2 ** 48) {
-    throw new InvalidInput('hello.promised', value, 'must be a round, a dot and 12 hexadecimal digits');
+    throw new InvalidInput(`hello.${name}`, value, 'must be a round, a dot and 12 hexadecimal digits');
   }
   return { round, replica: Number.parseInt(match[2] ?? '', 16) };
 }

@@ -22,6 +22,8 @@ export interface Links {
   sendBulk(peer: ReplicaId, frame: Uint8Array, sent?: () => void): boolean;
   /** Sends the queued frames now. Otherwise they are sent when the caller returns to the event loop. */
   flush(): void;
+  /** Ends the connections to the peer. Both ends may dial again. */
+  disconnect?(peer: ReplicaId, reason: string): void;
   /** Returns the last measured round-trip time in milliseconds, or undefined if there is none yet. */
   roundTripMs(peer: ReplicaId): number | undefined;
   /** Returns the shortest round-trip time of the last minute, which shows the distance to the peer. */

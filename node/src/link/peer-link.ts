@@ -47,6 +47,8 @@ export interface PeerListener extends LinkListener {
   checkDisk?(peer: ReplicaId, hello: Hello): Refusal | undefined;
   /** Returns what `checkDisk` would object to, without accepting the sender of this probe as the peer. */
   previewDisk?(peer: ReplicaId, hello: Hello): ObjectionKind | undefined;
+  /** Called when a peer has refused this replica because the two have different histories. */
+  forked?(peer: ReplicaId, reason: string): void;
   /** Called when a peer requires this replica to stop permanently. */
   mustStop?(ends: Ends, reason: string): void;
 }
@@ -82,7 +84,7 @@ export interface PeerLinkOwner {
   /** Returns undefined if `theirs` is accepted. */
   refusalOf(mine: Hello, theirs: Hello): Refusal | undefined;
   /** Called when a peer has refused this replica. */
-  refusedBy(peer: string, refusal: Refusal): void;
+  refusedBy(peer: ReplicaId, name: string, refusal: Refusal): void;
   reportRefusal(peer: string, reason: string): void;
   reportUnreachable(peer: string, where: string, reason: string): void;
   reportReached(peer: string): void;
@@ -205,6 +207,10 @@ export class PeerLink implements ConnectionOwner {
   /** Stops dialling, and closes the connections. */
   retire(reason: string): void {
     this.stopDialling();
+    this.disconnect(reason);
+  }
+
+  disconnect(reason: string): void {
     this.#consensus?.end(reason);
   }
 
@@ -264,7 +270,7 @@ export class PeerLink implements ConnectionOwner {
   }
 
   refused(_connection: Connection, refusal: Refusal): void {
-    this.#owner.refusedBy(`replica ${replicaText(this.id)}`, refusal);
+    this.#owner.refusedBy(this.id, `replica ${replicaText(this.id)}`, refusal);
   }
 
   ended(connection: Connection, reason: string): void {
@@ -341,7 +347,7 @@ export class PeerLink implements ConnectionOwner {
     if (answer.kind === 'refused') {
       // The peer has not proven the cluster secret yet, so it must not stop this replica.
       const { reason } = answer;
-      this.#owner.refusedBy(peer, this.#owner.secrets.length > 0 ? { reason } : answer);
+      this.#owner.refusedBy(this.id, peer, this.#owner.secrets.length > 0 ? { reason } : answer);
       discard(webSocket);
       return false;
     }

@@ -15,7 +15,7 @@ import type { Observer } from '../events/replica-events.ts';
 import { isUnreachableAddress } from '../../lib/net/reachable-host.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
-import type { DiskState } from '../paxos/rollback-detector.ts';
+import type { DiskState, HistoryPosition } from '../paxos/rollback-detector.ts';
 import { replicaText } from '../paxos/ballot.ts';
 import type { Tls } from '../../lib/tls/tls.ts';
 import { PeerServer } from './peer-server.ts';
@@ -51,6 +51,7 @@ export interface Identity {
   /** The cluster that this replica would bootstrap. Undefined if it already belongs to one. */
   readonly intent?: Intent | undefined;
   readonly diskState: DiskState;
+  readonly history?: HistoryPosition | undefined;
   /** The newest cluster version that this program supports. */
   readonly supports: number;
   /** The value of `--max-cluster-version`, if it is given. */
@@ -187,6 +188,10 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     for (const link of this.#links.values()) link.flush();
   }
 
+  disconnect(peer: ReplicaId, reason: string): void {
+    process.nextTick(() => this.#links.get(peer)?.disconnect(reason));
+  }
+
   /** Dials a member at another address until the members change. */
   redirect(peer: ReplicaId, target: PeerTarget): void {
     if (!this.#closed && this.#members.has(peer)) this.#links.get(peer)?.setTarget(target);
@@ -285,7 +290,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   myHello(purpose: Purpose, receiver: ReplicaId | undefined): Hello {
     const { cluster, replica, bootstrapped, intent, diskState, supports, ...limits } =
       this.#options.identity();
-    const { versionMax, scriptMemory, dataMemory } = limits;
+    const { versionMax, scriptMemory, dataMemory, history } = limits;
     const { addresses, announces, secrets } = this.#options;
     const nonce = secrets === undefined ? undefined : generateNonce();
     const own = { cluster, sender: replica, bootstrapped, intent, ...diskState, addresses, supports };
@@ -296,6 +301,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
       ...(versionMax === undefined ? {} : { versionMax }),
       ...(scriptMemory === undefined ? {} : { scriptMemory }),
       ...(dataMemory === undefined ? {} : { dataMemory }),
+      ...(history === undefined ? {} : { history }),
       nonce,
       ...(announces === true ? { announces } : {}),
     };
@@ -399,8 +405,9 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     return objection ?? (reason === undefined ? undefined : { reason });
   }
 
-  refusedBy(peer: string, { reason, ends }: Refusal): void {
-    this.reportRefusal(peer, `refused by the peer: ${reason}`);
+  refusedBy(peer: ReplicaId, name: string, { reason, ends, forked }: Refusal): void {
+    this.reportRefusal(name, `refused by the peer: ${reason}`);
+    if (forked === true) this.listener.forked?.(peer, reason);
     if (ends !== undefined) this.listener.mustStop?.(ends, reason);
   }
 

@@ -8,7 +8,7 @@
  * compares it.
  */
 import { Gauge, type Registry } from 'prom-client';
-import { Digest } from '../kv/state/digest.ts';
+import type { Digest } from '../kv/state/digest.ts';
 import { DigestHistory } from '../kv/state/digest-history.ts';
 
 /**
@@ -33,30 +33,26 @@ type LatestCheck = () => { readonly slot: number; readonly digest: string } | un
 
 export class DigestCheckpoints extends DigestHistory {
   readonly #checkpoints = new Map<number, Checkpoint>();
-  /** Undefined unless digests are falsified. */
-  readonly #falsified: Digest | undefined;
+  readonly #falsifies: boolean;
   readonly #latestCheck: LatestCheck;
 
   /**
-   * With `falsify`, every recorded or reported digest is wrong, so that alerts can be tested. The state and
-   * its own digest remain correct.
+   * With `falsify`, every reported digest is wrong, so that alerts can be tested. The state, its own digest
+   * and the digests that peers compare remain correct.
    */
   constructor(falsify = false, latestCheck: LatestCheck = () => undefined) {
     super();
     this.#latestCheck = latestCheck;
-    this.#falsified = falsify ? new Digest() : undefined;
+    this.#falsifies = falsify;
   }
 
   override note(slot: number, digest: Digest): void {
-    const falsified = this.#falsified;
-    falsified?.restore([~digest.first, ~digest.second]);
-    const noted = falsified ?? digest;
-    super.note(slot, noted);
-    if (slot % SHORTEST === 0) this.#keep(slot, noted);
+    super.note(slot, digest);
+    if (slot % SHORTEST === 0) this.#keep(slot, digest);
   }
 
   override told(value: string): string {
-    if (this.#falsified === undefined) return value;
+    if (!this.#falsifies) return value;
     return value.replaceAll(/./g, (digit) => (15 - Number.parseInt(digit, 16)).toString(16));
   }
 
@@ -95,7 +91,7 @@ export class DigestCheckpoints extends DigestHistory {
   }
 
   #keep(slot: number, { first, second }: Digest): void {
-    const digest = gaugeValue(first, second);
+    const digest = this.#falsifies ? gaugeValue(~first, ~second) : gaugeValue(first, second);
     for (const interval of CHECKPOINT_INTERVALS) {
       if (slot % interval === 0) this.#checkpoints.set(interval, { slot, digest });
     }

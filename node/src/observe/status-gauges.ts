@@ -31,6 +31,16 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
     (status) => status.halt?.slot ?? 0,
   ],
   [
+    'paxoskv_is_diverged',
+    '1 when this replica has stopped because a quorum of the voters has other data',
+    (status) => Number(status.divergence !== undefined),
+  ],
+  [
+    'paxoskv_differing_peers',
+    'Peers whose digests or history differed from those of this replica in the last two minutes',
+    (status) => status.differences?.length ?? 0,
+  ],
+  [
     'paxoskv_ballot_round',
     'Round (election number) of the ballot that this replica follows',
     (status) => status.ballot.round,

@@ -78,6 +78,12 @@ export class ConfigurationHistory {
     );
   }
 
+  /** True when `granted` is a quorum of at least one configuration that applies to a slot from `slot` on. */
+  isAnyQuorumFrom(slot: Slot, granted: ReadonlySet<ReplicaId>): boolean {
+    const applicable = this.#configurations.slice(this.#indexAt(slot));
+    return applicable.some((active) => isQuorum(active.configuration, granted));
+  }
+
   /** Returns the members of every configuration that applies from `slot` on, each in its newest form. */
   membersFrom(slot: Slot): readonly Member[] {
     if (!this.known) return [];

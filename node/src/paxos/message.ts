@@ -187,6 +187,13 @@ export type LogWrite =
   /** A hint that saves work after a restart. It is included in the next write, and does not force one. */
   | { readonly kind: 'chosen'; readonly slot: Slot };
 
+/** An address that the configuration may lack, but which an administrator or a supervisor has named. */
+export interface NamedPeer {
+  readonly address: string;
+  /** Undefined while the address has not answered. */
+  readonly replica: ReplicaId | undefined;
+}
+
 export type Event =
   /** A timer tick, with the monotonic time and the wall-clock time in milliseconds. */
   | { readonly kind: 'tick'; readonly nowMs: number; readonly clockMs: number }
@@ -225,6 +232,8 @@ export type Event =
   | { readonly kind: 'announce' }
   /** This replica has applied a slot that was proposed after its start: see `Quarantine`. */
   | { readonly kind: 'newSlotApplied' }
+  /** The named addresses at which a replica of this cluster runs or may run: see `Quarantine`. */
+  | { readonly kind: 'namedPeers'; readonly peers: readonly NamedPeer[] }
   /** An operator ends the quarantine. */
   | { readonly kind: 'trust' }
   /**

@@ -21,6 +21,7 @@ import {
   Quarantine,
   QUARANTINE_PROBE,
   type QuarantineStatus,
+  restoreRound,
   ROUNDS_SKIPPED,
 } from './quarantine.ts';
 import { PausableClock } from './pausable-clock.ts';
@@ -99,7 +100,7 @@ export class Paxos {
     this.#roundSeen = this.#acceptor.promised.round;
     this.#seeksLeader = this.#acceptor.promised.round > 0 && options.isCopy !== true;
     if (options.isCopy === true)
-      this.#quarantine = new Quarantine(options.self, this.#acceptor, options.timing);
+      this.#quarantine = new Quarantine(options.self, this.#acceptor, options.timing, this.#linked);
   }
 
   /** Every slot up to here may be applied: its value is chosen and held. */
@@ -262,7 +263,11 @@ export class Paxos {
       case 'newSlotApplied':
         this.#quarantine?.noteNewSlot();
         break;
+      case 'namedPeers':
+        this.#quarantine?.noteNamed(event.peers);
+        break;
       case 'trust':
+        this.#skipToRestoreRound();
         this.#quarantine?.force();
         this.#wasTrusted ||= this.#quarantine !== undefined;
         break;
@@ -359,7 +364,7 @@ export class Paxos {
       return this.#election.shorten(this.#leaderStickiness.boundUntilMs);
     this.#delayElection();
     if (this.#quarantine?.awaitsOnlyRemoved(this.#nowMs) === true) this.#skipRounds(this.#quarantine, out);
-    if (!this.#mayElect()) return;
+    if (!this.#mayElect(this.#self)) return;
     if (this.#acceptor.configurations.isVoterFrom(this.#acceptor.chosen + 1, this.#self)) this.#preVote(out);
   }
 
@@ -444,8 +449,12 @@ export class Paxos {
     return this.#quarantine?.knowsPromises ?? true;
   }
 
-  #mayElect(): boolean {
-    return this.#quarantine?.mayElect(this.#nowMs) ?? true;
+  #mayElect(candidate: ReplicaId): boolean {
+    return (this.#quarantine?.mayElect(this.#nowMs) ?? true) && this.#admits(candidate);
+  }
+
+  #admits(candidate: ReplicaId): boolean {
+    return this.#quarantine?.admits(candidate) ?? true;
   }
 
   #mayAnswerLeader(): boolean {
@@ -477,7 +486,13 @@ export class Paxos {
     quarantine.noteRoundsSkipped();
   }
 
+  #skipToRestoreRound(): void {
+    if (this.#quarantine?.areCopiesQuorum === true)
+      this.#roundSeen = Math.max(this.#roundSeen, restoreRound(this.#clockMs));
+  }
+
   #preVote(out: StepBuilder): void {
+    this.#skipToRestoreRound();
     const needsAll = this.#quarantine !== undefined || this.#role === this.#blockedAttempt;
     this.#follow(undefined, out);
     const preVoting = this.#campaign.preVote(this.#nextBallot(), needsAll, out);
@@ -496,7 +511,7 @@ export class Paxos {
   #onPreVote(from: ReplicaId, ballot: Ballot, out: StepBuilder): void {
     const granted =
       this.#role.kind !== 'leading' &&
-      this.#mayElect() &&
+      this.#mayElect(from) &&
       !this.#leaderStickiness.discourages(this.#nowMs) &&
       compareBallots(ballot, this.#acceptor.promised) > 0 &&
       this.#acceptor.mayPromiseTo(from);
@@ -540,6 +555,7 @@ export class Paxos {
     if (!this.#mayVote()) return;
     // This replica may be unable to campaign itself, as when its promotion is not in force yet.
     if (this.#quarantine !== undefined && !isUnanimous(message)) return out.send(from, QUARANTINE_PROBE);
+    if (!this.#admits(from)) return;
     const order = compareBallots(message.ballot, this.#acceptor.promised);
     if (order < 0) return this.#refuse(from, message.ballot, out);
     if (order > 0) {
@@ -555,8 +571,8 @@ export class Paxos {
 
   #leadIfPromised(preparing: Preparing, out: StepBuilder): void {
     // A quarantined replica has learned of voters that it has not heard from, so it may have used this ballot
-    // before.
-    if (!this.#mayVote()) return this.#follow(undefined, out);
+    // before. Or it has lost its link to a named peer, whose promise would then no longer be required.
+    if (!this.#mayVote() || !this.#admits(this.#self)) return this.#follow(undefined, out);
     const recovered = this.#campaign.outcome(preparing, this.#nowMs, out);
     if (recovered === undefined) return;
     const leader = new Leader(this.#options, preparing.ballot, recovered, this.#acceptor, this.#nowMs);
@@ -647,6 +663,7 @@ export class Paxos {
 
   #onLinkUp(peer: ReplicaId, out: StepBuilder): void {
     this.#linked.add(peer);
+    this.#quarantine?.onLinkUp(peer, out);
     if (this.#role.kind === 'leading') this.#role.onLinkUp(peer, this.#nowMs, out);
     // A leader sends on a new link immediately. If there is no leader, as after a restart of all replicas,
     // waiting for a whole timeout gains nothing. If the leader's link is only late, the replicas that hear

@@ -272,3 +272,81 @@ test('the quarantine ends with all reports and a new slot, or by force, but not 
   assert.deepEqual(areOverAfter(450), [false, false, false]);
   assert.deepEqual(areOverAfter(50), [true, true, false]);
 });
+
+const LATER: ReplicaId = 9;
+
+function named(replica: CoreUnderTest, peer: ReplicaId | undefined): void {
+  replica.step({ kind: 'namedPeers', peers: [{ address: 'later:7379', replica: peer }] });
+}
+
+test('a copy that is a quorum by itself campaigns only when every named peer is connected', () => {
+  const replica = copy([B]);
+  named(replica, undefined);
+  replica.tick(60_000);
+  assert.deepEqual([replica.core.role, replica.core.quarantine?.awaitedPeers.length], ['follower', 1]);
+  named(replica, LATER);
+  replica.tick(10_000);
+  assert.equal(replica.core.role, 'follower');
+  replica.linkUp(LATER);
+  assert.equal(ofKind(replica.tick(2_000).messages, 'preVote')[0]?.to, LATER);
+});
+
+test('a copy does not lead if the link to a named peer breaks during its election', () => {
+  const replica = copy([B]);
+  named(replica, LATER);
+  replica.linkUp(LATER);
+  replica.tick(3_950);
+  const ballot = prepare(replica, [LATER]);
+  replica.linkDown(LATER);
+  replica.hear(B, { kind: 'promise', ballot, chosen: 1, part: 0, parts: 1, entries: [] });
+  assert.equal(replica.core.role, 'follower');
+});
+
+test('a copy does not wait for a named peer that it knows to be removed', () => {
+  const replica = copyDuringRemoval([B], 11);
+  named(replica, A);
+  replica.tick(5_000);
+  replica.persist();
+  assert.equal(replica.core.role, 'leader');
+});
+
+test('named peers are awaited only once the copies are known to be a quorum', () => {
+  const replica = copy();
+  named(replica, undefined);
+  for (const voter of [A, C]) report(replica, voter);
+  replica.tick(4_000);
+  assert.equal(grantsPreVote(replica), true);
+  replica.hear(C, { kind: 'preVote', ballot: BALLOT_NONE });
+  assert.equal(grantsPreVote(replica), false);
+  const ballot = { round: 9, replica: C };
+  assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot, ballot))), []);
+});
+
+test('copies that are a quorum elect only a copy', () => {
+  const replica = copy();
+  for (const voter of [A, C]) report(replica, voter);
+  replica.hear(A, { kind: 'preVote', ballot: BALLOT_NONE });
+  replica.tick(4_000);
+  assert.equal(grantsPreVote(replica), false);
+  replica.hear(C, { kind: 'preVote', ballot: BALLOT_NONE });
+  assert.equal(grantsPreVote(replica), true);
+});
+
+test('a copy tells a new process of a voter that it is a copy, although it has its report', () => {
+  const replica = copy();
+  report(replica, A);
+  assert.deepEqual(replica.linkUp(A).messages, [
+    { to: A, message: { kind: 'preVote', ballot: BALLOT_NONE } },
+  ]);
+});
+
+test('a sole voter that is a copy leads in a round above the Unix time, also if it is trusted by force', () => {
+  for (const isForced of [false, true]) {
+    const replica = copy([B]);
+    replica.step({ kind: 'tick', nowMs: 0, clockMs: 1_800_000_000_000 });
+    if (isForced) replica.step({ kind: 'trust' });
+    for (let nowMs = 50; replica.core.role === 'follower'; nowMs += 50)
+      replica.step({ kind: 'tick', nowMs, clockMs: 1_800_000_000_000 });
+    assert.deepEqual(replica.core.promised, { round: 1_800_000_001, replica: B });
+  }
+});

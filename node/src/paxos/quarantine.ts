@@ -13,13 +13,15 @@
  *   reports it needs. The voters that it knows may all have forgotten the later ones, so it waits for peers
  *   to connect before it takes part in an election. The candidate needs their promises, which tell it what it
  *   has missed.
+ *   Copies that are a quorum by themselves also wait for every named peer, without a time limit (invariant
+ *   CopiesAwaitNamedPeers). They elect one of them, in a round that sets their history apart.
  * - Forgotten leases: the quarantine lasts at least as long as a lease.
  *
  * The replica uses only messages that earlier releases understand.
  */
 import type { Acceptor } from './acceptor.ts';
 import { type Ballot, BALLOT_NONE, type ReplicaId, sameBallot, type Slot } from './ballot.ts';
-import type { Prepare } from './message.ts';
+import type { NamedPeer, Prepare } from './message.ts';
 import type { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
 
@@ -36,6 +38,20 @@ export interface QuarantineStatus {
   readonly needsNewSlot: boolean;
   /** How long after its start the replica takes part in no election. */
   readonly peerWaitMs: number;
+  readonly hasWaitedForPeers: boolean;
+  /** True if the copies are a quorum by themselves, and may all have forgotten the later voters. */
+  readonly areCopiesQuorum: boolean;
+  /** The named peers without which the copies elect no leader. */
+  readonly awaitedPeers: readonly NamedPeer[];
+}
+
+/**
+ * Returns the lowest round in which copies that are a quorum elect a leader: the Unix time in seconds. Voters
+ * that nobody has named may have continued without the copies, but not up to this round. The two histories
+ * can therefore be told apart: see `replica/peers/fork-evidence.ts`.
+ */
+export function restoreRound(clockMs: number): number {
+  return Math.max(ROUNDS_SKIPPED, Math.floor(clockMs / 1000));
 }
 
 /** True if the candidate leads only with the promises of all voters: see `Prepare.transferredFrom`. */
@@ -63,6 +79,8 @@ export class Quarantine {
   readonly #heard = new Set<ReplicaId>();
   /** The peers that are quarantined too. */
   readonly #copies = new Set<ReplicaId>();
+  readonly #linked: ReadonlySet<ReplicaId>;
+  #named: readonly NamedPeer[] = [];
   #needsNewSlot = true;
   #isForced = false;
   /**
@@ -71,9 +89,12 @@ export class Quarantine {
    */
   #leader: { readonly ballot: Ballot; readonly chosen: Slot } | undefined;
   #startedMs: number | undefined;
+  #tickedAtMs = 0;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(self: ReplicaId, acceptor: Acceptor, timing: Timing) {
+  /** `linked` is the caller's set of connected peers. */
+  constructor(self: ReplicaId, acceptor: Acceptor, timing: Timing, linked: ReadonlySet<ReplicaId>) {
+    this.#linked = linked;
     this.#self = self;
     this.#acceptor = acceptor;
     this.#timing = timing;
@@ -84,6 +105,9 @@ export class Quarantine {
       unheard: this.#unheard(),
       needsNewSlot: this.#needsNewSlot,
       peerWaitMs: this.#timing.peerWaitMs,
+      hasWaitedForPeers: this.#hasWaitedForPeers(this.#tickedAtMs),
+      areCopiesQuorum: this.areCopiesQuorum,
+      awaitedPeers: this.areCopiesQuorum ? this.#missingPeers() : [],
     };
   }
 
@@ -112,6 +136,24 @@ export class Quarantine {
   /** True if the replica may campaign and grant pre-votes. */
   mayElect(nowMs: number): boolean {
     return this.knowsPromises && this.#hasWaitedForPeers(nowMs);
+  }
+
+  /**
+   * False while `candidate` could be elected without a named peer. A candidate that is a copy needs the
+   * promises of all connected peers, and checks by itself that these include the named ones.
+   */
+  admits(candidate: ReplicaId): boolean {
+    if (!this.areCopiesQuorum) return true;
+    return (candidate === this.#self || this.#copies.has(candidate)) && this.#missingPeers().length === 0;
+  }
+
+  noteNamed(peers: readonly NamedPeer[]): void {
+    this.#named = peers;
+  }
+
+  /** A new process of the peer must learn that this replica is a copy before it hears anything else. */
+  onLinkUp(peer: ReplicaId, out: StepBuilder): void {
+    if (!this.awaits(peer)) out.send(peer, QUARANTINE_PROBE);
   }
 
   /**
@@ -146,6 +188,11 @@ export class Quarantine {
     this.#copies.add(peer);
   }
 
+  get areCopiesQuorum(): boolean {
+    const { configurations, chosen } = this.#acceptor;
+    return configurations.isAnyQuorumFrom(chosen + 1, new Set([this.#self, ...this.#copies]));
+  }
+
   /** True if no voter is left that could tell the others what they have forgotten. */
   get areAllCopies(): boolean {
     const { configurations, chosen } = this.#acceptor;
@@ -164,6 +211,7 @@ export class Quarantine {
   /** Returns true when the quarantine is over. */
   onTick(nowMs: number, out: StepBuilder): boolean {
     this.#startedMs ??= nowMs;
+    this.#tickedAtMs = nowMs;
     if (nowMs - this.#askedAtMs >= this.#timing.heartbeatMs) {
       this.#askedAtMs = nowMs;
       for (const id of this.#unheard()) out.send(id, QUARANTINE_PROBE);
@@ -174,6 +222,13 @@ export class Quarantine {
 
   #hasWaitedForPeers(nowMs: number): boolean {
     return nowMs - (this.#startedMs ?? nowMs) >= this.#timing.peerWaitMs;
+  }
+
+  #missingPeers(): NamedPeer[] {
+    const removed = this.#acceptor.configurations.latest?.removed ?? [];
+    return this.#named.filter(
+      ({ replica }) => replica === undefined || !(this.#linked.has(replica) || removed.includes(replica)),
+    );
   }
 
   /**

@@ -21,6 +21,17 @@ export interface DiskState {
   readonly held: Slot;
 }
 
+/** How far a replica is in the history of its cluster. Each hello contains the sender's current position. */
+export interface HistoryPosition {
+  readonly applied: Slot;
+  /** The ballot of the newest leadership that has been applied. */
+  readonly epoch: Ballot;
+  /** The first slot that the newest known configuration applies to. */
+  readonly configuredFrom: Slot;
+  /** True if that configuration contains the replica. */
+  readonly isMember: boolean;
+}
+
 /** The reason why the process that sent a hello must exit. `reason` is a human-readable sentence. */
 export interface Objection {
   readonly kind: 'forgot' | 'superseded';

@@ -14,6 +14,8 @@ import { ContentChecks } from './apply/content-checks.ts';
 import { Availability } from './availability.ts';
 import { WaitingReads } from './blocking/waiting-reads.ts';
 import { ClientService } from './client-service.ts';
+import { Differences } from './digests/differences.ts';
+import { DigestComparison } from './digests/digest-comparison.ts';
 import { UsageExchange } from './eviction/usage-exchange.ts';
 import { FlowMonitor } from './flow-monitor.ts';
 import { DiskMonitor } from './health/disk-monitor.ts';
@@ -29,6 +31,7 @@ import { SickDiskTransfer } from './members/sick-disk-transfer.ts';
 import { MemberHealth } from './members/member-health.ts';
 import { QuarantineMonitor } from './health/quarantine-monitor.ts';
 import { CatchUpServer } from './peers/catch-up-server.ts';
+import { ForkGuard } from './peers/fork-guard.ts';
 import { Outbox } from './peers/outbox.ts';
 import { PeerQueries } from './peers/peer-queries.ts';
 import { ClusterIdentity, PeerRegistry } from './peers/peer-registry.ts';
@@ -76,9 +79,12 @@ export interface AssembledReplica {
     'applied' | 'digest' | 'store' | 'isPrimary' | 'historySlot' | 'stampMs' | 'replication' | 'onReplayed'
   >;
   readonly peerRegistry: PeerRegistry;
+  readonly forkGuard: Pick<ForkGuard, 'position' | 'judge'>;
+  readonly differences: Pick<Differences, 'note'>;
   readonly peerQueries: PeerQueries;
   readonly versionUpgrade: ClusterVersionUpgrade;
   readonly memoryUpdates: MemoryUpdates;
+  readonly quarantine: Pick<QuarantineMonitor, 'awaitPeers'>;
   readonly drain: Drain;
   readonly flowMonitor: FlowMonitor;
   readonly pacer: Pick<Pacer, 'limitShare'>;
@@ -88,8 +94,7 @@ export interface AssembledReplica {
 }
 
 export function assembleReplica(options: ReplicaOptions): AssembledReplica {
-  const { self, clock, observe, defer, throttle, halted, noteLeader, storeListener, traceHook } = options;
-  const { log, links, applier, pendingWrites, largeScripts } = options;
+  const { self, clock, observe, log, links, applier, pendingWrites, largeScripts } = options;
   const turn: Turn = {
     step: (event) => loop.step(event),
     wake: () => loop.wake(),
@@ -130,8 +135,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     pendingWrites,
     largeScripts,
   };
-  const loopOptions = { self, clock, observe, defer, throttle, halted, noteLeader, storeListener, traceHook };
-  const loop: Replica = new Replica(parts, loopOptions, options.restored.chosen);
+  const loop: Replica = new Replica(parts, options, options.restored.chosen);
   const router = new PeerRouter(loop, { ...parts, observe });
   const { admin, core, peerRegistry, versionUpgrade, drain, snapshots, backups, contentChecks } = parts;
   return {
@@ -145,9 +149,12 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     core,
     applier,
     peerRegistry,
+    forkGuard: parts.forkGuard,
+    differences: parts.differences,
     peerQueries: parts.peerQueries,
     memoryUpdates: new MemoryUpdates({ ...parts, self, memory: options.memory }),
     versionUpgrade,
+    quarantine: parts.quarantine,
     drain,
     flowMonitor,
     pacer: parts.flow.pacer,
@@ -170,6 +177,8 @@ interface Base {
   readonly disk: DiskMonitor;
   readonly readiness: Readiness;
   readonly lifecycle: Lifecycle;
+  readonly forkGuard: ForkGuard;
+  readonly differences: Differences;
 }
 
 function buildBase(options: ReplicaOptions, expectsSuccessor: () => boolean): Base {
@@ -205,7 +214,9 @@ function buildBase(options: ReplicaOptions, expectsSuccessor: () => boolean): Ba
       expectsSuccessor,
     }),
     readiness: new Readiness(),
-    lifecycle: new Lifecycle(applier),
+    lifecycle: new Lifecycle(applier, options.divergence),
+    forkGuard: new ForkGuard({ self, core, applier, links: options.links }),
+    differences: new Differences(clock, observe),
   };
 }
 
@@ -361,6 +372,7 @@ interface StateKeeping {
   readonly catchUpServer: CatchUpServer;
   readonly backups: Backups;
   readonly contentChecks: ContentChecks;
+  readonly digestComparison: DigestComparison;
   readonly replication: ReplicationService;
   readonly applyLoop: ApplyLoop;
   readonly quarantine: QuarantineMonitor;
@@ -372,7 +384,7 @@ function buildStateKeeping(
   turn: Turn,
   parts: Base & Membership & RequestPaths,
 ): StateKeeping {
-  const { clock, observe, defer, throttle, log, applier, pendingWrites, verifyIntervalMs, copied } = options;
+  const { clock, observe, defer, throttle, log, applier, pendingWrites, verifyIntervalMs } = options;
   const { core, outbox, peerRegistry, admission, proposer, relay } = parts;
   const snapshots = buildSnapshotKeeper(options, turn, parts);
   const backups = new Backups(applier, core, () => peerRegistry.cluster, options);
@@ -419,9 +431,10 @@ function buildStateKeeping(
     ),
     backups,
     contentChecks,
+    digestComparison: new DigestComparison({ ...options, ...parts, contentChecks, wake: turn.wake }),
     replication,
     applyLoop,
-    quarantine: new QuarantineMonitor(core, admission, { copied, log, applier, observe, step: turn.step }),
+    quarantine: new QuarantineMonitor(core, admission, { ...options, step: turn.step }),
     usageExchange: new UsageExchange({ ...parts, applier, clock }),
   };
 }

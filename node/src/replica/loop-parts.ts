@@ -7,6 +7,7 @@ import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { Applier } from './apply/applier.ts';
 import type { ApplyLoop } from './apply/apply-loop.ts';
 import type { ContentChecks } from './apply/content-checks.ts';
+import type { DigestComparison } from './digests/digest-comparison.ts';
 import type { UsageExchange } from './eviction/usage-exchange.ts';
 import type { FlowMonitor } from './flow-monitor.ts';
 import type { ClientService } from './client-service.ts';
@@ -20,6 +21,7 @@ import type { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts
 import type { SickDiskTransfer } from './members/sick-disk-transfer.ts';
 import type { MemberHealth } from './members/member-health.ts';
 import type { QuarantineMonitor } from './health/quarantine-monitor.ts';
+import type { ForkGuard } from './peers/fork-guard.ts';
 import type { Outbox } from './peers/outbox.ts';
 import type { PeerQueries } from './peers/peer-queries.ts';
 import type { PeerRegistry } from './peers/peer-registry.ts';
@@ -56,10 +58,12 @@ export interface LoopParts {
   readonly snapshots: SnapshotKeeper;
   readonly largeScripts: LargeScripts;
   readonly contentChecks: ContentChecks;
+  readonly digestComparison: DigestComparison;
   readonly usageExchange: UsageExchange;
   readonly replication: ReplicationService;
   // Membership.
   readonly peerRegistry: PeerRegistry;
+  readonly forkGuard: ForkGuard;
   readonly memberHealth: MemberHealth;
   readonly admin: ClusterAdmin;
   readonly sickDiskTransfer: SickDiskTransfer;
@@ -81,6 +85,7 @@ export type LoopOptions = Pick<
   | 'defer'
   | 'throttle'
   | 'halted'
+  | 'diverged'
   | 'noteLeader'
   | 'storeListener'
   | 'traceHook'

@@ -13,9 +13,11 @@ import type { Paxos } from '../paxos/paxos.ts';
 import type { SnapshotKeeper } from '../storage/snapshot/keeper.ts';
 import type { Applier } from './apply/applier.ts';
 import type { ApplyLoop } from './apply/apply-loop.ts';
+import type { DigestComparison } from './digests/digest-comparison.ts';
 import type { UsageExchange } from './eviction/usage-exchange.ts';
 import type { FlowMonitor } from './flow-monitor.ts';
 import type { DiskMonitor } from './health/disk-monitor.ts';
+import type { ReadonlyLifecycle } from './health/lifecycle.ts';
 import type { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
 import type { MessageRelay } from './pubsub/message-relay.ts';
 import type { StaleReads } from './reads/stale-reads.ts';
@@ -25,12 +27,14 @@ import type { LargeScripts } from './members/large-scripts.ts';
 import type { Proposer } from './proposals/proposer.ts';
 import type { MemoryFigures, MemoryAgreement } from './members/memory-agreement.ts';
 import type { CatchUpServer } from './peers/catch-up-server.ts';
+import type { PeerHistory } from './peers/fork-evidence.ts';
+import type { ForkGuard } from './peers/fork-guard.ts';
 import { messageText } from './peers/message-text.ts';
 import type { PeerQueries } from './peers/peer-queries.ts';
 import type { PeerRegistry } from './peers/peer-registry.ts';
 
 /** The fields of a peer's hello that the replica uses. */
-export interface PeerHello extends MemoryFigures {
+export interface PeerHello extends MemoryFigures, PeerHistory {
   readonly cluster: string | undefined;
   /** The highest cluster version that the peer supports. */
   readonly supports: number;
@@ -43,7 +47,8 @@ export interface PeerRouterOptions {
   /** The peers whose link is up. The router maintains this set, and other parts read it. */
   readonly connected: Set<ReplicaId>;
   readonly core: Pick<Paxos, 'applied'>;
-  readonly applier: Pick<Applier, 'applied' | 'failure'>;
+  readonly applier: Pick<Applier, 'applied'>;
+  readonly lifecycle: ReadonlyLifecycle;
   readonly applyLoop: Pick<ApplyLoop, 'isBlocked'>;
   readonly peerRegistry: PeerRegistry;
   readonly versionUpgrade: ClusterVersionUpgrade;
@@ -54,6 +59,8 @@ export interface PeerRouterOptions {
   readonly snapshots: SnapshotKeeper;
   readonly relay: MessageRelay;
   readonly peerQueries: PeerQueries;
+  readonly digestComparison: DigestComparison;
+  readonly forkGuard: ForkGuard;
   readonly disk: DiskMonitor;
   readonly timeKeeper: TimeKeeper;
   readonly flowMonitor: FlowMonitor;
@@ -74,14 +81,15 @@ export class PeerRouter {
 
   /** Records an accepted hello, before `linkUp`. An unjoined replica joins the cluster of the peer. */
   hello(peer: ReplicaId, hello: PeerHello): void {
-    const { peerRegistry, versionUpgrade, memoryAgreement } = this.#options;
+    const { peerRegistry, versionUpgrade, memoryAgreement, forkGuard } = this.#options;
+    forkGuard.noteHello(peer, hello);
     if (hello.cluster !== undefined) peerRegistry.join(hello.cluster);
     versionUpgrade.note(peer, hello.supports, hello.versionMax);
     memoryAgreement.note(peer, hello);
   }
 
   linkUp(peer: ReplicaId): void {
-    const { connected, core, applier, relay, timeKeeper, proposer } = this.#options;
+    const { connected, core, applier, relay, timeKeeper, proposer, digestComparison } = this.#options;
     connected.add(peer);
     // Otherwise a leader would stream from memory the scripts that the peer must skip: see `#serveCatchUp`.
     core.applied(applier.applied, this.#lastSlotTooLargeFor(peer));
@@ -90,11 +98,13 @@ export class PeerRouter {
     this.#loop.wake();
     timeKeeper.linkUp(peer);
     proposer.resend();
+    digestComparison.linkUp();
   }
 
   linkDown(peer: ReplicaId): void {
-    const { connected, relay, peerQueries } = this.#options;
+    const { connected, relay, peerQueries, forkGuard } = this.#options;
     connected.delete(peer);
+    forkGuard.linkDown(peer);
     relay.linkDown(peer);
     peerQueries.linkDown(peer);
     this.#loop.receive({ kind: 'linkDown', peer });
@@ -106,8 +116,8 @@ export class PeerRouter {
   }
 
   frame(peer: ReplicaId, bytes: Uint8Array): void {
-    const { applier, applyLoop, disk, observe } = this.#options;
-    if (applier.failure !== undefined) return;
+    const { lifecycle, applyLoop, disk, observe } = this.#options;
+    if (lifecycle.isHalted) return;
     try {
       const message = decodeMessage(bytes);
       observe({ kind: 'received', peer, bytes: bytes.length, text: () => messageText(message) });
@@ -129,6 +139,11 @@ export class PeerRouter {
       this.#loop.wake();
     } else if (message.kind === 'fetch') {
       this.#serveCatchUp(peer, message.from);
+    } else if (message.kind === 'snapshotOffer') {
+      // The snapshot replaces the data, and with it any evidence that this replica has diverged.
+      parts.digestComparison.afterComparing(() => {
+        if (parts.connected.has(peer) && !parts.lifecycle.isClosed) parts.snapshots.receive(peer, message);
+      });
     } else if (isSnapshotMessage(message)) {
       parts.snapshots.receive(peer, message);
     } else if (isPubSubMessage(message)) {

@@ -4,6 +4,7 @@
  * into one socket write.
  */
 import type { Admission } from '../flow/fair-queue.ts';
+import type { Divergence } from '../../lib/admin-api/divergence.ts';
 import type { Halt } from '../../lib/admin-api/halt.ts';
 import type {
   ClusterRole,
@@ -447,6 +448,10 @@ export interface ReplicaStatus {
   readonly contents?: { readonly slot: Slot; readonly digest: string } | undefined;
   /** Set if the replica has stopped because it cannot apply an entry. */
   readonly halt?: Halt | undefined;
+  /** Set if the replica has stopped because a quorum has other data. */
+  readonly divergence?: Divergence | undefined;
+  /** One sentence for each peer that has recently had other data or another history. */
+  readonly differences?: readonly string[];
   readonly ready: boolean;
   /** One sentence for each reason why the replica is not ready. Empty if it is ready. */
   readonly unreadyReasons: readonly string[];

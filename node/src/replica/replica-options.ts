@@ -1,6 +1,7 @@
 /**
  * The input of `assembleReplica`: the state recovered from disk, settings, and access to the outside world.
  */
+import type { Divergence } from '../../lib/admin-api/divergence.ts';
 import type { StoreListener } from '../kv/store.ts';
 import type { Links } from '../link/links.ts';
 import type { MemoryBudget } from '../../lib/memory/budget.ts';
@@ -44,6 +45,13 @@ export interface ReplicaOptions extends ProposalOptions {
    * propagates, which the simulator relies on.
    */
   readonly halted?: ((failure: ApplyFailure) => void) | undefined;
+  /**
+   * Called after a quorum has outvoted this replica and it has closed. Without this callback an assertion
+   * fails, which the simulator relies on.
+   */
+  readonly diverged?: ((divergence: Divergence) => void) | undefined;
+  /** Set if an earlier process has diverged. The replica then starts closed. */
+  readonly divergence?: Divergence | undefined;
   /** Receives `Paxos.supportedLeader` in each turn, before any long work, for use in pulses. */
   readonly noteLeader?: ((leader: ReplicaId | undefined) => void) | undefined;
   /** See `ReadGuard`. */

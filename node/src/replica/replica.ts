@@ -16,6 +16,8 @@
  *
  * `assemble.ts` builds the parts. They call back into the loop only through `Turn`.
  */
+import assert from 'node:assert/strict';
+import { type Divergence, divergenceText } from '../../lib/admin-api/divergence.ts';
 import type { PeerMessage } from '../codec/peer-message.ts';
 import type { Store } from '../kv/store.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';
@@ -84,6 +86,7 @@ export class Replica implements Turn {
     parts.clients.updateStaleness();
     parts.clients.availability.review(clock.nowMs());
     parts.peerQueries.tick();
+    parts.digestComparison.tick();
     if (!parts.lifecycle.isClosed) this.#reviewDisks(tickedAtMs);
     this.pace.noteTick(parts.core.role !== 'leader', this.#needsPreciseTicks());
   }
@@ -187,6 +190,10 @@ export class Replica implements Turn {
     // A tick leaves applying to a turn that is already scheduled, so it happens once per event loop pass.
     if (this.#isTurnScheduled || this.#apply()) this.wake();
     if (applier.failure !== undefined) return;
+    // The replica stops between two slots, so that its data can be backed up.
+    const { divergence } = parts.digestComparison;
+    if (divergence !== undefined && !applier.isWithinSlot) return this.#stopAsDiverged(divergence);
+    parts.forkGuard.review();
 
     clients.serveBlockedClients();
     parts.timeKeeper.noteApplied();
@@ -358,6 +365,14 @@ export class Replica implements Turn {
     this.#parts.peerRegistry.review();
   }
 
+  #stopAsDiverged(divergence: Divergence): void {
+    const { diverged } = this.#options;
+    assert(diverged !== undefined, `SameState: this replica ${divergenceText(divergence)}`);
+    this.#parts.lifecycle.divergence = divergence;
+    this.close();
+    diverged(divergence);
+  }
+
   retire(exit: PermanentExit): void {
     const { lifecycle } = this.#parts;
     if (lifecycle.exit !== undefined || lifecycle.isClosed) return;
@@ -381,6 +396,6 @@ export class Replica implements Turn {
     parts.clients.close();
     parts.peerQueries.close();
     parts.snapshots.close();
-    parts.contentChecks.abandon(lifecycle.refusalReason);
+    parts.contentChecks.close(lifecycle.refusalReason);
   }
 }

@@ -6,7 +6,7 @@ import { Corruption } from '../../lib/errors.ts';
 import type { DigestHistory } from '../kv/state/digest-history.ts';
 import type { SessionLimits } from '../kv/state/session-limits.ts';
 import { compareBallots, type Slot } from '../paxos/ballot.ts';
-import type { ActiveConfiguration } from '../paxos/configuration.ts';
+import type { ActiveConfiguration, Member } from '../paxos/configuration.ts';
 import { provenChosen } from '../paxos/acceptor.ts';
 import { ConfigurationHistory } from '../paxos/configuration-history.ts';
 import { SINCE } from '../paxos/cluster-version.ts';
@@ -63,7 +63,11 @@ export interface Started {
   readonly replica: AssembledReplica;
   readonly log: WriteAheadLog;
   readonly recovered: Recovered;
-  /** Set if replay has failed. The replica is then closed, and only reports its status. */
+  /** The members of every configuration in the snapshot and the replayed log, including former members. */
+  readonly knownMembers: readonly Member[];
+  /** True if replay has failed or the replica had diverged. It is closed, and only reports its status. */
+  readonly isHalted: boolean;
+  /** Set if replay has failed. */
   readonly failure: ApplyFailure | undefined;
 }
 
@@ -100,7 +104,10 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
               replayed: replay.replayed,
               startedAtMs,
             };
-            done(undefined, begin(options, identity, configurations, parts));
+            done(undefined, {
+              ...begin(options, identity, configurations, parts),
+              knownMembers: replay.members,
+            });
           });
         });
       });
@@ -129,7 +136,7 @@ function begin(
     ReplicaOptions,
     'log' | 'snapshots' | 'applier' | 'largeScripts' | 'pendingWrites' | 'replayed' | 'startedAtMs'
   >,
-): Started {
+): Omit<Started, 'knownMembers'> {
   const { applier, log } = parts;
   const { replica: self, cluster, start, promised } = recovered;
   const chosen = applier.applied;
@@ -150,8 +157,9 @@ function begin(
   // entry. Record the promise explicitly.
   const impliedPromise = replica.core.promised;
   if (compareBallots(impliedPromise, promised) > 0) log.append({ kind: 'promise', ballot: impliedPromise });
-  if (failure !== undefined) replica.loop.close();
-  return { replica, log, recovered, failure };
+  const isHalted = failure !== undefined || options.divergence !== undefined;
+  if (isHalted) replica.loop.close();
+  return { replica, log, recovered, isHalted, failure };
 }
 
 /**
@@ -210,11 +218,13 @@ class Replay {
   readonly #applier: Applier;
   readonly #configurations: ConfigurationHistory;
   readonly replayed = { bytes: 0, work: 0 };
+  readonly members: Member[];
 
   constructor(log: WriteAheadLog, applier: Applier, configurations: ConfigurationHistory) {
     this.#log = log;
     this.#applier = applier;
     this.#configurations = configurations;
+    this.members = [...configurations.membersFrom(0)];
   }
 
   /** Replays the slots that the log records as chosen, then those that its entries prove to be chosen. */
@@ -242,7 +252,9 @@ class Replay {
         this.replayed.bytes += entry.record?.length ?? 0;
         this.replayed.work += this.#applier.store.work.total - workBefore;
         const { value } = entry;
-        if (value.kind === 'configuration') this.#configurations.learn(entry.slot, value.configuration);
+        if (value.kind !== 'configuration') continue;
+        this.#configurations.learn(entry.slot, value.configuration);
+        this.members.push(...value.configuration.members);
       }
       this.#configurations.forgetThrough(this.#applier.applied - this.#configurations.alpha);
       this.#replayThrough(slot, done);

@@ -310,7 +310,7 @@ export function readOrders(configMap: LooseObject | undefined): Orders | undefin
     // A user has changed them. The operator overwrites them.
     return undefined;
   }
-  const { removedReplicas, retiredClusters, recovery, restoredCluster, volumeClaims } = (orders ??
+  const { removedReplicas, retiredClusters, recovery, restoredCluster, volumeClaims, pods } = (orders ??
     {}) as Partial<Orders>;
   if (!Array.isArray(removedReplicas) || !Array.isArray(retiredClusters)) return undefined;
   return {
@@ -319,6 +319,7 @@ export function readOrders(configMap: LooseObject | undefined): Orders | undefin
     recovery,
     ...(restoredCluster !== undefined && { restoredCluster }),
     ...(volumeClaims && { volumeClaims }),
+    ...(pods && { pods }),
   };
 }
 

@@ -1,6 +1,7 @@
 /** Replaces members in a simulated world with nodes. The simulated operator checks the safety rules. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { reportOf } from '../../testing/model-status.ts';
 import { runStep } from '../../testing/scenario-steps.ts';
 import { DELAY_MS, Scene } from '../../testing/node-scene.ts';
 import { decide } from '../plan/decide.ts';
@@ -53,6 +54,25 @@ test('a replacement is not suggested for a pod that may only be restarting on a 
   scene.world.nowMs += 60_000;
   await scene.run(2);
   assert.match(scene.condition('Degraded'), /demo-2 on the node c is unreachable.*paxoskv replace/);
+});
+
+test('a diverged member is replaced only on request, even after its node has failed', async () => {
+  const scene = await Scene.on('abc');
+  const { world } = scene;
+  const pod = world.pods.get('demo-2') ?? assert.fail();
+  const divergence = { slot: 7, evidence: 'the digests differ' };
+  world.frozenReports.set(pod.uid, { ...(reportOf(world, pod) ?? assert.fail()), ready: false, divergence });
+  pod.frozen = true;
+  await scene.run(6);
+  await scene.after(DELAY_MS);
+  assert.match(scene.condition('Degraded'), /^True ReplicaDiverged.*demo-2 has stopped.*back it up/);
+  scene.power('c', false);
+  await scene.run(6);
+  await scene.after(DELAY_MS);
+  assert.equal(scene.started, 0);
+  runStep(world, { kind: 'replace', ordinal: 2 });
+  await scene.run(40);
+  scene.assertHealthyOn('aab');
 });
 
 test('a member is not replaced if only the operator cannot reach it, or if its image is bad', async () => {

@@ -78,10 +78,18 @@ suite('decide()', () => {
 
   test('keeps the startup orders of a paused cluster', () => {
     const removed = answering(healthy(), { 0: { removed: ['a'.repeat(12)] } });
-    const { volumeClaims: _, ...kept } = decide({ ...removed, spec: pausedSpec, orders }).orders;
+    const { volumeClaims: _, pods: __, ...kept } = decide({ ...removed, spec: pausedSpec, orders }).orders;
     assert.deepEqual(kept, orders);
     assert.deepEqual(decide({ ...removed, spec: pausedSpec }).orders.removedReplicas, ['a'.repeat(12)]);
     assert.deepEqual(decide({ ...removed, orders }).orders.removedReplicas, ['a'.repeat(12)]);
+  });
+
+  test('names the pods that run, or that will run when a hibernation ends', () => {
+    const all = ['demo-0', 'demo-1', 'demo-2'];
+    const { spec } = healthy();
+    assert.deepEqual(decide({ ...healthy(), spec: { ...spec, replicas: 1 } }).orders.pods, all);
+    assert.deepEqual(decide({ ...healthy(), spec: { ...pausedSpec, replicas: 5 } }).orders.pods, all);
+    assert.deepEqual(decide({ ...healthy(), spec: { ...spec, hibernated: true } }).orders.pods, all);
   });
 
   test('does nothing else while it records an intent', () => {

@@ -18,7 +18,7 @@ import { correctStorage } from './steps/correct-storage.ts';
 import { replaceLostVolume } from './steps/replace-lost-volume.ts';
 import { isLeaderReachable, labelLeader } from './steps/leader-label.ts';
 import { holdMemoryLimit } from './steps/memory-limit.ts';
-import { ordersOf, setAside, volumeClaims } from './steps/orders.ts';
+import { ordersOf, runningPods, setAside, volumeClaims } from './steps/orders.ts';
 import { podCountOf } from './steps/pod-count.ts';
 import { recover } from './steps/recovery.ts';
 import { restore } from './steps/restore.ts';
@@ -66,6 +66,7 @@ function decideForReplicas(observed: Observed): Decision {
       ...(isReadOnly && observed.orders !== undefined ? observed.orders : ordersOf(observed, state.view)),
       // Also while the cluster is paused, which is when people restore volumes.
       volumeClaims: volumeClaims(observed),
+      pods: runningPods(observed, isReadOnly ? observed.statefulSet?.replicas : podCount),
     },
     leaderKnown: isLeaderReachable(observed, serving, state.view),
     cutOff: state.cutOff,

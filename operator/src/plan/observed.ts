@@ -3,6 +3,7 @@
  * reported. A replica without a report did not answer the operator. It may still serve clients.
  */
 import type { Capacity } from '../../../node/lib/admin-api/capacity.ts';
+import type { Divergence } from '../../../node/lib/admin-api/divergence.ts';
 import type { Halt } from '../../../node/lib/admin-api/halt.ts';
 import type { ArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
 import type { ReplicationStatus } from '../../../node/lib/admin-api/replication.ts';
@@ -320,6 +321,8 @@ export interface ReplicaReport extends Capacity {
   readonly slowedGateways?: readonly string[];
   /** Set if the replica has stopped because it cannot apply an entry of the log. */
   readonly halt?: Halt;
+  /** Set if the replica has stopped because a quorum has other data. */
+  readonly divergence?: Divergence;
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
   readonly version: string;
@@ -385,6 +388,7 @@ export interface RecordedMember {
   readonly pod: string | undefined;
   readonly node?: string;
   readonly unreachableSinceMs?: number;
+  readonly diverged?: boolean;
   readonly role: 'Leader' | 'Voter' | 'Learner';
   readonly ready: boolean;
   readonly lag: number | undefined;
@@ -558,6 +562,8 @@ export interface Orders {
    * or cloned.
    */
   readonly volumeClaims?: Readonly<Record<string, string>> | undefined;
+  /** The names of the pods that run. Restored volumes from before the cluster grew wait for them. */
+  readonly pods?: readonly string[] | undefined;
   readonly recovery:
     | {
         readonly fromCluster: string;

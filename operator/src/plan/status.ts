@@ -15,7 +15,7 @@ import type { Plan, ClusterState } from './cluster-state.ts';
 import { podFailuresOf } from './pod-trouble.ts';
 import { spreadAttemptsOf } from './replacement/moves.ts';
 import { replacesByDefault } from './replacement/policy.ts';
-import { nodeOf, unreachableSinceMs } from './replacement/unreachable.ts';
+import { hasDiverged, nodeOf, unreachableSinceMs } from './replacement/unreachable.ts';
 import { standbyStatusOf } from './standby/standby-status.ts';
 import { refusalOf } from './steps/recovery-request.ts';
 import { restoreStatusOf } from './steps/restore.ts';
@@ -126,6 +126,7 @@ function recorded(member: Member, { observed, cutOff }: ClusterState, view: Clus
     pod: member.ordinal === undefined ? undefined : member.pod?.name,
     ...(node === undefined ? {} : { node }),
     ...(sinceMs === undefined ? {} : { unreachableSinceMs: sinceMs }),
+    ...(hasDiverged(member, observed) && { diverged: true }),
     role: member.leads ? 'Leader' : member.voter ? 'Voter' : 'Learner',
     ready: member.report?.ready === true && member.pod?.ready === true && !cutOff.includes(member.pod.name),
     // Rounded to powers of two: otherwise the status changes all the time while a replica catches up.
@@ -136,7 +137,7 @@ function recorded(member: Member, { observed, cutOff }: ClusterState, view: Clus
 
 /** Without a leader, the members are those of the last status, with the current state of their pods. */
 function remembered({ status, reports, pods }: Observed, clusterId: string | undefined): RecordedMember[] {
-  return status.members.map(({ id, pod: name, node, role, version }) => {
+  return status.members.map(({ id, pod: name, node, diverged, role, version }) => {
     const pod = pods.find((each) => each.name === name);
     const answer = name === undefined ? undefined : reports.get(name);
     const report = answer?.id === id && answer.cluster === clusterId ? answer : undefined;
@@ -144,6 +145,7 @@ function remembered({ status, reports, pods }: Observed, clusterId: string | und
       id,
       pod: name,
       ...(node === undefined ? {} : { node }),
+      ...((report === undefined ? diverged === true : report.divergence !== undefined) && { diverged: true }),
       role: role === 'Leader' ? 'Voter' : role,
       ready: report?.ready === true && pod?.ready === true,
       lag: undefined,

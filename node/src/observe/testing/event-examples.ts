@@ -7,6 +7,7 @@ export const PEER = 0x3f9a00c1d2e4;
 /** The notices that have a slot. */
 const SLOT_NOTICES: ReadonlySet<NoticeName> = new Set([
   'apply-interrupted',
+  'diverged',
   'halted',
   'log-unreadable',
   'script-too-large',

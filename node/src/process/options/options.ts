@@ -1,7 +1,7 @@
 /** The options of one replica, parsed and checked once. */
-import { endpointOf, HOST_AND_PORT, requireHost } from './address-options.ts';
+import { endpointOf, requireHost } from './address-options.ts';
 import { CREDENTIAL_SPECS, type CredentialFiles, parseCredentialFiles } from './credential-options.ts';
-import { HELP_OPTIONS, CommandLine, type OptionSpec, parseInteger } from '../../../lib/cli/command-line.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec } from '../../../lib/cli/command-line.ts';
 import { withVariables } from '../../../lib/cli/option-variables.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
 import {
@@ -15,6 +15,7 @@ import { type PeerAddress, peerText, samePeer } from '../../../lib/net/peer-addr
 import { requireReachable } from '../../../lib/net/reachable-host.ts';
 import { readAddressFile, splitAddresses } from '../../../lib/config-files/address-list.ts';
 import type { Endpoint } from '../../servers/sentinel/named-master.ts';
+import { parsePeer } from './peer-list.ts';
 import { parseSentinelChoice, SENTINEL_SPECS, type SentinelChoice } from './sentinel-options.ts';
 import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options.ts';
 import { QUORUM_LOSS_TIMEOUT_MS } from '../../replica/limits.ts';
@@ -409,18 +410,4 @@ function parsePeers(line: CommandLine, own: Addresses, defaultPort: number): rea
   const twice = peers.find((peer, index) => peers.findIndex((each) => samePeer(each, peer)) !== index);
   if (twice !== undefined) throw new InvalidInput(option, peerText(twice), 'must list each replica once');
   return Object.freeze(peers);
-}
-
-function parsePeer(option: string, text: string, defaultPort: number): PeerAddress {
-  const [, bracketed, plain, port] = HOST_AND_PORT.exec(text) ?? [];
-  const host = bracketed ?? plain;
-  if (host === undefined) throw new InvalidInput(option, text, 'must be a list of HOST or HOST:PORT');
-  return Object.freeze({
-    host: requireReachable(
-      `${option} (host)`,
-      requireHost(`${option} (host)`, host),
-      'the --host of that replica',
-    ),
-    peerPort: port === undefined ? defaultPort : parseInteger(`${option} (port of ${host})`, port, 1, 65_535),
-  });
 }

@@ -7,7 +7,7 @@ import type { NoticeName } from '../../events/replica-events.ts';
 import type { Ends, Hello, ObjectionKind, Refusal } from '../../link/hello.ts';
 import type { WebSocketLinks } from '../../link/websocket-links.ts';
 import { type PeerAddress, peerText } from '../../../lib/net/peer-address.ts';
-import type { ReplicaId } from '../../paxos/ballot.ts';
+import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import type { AssembledReplica } from '../../replica/assemble.ts';
 import type { Contest, Verdict } from '../../replica/peers/peer-registry.ts';
 import type { ReplicaStatus } from '../../replica/replica-api.ts';
@@ -16,7 +16,10 @@ import { OriginalSearch } from '../original-search.ts';
 import { SYSTEM_CLOCK } from '../system-clock.ts';
 
 export interface IdentityGuardOptions {
-  readonly replica: Pick<AssembledReplica, 'core' | 'peerRegistry' | 'loop' | 'clients'>;
+  readonly replica: Pick<
+    AssembledReplica,
+    'core' | 'peerRegistry' | 'loop' | 'clients' | 'forkGuard' | 'differences'
+  >;
   readonly links: WebSocketLinks;
   readonly copyCheck: CopyCheck;
   /** The addresses in `--peers`. */
@@ -68,7 +71,13 @@ export class IdentityGuard {
 
   /** See `PeerListener.checkDisk`. */
   check(peer: ReplicaId, hello: Hello): Refusal | undefined {
-    const { peerRegistry, core } = this.#options.replica;
+    const { peerRegistry, core, forkGuard } = this.#options.replica;
+    // This comes first, because what one history knows about a replica must not stop it in the other.
+    const fork = forkGuard.judge(peer, hello);
+    if (fork !== undefined) {
+      this.onForked(peer, fork);
+      return { reason: fork, forked: true };
+    }
     const objection = this.#judgeClaim(peer, hello) ?? peerRegistry.judge(peer, hello);
     if (objection === undefined) return undefined;
     const { kind, reason } = objection;
@@ -80,6 +89,11 @@ export class IdentityGuard {
   /** See `PeerListener.previewDisk`. */
   preview(peer: ReplicaId, hello: Hello): ObjectionKind | undefined {
     return (this.#judgeClaim(peer, hello) ?? this.#options.replica.peerRegistry.preview(peer, hello))?.kind;
+  }
+
+  /** See `PeerListener.forked`. */
+  onForked(peer: ReplicaId, reason: string): void {
+    this.#options.replica.differences.note(replicaText(peer), 'histories-differ', reason);
   }
 
   /** See `PeerListener.mustStop`. */

@@ -15,7 +15,7 @@ import type { IdentityGuard } from './identity-guard.ts';
 
 type Needs = Pick<Setup, 'options' | 'events' | 'memory' | 'access' | 'liveness'>;
 
-interface Receivers extends Pick<AssembledReplica, 'router' | 'peerRegistry' | 'core'> {
+interface Receivers extends Pick<AssembledReplica, 'router' | 'peerRegistry' | 'core' | 'forkGuard'> {
   readonly bootstrap: Bootstrap;
   readonly memberAddresses: MemberAddresses;
 }
@@ -73,7 +73,7 @@ export class LinkBinding {
 
   #identity(self: ReplicaId): ReturnType<WebSocketLinksOptions['identity']> {
     if (this.#receivers === undefined) throw new Error('no link before the replica runs');
-    const { peerRegistry, core, bootstrap } = this.#receivers;
+    const { peerRegistry, core, forkGuard, bootstrap } = this.#receivers;
     const { options, memory } = this.#setup;
     const { cluster, diskState } = peerRegistry;
     return {
@@ -82,6 +82,7 @@ export class LinkBinding {
       bootstrapped: cluster !== undefined && core.role !== 'unjoined',
       intent: cluster === undefined ? bootstrap.intent : undefined,
       diskState,
+      history: forkGuard.position,
       supports: VERSION,
       versionMax: options.versionMax,
       scriptMemory: memory.budget.shares.commandBytes,
@@ -98,6 +99,7 @@ export class LinkBinding {
       probed: (hello) => this.#receivers?.bootstrap.onProbed(hello),
       checkDisk: (peer, hello) => this.#guard?.check(peer, hello),
       previewDisk: (peer, hello) => this.#guard?.preview(peer, hello),
+      forked: (peer, reason) => this.#guard?.onForked(peer, reason),
       mustStop: (kind, reason) => this.#guard?.onRefused(kind, reason),
       up: (peer) => this.#receivers?.router.linkUp(peer),
       down: (peer) => this.#receivers?.router.linkDown(peer),

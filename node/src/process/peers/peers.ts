@@ -11,6 +11,8 @@ import type { Setup } from '../setup/setup.ts';
 import { SYSTEM_CLOCK } from '../system-clock.ts';
 import { IdentityGuard } from './identity-guard.ts';
 import type { LinkBinding } from './link-binding.ts';
+import { namedAddresses } from './named-addresses.ts';
+import { VacatedAddresses } from './vacated-addresses.ts';
 
 /** With 128 random bits, two clusters never get the same id. */
 const CLUSTER_ID_BYTES = 16;
@@ -23,7 +25,7 @@ export interface Peers {
   readonly addressReview: NodeJS.Timeout;
 }
 
-/** The port stays closed if the replica has halted during the replay. */
+/** The port stays closed if the replica has halted during the replay, or had diverged. */
 export function contactPeers(
   setup: Needs,
   started: Started,
@@ -32,16 +34,27 @@ export function contactPeers(
 ): Peers {
   const { options, exit, events } = setup;
   const { replica } = started;
-  const { router, peerRegistry, core } = replica;
+  const { router, peerRegistry, core, forkGuard } = replica;
   const { links } = binding;
   const bootstrap = makeBootstrap(setup, started, links);
   const memberAddresses = makeMemberAddresses(setup, started, links);
-  binding.attach({ router, peerRegistry, core, bootstrap, memberAddresses });
+  binding.attach({ router, peerRegistry, core, forkGuard, bootstrap, memberAddresses });
   const guard = new IdentityGuard({ replica, links, copyCheck, peers: options.peers, notice: events.notice });
   binding.attachGuard(guard);
-  const addressReview = setInterval(() => memberAddresses.review(), REVIEW_INTERVAL_MS);
+  const vacated = new VacatedAddresses({
+    ...options,
+    configurations: core.configurations,
+    knownMembers: started.knownMembers,
+    notice: events.notice,
+  });
+  if (copyCheck.copied !== undefined)
+    replica.quarantine.awaitPeers(exit.validOrEnd(() => namedAddresses(options, { links, guard, vacated })));
+  const addressReview = setInterval(() => {
+    memberAddresses.review();
+    vacated.review();
+  }, REVIEW_INTERVAL_MS);
   peerRegistry.waitsFor = () => bootstrap.waitsFor;
-  if (started.failure !== undefined) return { links: new ClosableGroup([]), addressReview };
+  if (started.isHalted) return { links: new ClosableGroup([]), addressReview };
   links.listen((error) => {
     exit.listeningOrEnd(error);
     guard.begin();

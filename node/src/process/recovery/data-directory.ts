@@ -1,7 +1,9 @@
 /** Locks the data directory and checks that this replica may use it. If not, the process ends. */
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
+import type { Divergence } from '../../../lib/admin-api/divergence.ts';
 import { NewerData } from '../../../lib/errors.ts';
+import { readDivergence } from '../../storage/divergence-mark.ts';
 import { DIRECTORY_MODE } from '../../storage/files/disk-files.ts';
 import { lockDirectory } from '../../storage/files/lock.ts';
 import { ApplyTrail, TRAIL_NAME, TrailFile } from '../apply-trail.ts';
@@ -18,21 +20,25 @@ type Needs = Pick<Setup, 'options' | 'exit' | 'events' | 'memory'>;
 export interface DataDirectory {
   readonly copyCheck: CopyCheck;
   readonly trail: ApplyTrail;
+  /** Set if an earlier process has diverged. */
+  readonly divergence: Divergence | undefined;
 }
 
 export function openDirectory(setup: Needs): DataDirectory {
   const { options, events } = setup;
   let copyCheck: CopyCheck;
+  let divergence: Divergence | undefined;
   try {
     mkdirSync(options.directory, { recursive: true, mode: DIRECTORY_MODE });
     lockDirectory(options.directory);
     requireKnownVersionAtStart(options.directory);
     copyCheck = new CopyCheck({ ...options, notice: events.notice });
+    divergence = readDivergence(options.directory);
   } catch (error) {
     refuseDirectory(setup, error as Error);
   }
   if (copyCheck.refusal !== undefined) retire(events, 'superseded', copyCheck.refusal);
-  return { copyCheck, trail: openTrail(setup) };
+  return { copyCheck, trail: openTrail(setup), divergence };
 }
 
 export function refuseDirectory({ options: { directory }, exit, events }: Needs, error: Error): never {

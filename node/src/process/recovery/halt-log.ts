@@ -1,4 +1,5 @@
-/** The log messages about entries that cannot be applied and reads that fail. */
+/** The log messages about entries that cannot be applied, diverged data and reads that fail. */
+import { type Divergence, DIVERGENCE_REMEDY, divergenceText } from '../../../lib/admin-api/divergence.ts';
 import { haltText, PROCESS_DIED, stepText } from '../../../lib/admin-api/halt.ts';
 import { withSourcePositions } from '../../../lib/source-positions.ts';
 import type { TrailRecord } from '../apply-trail.ts';
@@ -13,6 +14,13 @@ export function haltedEvent({ halt, details }: ApplyFailure): ReplicaEvent {
     'Run paxosctl status. If another replica has applied this slot, restart this one, and replace it if it halts again. ' +
     `If no replica can apply it, run paxosctl recover --on-failure (see the runbook PaxosKVReplicaHalted).${stack}`;
   return { kind: 'notice', name: 'halted', text, slot: halt.slot };
+}
+
+export function divergedEvent(divergence: Divergence): ReplicaEvent {
+  const text =
+    `this replica ${divergenceText(divergence)}. It no longer votes or serves clients, even after a restart; ` +
+    `only its admin port responds. ${DIVERGENCE_REMEDY}`;
+  return { kind: 'notice', name: 'diverged', text, slot: divergence.slot };
 }
 
 export function interruptedEvent(record: TrailRecord, limitBytes: number): ReplicaEvent {

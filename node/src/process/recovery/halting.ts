@@ -1,11 +1,14 @@
-/** What the process does when a log entry cannot be applied, during the replay or later. */
+/** What the process does when a log entry cannot be applied, or when the replica has diverged. */
+import type { Divergence } from '../../../lib/admin-api/divergence.ts';
 import { PROCESS_DIED } from '../../../lib/admin-api/halt.ts';
 import type { ApplyFailure } from '../../replica/apply/apply-failure.ts';
+import { markAsDiverged } from '../../storage/divergence-mark.ts';
 import type { ApplyTrail } from '../apply-trail.ts';
 import type { Setup } from '../setup/setup.ts';
-import { haltedEvent } from './halt-log.ts';
+import type { DataDirectory } from './data-directory.ts';
+import { divergedEvent, haltedEvent } from './halt-log.ts';
 
-type Needs = Pick<Setup, 'events' | 'hub'>;
+type Needs = Pick<Setup, 'options' | 'events' | 'hub'>;
 
 export interface ServingReplica {
   readonly revision: () => number;
@@ -17,17 +20,39 @@ export class Halting {
   readonly #setup: Needs;
   /** Undefined after a halt, which decides for itself whether the trail stays. */
   #trail: ApplyTrail | undefined;
+  readonly #earlierDivergence: Divergence | undefined;
   #replica: ServingReplica | undefined;
 
   /** From now on, the trail is removed when the process exits without having halted. */
-  constructor(setup: Needs, trail: ApplyTrail) {
+  constructor(setup: Needs, { trail, divergence }: DataDirectory) {
+    this.#earlierDivergence = divergence;
     this.#setup = setup;
     this.#trail = trail;
     process.on('exit', () => this.#trail?.remove());
   }
 
-  attach(replica: ServingReplica): void {
+  /** Stops the replica at once if an earlier process has diverged, or if the replay has failed. */
+  attach(replica: ServingReplica, failure: ApplyFailure | undefined): void {
     this.#replica = replica;
+    if (failure !== undefined) this.halt(failure);
+    else if (this.#earlierDivergence !== undefined) this.#stopAsDiverged(this.#earlierDivergence);
+  }
+
+  readonly diverge = (divergence: Divergence): void => {
+    const { options, events } = this.#setup;
+    try {
+      markAsDiverged(options.directory, divergence);
+    } catch (error) {
+      if (!(error instanceof Error && 'syscall' in error)) throw error;
+      const text = `cannot record in ${options.directory} that this replica has diverged: ${error.message}. Do not restart it`;
+      events.notice('mark-failed', text);
+    }
+    this.#stopAsDiverged(divergence);
+  };
+
+  #stopAsDiverged(divergence: Divergence): void {
+    this.#setup.events.observe(divergedEvent(divergence));
+    this.#replica?.stopServing();
   }
 
   readonly halt = (failure: ApplyFailure): void => {

@@ -22,7 +22,7 @@ export interface ReplayParts extends DataDirectory {
  */
 export function replayLog(
   setup: Omit<Setup, 'logger' | 'access'>,
-  { copyCheck, trail, halting, makeLinks }: ReplayParts,
+  { copyCheck, trail, divergence, halting, makeLinks }: ReplayParts,
   serve: (started: Started) => void,
 ): void {
   const { options, hub, monitor, tracing, memory, liveness } = setup;
@@ -48,6 +48,8 @@ export function replayLog(
       makeGate: (through) => capacityCheck.around(trail.begin(through)),
       onLoading: capacityCheck.reviewLoading,
       halted: halting.halt,
+      diverged: halting.diverge,
+      divergence,
       noteLeader: liveness.noteLeader,
       readFailed: (command, details) => observe(readFailedEvent(command, details)),
       traceHook: tracing?.traceHook,

@@ -37,16 +37,15 @@ export function openServers(
   const limiterFor = (connections: number): ConnectionLimiter =>
     new ConnectionLimiter(connections, (text) => events.notice('accept-failed', text));
   const shardingRefusals = new RefusalCounts(REAL_LOOP, events.observe, Date.now);
-  const clientServers =
-    started.failure === undefined
-      ? makeClientServers(setup, {
-          replica,
-          served,
-          shards,
-          shardingRefusals,
-          limiter: limiterFor(access.descriptors.clients),
-        })
-      : [];
+  const clientServers = !started.isHalted
+    ? makeClientServers(setup, {
+        replica,
+        served,
+        shards,
+        shardingRefusals,
+        limiter: limiterFor(access.descriptors.clients),
+      })
+    : [];
   const clients = new ClosableGroup(clientServers);
   const admin = makeAdminServer(setup, {
     started,

@@ -48,15 +48,17 @@ export function prepareToStop(
     exit: (code) => process.exit(code),
   });
 
-  halting.attach({
-    revision: () => replica.clients.status().revision,
-    stopServing: () => {
-      stop();
-      closeAll([servers.clients, peers.links], () => {});
-      shutdown.noteHalt();
+  halting.attach(
+    {
+      revision: () => replica.clients.status().revision,
+      stopServing: () => {
+        stop();
+        closeAll([servers.clients, peers.links], () => {});
+        shutdown.noteHalt();
+      },
     },
-  });
-  if (failure !== undefined) halting.halt(failure);
+    failure,
+  );
 
   exit.attachShutdown((code) => shutdown.end(code));
 

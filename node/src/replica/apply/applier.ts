@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import type { WorkListener } from '../../flow/cost-model.ts';
 import { Digest } from '../../kv/state/digest.ts';
-import type { DigestHistory } from '../../kv/state/digest-history.ts';
+import { DigestHistory } from '../../kv/state/digest-history.ts';
 import type { SessionLimits } from '../../kv/state/session-limits.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE, type Ballot, type Slot } from '../../paxos/ballot.ts';
@@ -47,7 +47,7 @@ export class Applier {
   onReplayed: ReplayListener['onReplayed'];
   onReplayedCheck: ReplayListener['onReplayedCheck'];
   readonly #executorOptions: ExecutorOptions;
-  readonly #digests: DigestHistory | undefined;
+  readonly digests: DigestHistory;
   readonly #digestBeforeSlot = new Digest();
   #store: Store;
   #log: AppliedLog;
@@ -68,7 +68,7 @@ export class Applier {
   ) {
     const readGuard = new ReadGuard(readFailed);
     this.#executorOptions = { incarnation, takePending, readGuard, expireKeysMax, hooks: this };
-    this.#digests = digests;
+    this.digests = digests ?? new DigestHistory();
     this.#store = new Store(sessionLimits, hashSeed);
     this.#log = new AppliedLog('own', LOG_START, this.#store.state.agreedVersion, 'primary');
     this.#steps = new StepApplier(undefined, this);
@@ -160,6 +160,7 @@ export class Applier {
     for (const { storage } of previous.databases.all)
       storage.records.pageHistory.retire(storage.records.contentBytes);
     this.#store = store;
+    this.digests.restartAt(state.applied, store.state.digest);
     const { replication: saved } = state;
     const version = saved?.ownVersion ?? store.state.agreedVersion;
     this.#log = new AppliedLog('own', state, version, saved?.role ?? 'primary');
@@ -185,7 +186,7 @@ export class Applier {
   /** The digest of the applied slots, as this replica reports it. */
   get digest(): string {
     const { text } = this.#hasBegun ? this.#digestBeforeSlot : this.#store.state.digest;
-    return this.#digests?.told(text) ?? text;
+    return this.digests.told(text);
   }
 
   /** Fails the unanswered requests of a paused bundle with an unknown outcome. */
@@ -228,7 +229,7 @@ export class Applier {
       return undefined;
     }
     this.#hasBegun = false;
-    this.#digests?.note(entry.slot, this.#store.state.digest);
+    this.digests.note(entry.slot, this.#store.state.digest);
     if (this.gate?.finished(entry.slot) === false) this.gate = undefined;
     return applied;
   }

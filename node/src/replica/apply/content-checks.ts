@@ -3,8 +3,8 @@
  * store at the end of that slot and computes the content digest of the view in the background. Equal slots
  * must have equal digests (invariant SameContents).
  *
- * The replicas do not exchange the digests. `paxosctl verify`, the archiver and the alert rules compare them.
- * A standby also runs the checks in its primary's log, and the replicator compares those.
+ * The peers compare the digests, and so do `paxosctl verify`, the archiver and the alert rules. A standby
+ * also runs the checks in its primary's log, and the replicator compares those.
  */
 import type { ContentChecksStatus, ContentCheckStatus } from '../../../lib/admin-api/content-checks.ts';
 import type { Observer } from '../../events/replica-events.ts';
@@ -89,6 +89,12 @@ export class ContentChecks {
     return this.#results.findLast(({ primary }) => primary === undefined)?.result;
   }
 
+  /** Returns the digest of the check at `slot`, if it has finished here. */
+  digestAt(slot: Slot): string | undefined {
+    return this.#results.findLast(({ primary, result }) => primary === undefined && result.slot === slot)
+      ?.result.digest;
+  }
+
   status(): ContentChecksStatus {
     const { applied, replication } = this.#options.applier;
     const primary = replication?.following?.primary;
@@ -167,12 +173,15 @@ export class ContentChecks {
     return snapshot.slot;
   }
 
-  /**
-   * The store has been replaced by a snapshot, or the replica stops: the checks so far no longer describe it.
-   */
+  /** The store has been replaced by a snapshot, so the checks so far no longer describe it. */
   abandon(reason: string): void {
-    for (const { snapshot } of this.#open.splice(0)) snapshot.close();
     this.#results.length = 0;
+    this.close(reason);
+  }
+
+  /** Ends the checks in progress. The results remain, as evidence of why the replica may have stopped. */
+  close(reason: string): void {
+    for (const { snapshot } of this.#open.splice(0)) snapshot.close();
     for (const begun of this.#waiting.splice(0)) begun(new Failure('unknown', reason));
   }
 

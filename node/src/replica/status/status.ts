@@ -7,6 +7,7 @@ import type { SnapshotKeeper } from '../../storage/snapshot/keeper.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { ContentChecks } from '../apply/content-checks.ts';
 import type { WaitingReads } from '../blocking/waiting-reads.ts';
+import type { Differences } from '../digests/differences.ts';
 import { TICK_MS } from '../limits.ts';
 import type { MemberHealth } from '../members/member-health.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
@@ -35,6 +36,7 @@ export interface StatusSources {
   readonly peerRegistry: PeerRegistry;
   readonly contentChecks: Pick<ContentChecks, 'latest'>;
   readonly replication: Pick<ReplicationApi, 'status'>;
+  readonly differences: Pick<Differences, 'current'>;
   readonly lifecycle: ReadonlyLifecycle;
   readonly drain: Pick<Drain, 'reasons'>;
   readonly readiness: Readiness;
@@ -114,15 +116,17 @@ function statusOf(
     digest: { slot: applier.applied, value: applier.digest },
     quarantined: core.quarantine !== undefined,
     contents: sources.contentChecks.latest,
+    differences: sources.differences.current,
     ready: unreadyReasons.length === 0,
     unreadyReasons,
     uptimeMs,
     details,
   };
+  const { isHalted, divergence } = sources.lifecycle;
+  if (!isHalted) return status;
   const halt = applier.failure?.halt;
-  if (halt === undefined) return status;
   // The core has stopped in whatever role it had, but a halted replica neither leads nor follows a leader.
-  return { ...status, halt, role: 'follower', leader: undefined, changeUnderWay: undefined };
+  return { ...status, halt, divergence, role: 'follower', leader: undefined, changeUnderWay: undefined };
 }
 
 function members(sources: StatusSources): PeerStatus[] {

@@ -68,6 +68,8 @@ export function statusRecord(
     contents:
       status.contents === undefined ? null : { slot: status.contents.slot, value: status.contents.digest },
     halt: status.halt ?? null,
+    divergence: status.divergence ?? null,
+    differences: status.differences ?? [],
     replication: status.replication ?? null,
     ready: status.ready,
     unreadyReasons: status.unreadyReasons,

@@ -1,3 +1,4 @@
+import { divergenceAdvice } from '../../../../node/lib/admin-api/divergence.ts';
 import { haltAdvice } from '../../../../node/lib/admin-api/halt.ts';
 import type { Condition } from '../decision.ts';
 import type { Observed } from '../observed.ts';
@@ -38,6 +39,10 @@ export function degradation(
       message: `${stray[0]} belongs to another cluster, ${stray[1].cluster}`,
     };
   }
+  const diverged = divergenceAdvice(
+    reportsOf(observed, clusterId).map(([name, { divergence }]) => ({ name, divergence })),
+  );
+  if (diverged !== undefined) return { type, status: 'True', reason: 'ReplicaDiverged', message: diverged };
   const halt = haltMessage(observed);
   if (halt !== undefined) return { type, status: 'True', reason: 'ReplicaHalted', message: halt };
   // Links that are already up, and a single replica, work in spite of a faulty certificate.

@@ -13,7 +13,7 @@ export function unreachableSinceMs(
   observed: Observed,
   view: ClusterView,
 ): number | undefined {
-  if (member.connected || member.volumeLost) return undefined;
+  if (member.connected || member.volumeLost || hasDiverged(member, observed)) return undefined;
   const witnesses = view.voters.filter(
     ({ caughtUp, report }) =>
       caughtUp && report?.members.some(({ id, connected }) => id === member.id && !connected) === true,
@@ -29,6 +29,15 @@ export function unreachableSinceMs(
   )
     return sinceMs ?? observed.nowMs;
   return observed.infrastructure === undefined ? sinceMs : undefined;
+}
+
+/**
+ * A diverged member may have the only copy of acknowledged writes, so it is replaced only on request. The
+ * status remembers this while its pod does not answer.
+ */
+export function hasDiverged(member: Member, observed: Observed): boolean {
+  if (member.report !== undefined) return member.report.divergence !== undefined;
+  return !member.connected && lastRecord(member, observed)?.diverged === true;
 }
 
 /** A new volume does not help a replica that crashes, is loading its data, or may have a faulty template. */

@@ -4,7 +4,7 @@
  * with an empty one. Since ids are never reused, any pod may read an order at any time.
  */
 import type { Step } from '../decision.ts';
-import type { Observed, ObservedPod, Orders } from '../observed.ts';
+import { type Observed, type ObservedPod, type Orders, podName } from '../observed.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { EXIT_REMOVED } from '../exit-codes.ts';
 
@@ -44,6 +44,16 @@ export function volumeClaims({ name, volumes }: Observed): Record<string, string
     .filter(({ deleting }) => !deleting)
     .toSorted((left, right) => left.ordinal - right.ordinal);
   return Object.fromEntries(sorted.map(({ ordinal, uid }) => [`${name}-${ordinal}`, uid]));
+}
+
+/**
+ * See `Orders.pods`. While all pods are stopped, it names those that will start, because they may read this
+ * version of the orders.
+ */
+export function runningPods({ name, spec }: Observed, podCount = 0): string[] {
+  return Array.from({ length: podCount > 0 ? podCount : spec.replicas }, (_, ordinal) =>
+    podName(name, ordinal),
+  );
 }
 
 /**

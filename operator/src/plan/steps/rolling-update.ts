@@ -48,7 +48,8 @@ export function roll(
  */
 export function isBroken(pod: ObservedPod, observed: Observed, view: ClusterView | undefined): boolean {
   const report = observed.reports.get(pod.name);
-  if (report !== undefined && (isUnjoined(report) || report.halt !== undefined)) return true;
+  if (report !== undefined && (isUnjoined(report) || (report.halt ?? report.divergence) !== undefined))
+    return true;
   const answers = report !== undefined || pod.ready;
   const member = view?.members.find(({ ordinal }) => ordinal === pod.ordinal);
   // The leader does not report previous members, whose votes may still be needed.

@@ -39,6 +39,11 @@ const MEMBER = record('One member of the cluster.', {
   pod: optional(podName('The pod of the member.')),
   node: optional(text('The node on which the member last ran.', { charactersMax: 253 })),
   unreachableSince: optional(time('Since when a healthy quorum has been unable to reach the member.')),
+  diverged: optional(
+    boolean(
+      'True if the member has stopped because a quorum has other data. It is replaced only on request.',
+    ),
+  ),
   role: required(
     choice('The Leader and Voters vote. A Learner receives all data but does not vote yet.', [
       'Leader',

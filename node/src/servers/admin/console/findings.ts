@@ -1,4 +1,5 @@
 /** Diagnoses a cluster: lists what is wrong and what to do about it, with the most severe finding first. */
+import { DIVERGENCE_REMEDY, divergenceText } from '../../../../lib/admin-api/divergence.ts';
 import { haltAdvice, haltText } from '../../../../lib/admin-api/halt.ts';
 import { quotaNearlyReached, refusedWrites, safeQuotaNearlyReached } from './capacity-findings.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -111,22 +112,28 @@ function notOfACluster({ here }: ClusterView): Finding[] {
 }
 
 function disagreement({ replicas }: ClusterView): Finding[] {
-  const answering = replicas.filter(({ status }) => status !== undefined);
-  for (const [index, one] of answering.entries()) {
-    const other = answering.slice(index + 1).find((each) => differingSlot(one, each) !== undefined);
-    if (other === undefined) continue;
-    return [
-      {
-        code: 'digests-differ',
-        level: 'critical',
-        sentence: `${one.name} and ${other.name} hold different data at slot ${differingSlot(one, other)}.`,
-        advice:
-          'Back up both replicas and keep their directories. paxosctl verify shows which one differs from the others; replace that replica.',
-        document: 'operate/operations.md#something-looks-wrong',
-      },
-    ];
+  const sentence = divergedSentence(replicas) ?? differenceSentence(replicas);
+  if (sentence === undefined) return [];
+  const advice = `Keep all data directories. paxosctl verify shows which replica differs from the others. ${DIVERGENCE_REMEDY}.`;
+  const document = 'runbooks/PaxosKVReplicasDiverged.md';
+  return [{ code: 'digests-differ', level: 'critical', sentence, advice, document }];
+}
+
+function divergedSentence(replicas: readonly ReplicaView[]): string | undefined {
+  for (const { name, status } of replicas)
+    if (status?.divergence !== undefined) return `${name} ${divergenceText(status.divergence)}.`;
+  return undefined;
+}
+
+function differenceSentence(replicas: readonly ReplicaView[]): string | undefined {
+  for (const [index, one] of replicas.entries()) {
+    const other = replicas.slice(index + 1).find((each) => differingSlot(one, each) !== undefined);
+    if (other !== undefined)
+      return `${one.name} and ${other.name} hold different data at slot ${differingSlot(one, other)}.`;
   }
-  return [];
+  for (const { name, status } of replicas)
+    if (status?.differences?.[0] !== undefined) return `${name} reports: ${status.differences[0]}.`;
+  return undefined;
 }
 
 /** The slot at which the rolling digests or the content digests of two replicas differ. */

@@ -1,0 +1,41 @@
+/**
+ * The lists of peer addresses in a data directory, with one address on each line. They tell a copy of the
+ * directory whom to wait for. Earlier releases ignore them.
+ */
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type PeerAddress, peerText } from '../../lib/net/peer-address.ts';
+import { syncDirectory } from '../../lib/sync-directory.ts';
+import { segmentNumber } from './segments/segment.ts';
+
+/** All replicas of the cluster, as a supervisor names them to a replica that has no `--peers`. */
+export const PEERS_NAME = 'peers';
+/** The addresses whose last member was removed. The replica maintains this file. */
+export const VACATED_NAME = 'vacated-addresses';
+
+/** Replaces the file atomically, unless it is up to date. Throws the system's error. */
+export function writeAddressFile(directory: string, name: string, addresses: readonly PeerAddress[]): void {
+  const file = join(directory, name);
+  const text = addresses.map((address) => `${peerText(address)}\n`).join('');
+  if ((existsSync(file) ? readFileSync(file, 'utf8') : '') === text) return;
+  writeFileSync(`${file}.unfinished`, text, { flush: true, mode: 0o600 });
+  renameSync(`${file}.unfinished`, file);
+  syncDirectory(directory);
+}
+
+/**
+ * Names all replicas to the one that is about to start in `directory`. A directory without a log is no copy,
+ * and stays as it is. Returns a warning if the disk is full, since the replica must start nevertheless.
+ */
+export function namePeers(directory: string, peers: readonly PeerAddress[]): string | undefined {
+  if (!existsSync(directory) || !readdirSync(directory).some((name) => segmentNumber(name) !== undefined))
+    return undefined;
+  try {
+    writeAddressFile(directory, PEERS_NAME, peers);
+    return undefined;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error;
+    return `Cannot list the peers in ${directory}: ${message}. If the directory is an old copy, its replica does not wait for all of them.`;
+  }
+}
