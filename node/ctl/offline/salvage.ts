@@ -8,6 +8,7 @@
 import { Corruption } from '../../lib/errors.ts';
 import { LogCorruption, LogLoss } from '../../src/storage/failures.ts';
 import type { Done, File, Files } from '../../src/storage/files/files.ts';
+import { HIGH_WATER_NAME } from '../../src/storage/high-water-mark.ts';
 import { segmentNumber } from '../../src/storage/segments/segment.ts';
 import type { SegmentSizes } from '../../src/storage/segments/segment-size.ts';
 import { snapshotName, snapshotSlot } from '../../src/storage/snapshot/file-name.ts';
@@ -130,6 +131,7 @@ class IntactFiles implements Files {
   }
 
   #isVisible(name: string): boolean {
+    if (name === HIGH_WATER_NAME) return true;
     if (this.#hidden.has(name) || (snapshotSlot(name) === undefined && segmentNumber(name) === undefined)) {
       return false;
     }
