@@ -46,7 +46,8 @@ export class SnapshotPart {
       if (error !== undefined) return done(error);
       this.#bytes = Math.max(this.#bytes, offset + bytes.length);
       this.#unsyncedBytes += bytes.length;
-      if (this.#unsyncedBytes < this.#syncEveryBytes) return done(undefined);
+      // A transfer that fails closes its part while writes are still queued. The file is then gone.
+      if (this.#closed || this.#unsyncedBytes < this.#syncEveryBytes) return done(undefined);
       this.#unsyncedBytes = 0;
       this.#file.sync(done);
     });
