@@ -90,6 +90,21 @@ testAlerts('integrity', [
     description:
       'It cannot apply slot 12345678, and no longer votes or serves clients. paxosctl status names the command and the remedy.',
   },
+  ...[
+    { series: ofReplica(0, 'paxoskv_files_unrepaired'), well: 0, fault: { is: 1 } },
+    {
+      series: ofReplica(0, 'paxoskv_files_damaged_total'),
+      well: { perMinute: 0 },
+      fault: { is: { perMinute: 1 } },
+    },
+  ].map((series) => ({
+    name: 'PaxosKVFileDamaged',
+    series: [series],
+    labels: REPLICA_LABELS,
+    summary: 'The replica demo-0 of shop/demo-peers has found a damaged file',
+    description:
+      'A snapshot or a log file differs from what was written. The replica replaces it with a new snapshot, and cannot restart until then. Check its disk.',
+  })),
   {
     name: 'PaxosKVClockSkew',
     series: clocks,

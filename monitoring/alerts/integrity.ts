@@ -1,4 +1,4 @@
-/** State consistency, clocks and certificates. */
+/** State consistency, damaged files, clocks and certificates. */
 import { type Alert, CLUSTER, REPLICA } from './alert.ts';
 
 const DAY_SECONDS = 86_400;
@@ -33,6 +33,15 @@ export const INTEGRITY_ALERTS: readonly Alert[] = [
     summary: `The replica ${REPLICA} has halted`,
     description:
       'It cannot apply slot {{ $value | printf "%.0f" }}, and no longer votes or serves clients. paxosctl status names the command and the remedy.',
+  },
+  {
+    name: 'PaxosKVFileDamaged',
+    severity: 'warning',
+    for: '0m',
+    expr: 'paxoskv_files_unrepaired > 0 or increase(paxoskv_files_damaged_total[30m]) > 0',
+    summary: `The replica ${REPLICA} has found a damaged file`,
+    description:
+      'A snapshot or a log file differs from what was written. The replica replaces it with a new snapshot, and cannot restart until then. Check its disk.',
   },
   {
     name: 'PaxosKVClockSkew',

@@ -2,6 +2,7 @@
 import type { Registry } from 'prom-client';
 import { DURING_FIRST_BACKUP } from '../../node/ctl/archive/testing/example-metrics.ts';
 import { GATEWAY_METRICS } from '../../node/gateway/metrics.ts';
+import { registerFileMetrics } from '../../node/src/observe/file-metrics.ts';
 import { registerRetentionMetric } from '../../node/src/observe/retention-metric.ts';
 import { exampleMetrics } from '../../node/src/observe/testing/example-metrics.ts';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
@@ -19,6 +20,7 @@ interface Described {
 
 export function metricsPage(draft: Draft): GeneratedFile {
   const replica = exampleMetrics(new StoreReplica()).registry;
+  registerFileMetrics(replica, () => undefined);
   registerRetentionMetric(replica, () => 0);
   const operator = new OperatorMetrics({ loops: [], informers: () => [], clusters: () => [] }).registry;
   const tables = {

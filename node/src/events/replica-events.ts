@@ -57,6 +57,8 @@ export type NoticeName =
   | 'disk-handover'
   | 'disk-hung'
   | 'disk-resumed'
+  | 'file-damaged'
+  | 'file-repaired'
   | 'file-refused'
   | 'file-read-again'
   | 'founds-cluster'

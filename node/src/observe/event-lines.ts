@@ -41,6 +41,8 @@ export const LINE_LEVELS = {
   'disk-handover': 'warn',
   'disk-hung': 'warn',
   'disk-resumed': 'info',
+  'file-damaged': 'error',
+  'file-repaired': 'info',
   'file-refused': 'warn',
   'file-read-again': 'info',
   'founds-cluster': 'info',

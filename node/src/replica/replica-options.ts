@@ -12,6 +12,7 @@ import type { Addresses } from '../paxos/configuration.ts';
 import type { Timing } from '../paxos/timing.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { SnapshotParts } from '../storage/snapshot/parts.ts';
+import type { Files } from '../storage/files/files.ts';
 import type { Snapshots } from '../storage/snapshot/snapshots.ts';
 import type { LogGrowth } from '../storage/snapshot/taker.ts';
 import type { Applier } from './apply/applier.ts';
@@ -34,6 +35,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly copied?: CopiedDirectory | undefined;
   /** See `PaxosOptions.startedAtMs`. */
   readonly startedAtMs: number;
+  /** The data directory. */
+  readonly files: Files;
   readonly log: WriteAheadLog;
   readonly snapshots: Snapshots;
   /** The entries after the newest snapshot that were replayed at startup. */

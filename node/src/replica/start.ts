@@ -10,7 +10,7 @@ import type { ActiveConfiguration, Member } from '../paxos/configuration.ts';
 import { provenChosen } from '../paxos/acceptor.ts';
 import { ConfigurationHistory } from '../paxos/configuration-history.ts';
 import { SINCE } from '../paxos/cluster-version.ts';
-import type { Done, Files } from '../storage/files/files.ts';
+import type { Done } from '../storage/files/files.ts';
 import { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { WalOptions, Recovered } from '../storage/write-ahead-log.ts';
 import { snapshotName } from '../storage/snapshot/file-name.ts';
@@ -40,7 +40,6 @@ export type StartOptions = Omit<
   | 'restored'
   | 'links'
 > & {
-  readonly files: Files;
   readonly reviewMemory?: NonNullable<LargeScriptsOptions['reviewMemory']>;
   readonly logOptions: Omit<WalOptions, 'coveredThrough' | 'highWater' | 'isCopy'>;
   /** Records the digest at each slot. */

@@ -2,14 +2,14 @@
  * Keeps the high-water mark close behind the log. It is told of a batch only after that batch was synced, so
  * the mark is never ahead, whichever of its writes survive a crash. The log never waits for it.
  *
- * The mark is overwritten in the page cache, which outlives the process. It is synced much less often, because
- * each sync competes with those of the log.
+ * The mark is overwritten in the page cache, which outlives the process. It is synced much less often,
+ * because each sync competes with those of the log.
  */
 import { isMissing, isOutOfSpace } from './failures.ts';
 import type { Done, File, Files } from './files/files.ts';
 import { encodeMark, HIGH_WATER_NAME, type HighWaterMark } from './high-water-mark.ts';
 
-/** The pause between two writes. Each costs a trip through the thread pool, so a busy log cannot afford more. */
+/** The pause between two writes. Each costs a trip through the thread pool, which a busy log needs. */
 export const MARK_WRITE_MS = 10;
 /** The pause between two syncs, and before another attempt on a full disk. */
 export const MARK_SYNC_MS = 1_000;

@@ -10,7 +10,7 @@
 import assert from 'node:assert/strict';
 import type { Trimmed } from '../codec/wal-record.ts';
 import type { Slot } from '../paxos/ballot.ts';
-import { isOutOfSpace } from './failures.ts';
+import { isMissing, isOutOfSpace } from './failures.ts';
 import type { Done, Files } from './files/files.ts';
 import type { LogReader } from './log-reader.ts';
 import { segmentName } from './segments/segment.ts';
@@ -20,9 +20,11 @@ import type { SlotIndex } from './segments/slot-index.ts';
 export interface FullSegment {
   readonly number: number;
   readonly bytes: number;
+  /** Where its last batch ends. */
+  readonly end: number;
 }
 
-export interface RemovableSegment extends FullSegment {
+export interface RemovableSegment extends Omit<FullSegment, 'end'> {
   /** The highest slot in this segment and all before it. */
   readonly highest: Slot;
 }
@@ -56,8 +58,18 @@ export class LogTrimmer {
     return this.#phase !== 'removing';
   }
 
+  /** The full segments whose files have not been removed yet, oldest first. */
+  get full(): readonly FullSegment[] {
+    return this.#full;
+  }
+
+  /** What has been removed, or is about to be. */
+  get trimmed(): Trimmed {
+    return this.#trimmed;
+  }
+
   filled(segment: FullSegment): void {
-    this.#full.push({ number: segment.number, bytes: segment.bytes });
+    this.#full.push(segment);
   }
 
   /**
@@ -66,7 +78,8 @@ export class LogTrimmer {
    * no segment can be removed or another removal is in progress.
    */
   plan(slot: Slot, bytesKept: number, currentBytes: number): Trimmed | undefined {
-    if (this.#phase !== 'idle') return undefined;
+    // A repair may have trimmed beyond the slot that a peer or a standby still holds.
+    if (this.#phase !== 'idle' || slot < this.#trimmed.slot) return undefined;
     const last = this.removable(slot, bytesKept, currentBytes).at(-1);
     if (last === undefined) return undefined;
     const planned: Trimmed = {
@@ -115,7 +128,8 @@ export class LogTrimmer {
     if (oldest === undefined || oldest.number > this.#trimmed.segment) return this.#end(undefined);
     files.unlink(segmentName(oldest.number), (unlinkError) => {
       // On ZFS even a deletion may need space. The next planned removal then starts with this file.
-      if (unlinkError !== undefined) return this.#end(isOutOfSpace(unlinkError) ? undefined : unlinkError);
+      if (unlinkError !== undefined && !isMissing(unlinkError))
+        return this.#end(isOutOfSpace(unlinkError) ? undefined : unlinkError);
       files.syncDirectory((syncError) => {
         if (syncError !== undefined) return this.#end(syncError);
         this.#full.shift();

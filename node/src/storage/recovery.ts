@@ -203,12 +203,13 @@ class Recoverer {
       return this.#read(segment.number + 1);
     }
     const previous = this.#current;
+    const previousEnd = this.#end;
     this.#current = segment;
     this.#end = scan.end;
     this.#lastBatch = Buffer.from(image.subarray(scan.lastBatchStart, scan.end));
     this.#lastBatchStart = scan.lastBatchStart;
     if (previous === undefined) return this.#read(segment.number + 1);
-    this.#full.push({ number: previous.number, bytes: previous.bytes });
+    this.#full.push({ number: previous.number, bytes: previous.bytes, end: previousEnd });
     previous.file.close((error) => {
       if (error !== undefined) return this.#fail(error);
       this.#read(segment.number + 1);
@@ -314,7 +315,7 @@ class Recoverer {
     this.#checkMark();
   }
 
-  /** Runs before anything is repaired, because a batch that looks torn may be a damaged one that was synced. */
+  /** Runs before any repair, because a batch that looks torn may be a damaged one that was synced. */
   #checkMark(): void {
     const mark = this.#mark;
     const last = (this.#sequence ?? 1) - 1;

@@ -30,6 +30,7 @@ import { recover, type Recovery } from './recovery.ts';
 import { batchStart, SECTOR_BYTES } from './segments/sectors.ts';
 import { type SegmentOptions, SegmentPool } from './segments/segment-pool.ts';
 import type { Segment } from './segments/segment.ts';
+import { type SegmentCheck, segmentCheck } from './segments/segment-verifier.ts';
 import type { SlotIndex } from './segments/slot-index.ts';
 
 export interface WalOptions extends SegmentOptions {
@@ -104,6 +105,8 @@ export class WriteAheadLog {
   #sequence: number;
   readonly #pool: SegmentPool;
   #isReserveIdle = false;
+  /** The segment that the log must leave early, because it is damaged. */
+  #abandoned: Segment | undefined;
   readonly #trimmer: LogTrimmer;
   readonly #highWater: HighWaterWriter | undefined;
 
@@ -268,8 +271,7 @@ export class WriteAheadLog {
     if (this.#writing !== undefined || !this.#buffer.isEmpty) return;
     const end = this.#end;
     // If nothing more goes into this segment, the preamble of the next one is written instead.
-    if (end >= segment.bytes || this.#due || this.#pool.hasReplacementFor(segment))
-      return this.#demandWrite();
+    if (end >= segment.bytes || this.#due || this.#shouldLeave(segment)) return this.#demandWrite();
     const write = { writeStart: end, end, chunks: [new Uint8Array(1)] };
     this.#writing = { batch: write, segment, buffered: NO_RECORDS, firstOffset: end, wasDue: true };
     this.#durability.appended();
@@ -325,6 +327,40 @@ export class WriteAheadLog {
   /** Returns the segments that `dropThrough` would remove. */
   removable(slot: Slot, bytesKept: number): readonly RemovableSegment[] {
     return this.#trimmer.removable(slot, bytesKept, this.#end);
+  }
+
+  /** Returns a check for each segment that holds synced batches, oldest first. */
+  segmentChecks(): SegmentCheck[] {
+    const checks = this.#trimmer.full.map((segment) => segmentCheck(segment, true));
+    // Until the first batch of a segment is on disk, `#end` still refers to the previous one.
+    if (this.#current !== undefined && this.#writing?.batch.writeStart !== 0)
+      checks.push(segmentCheck({ ...this.#current, end: this.#end }, false));
+    return checks;
+  }
+
+  /** True if the segment's file has been removed, or is about to be. */
+  isTrimmed(segment: number): boolean {
+    return segment <= this.#trimmer.trimmed.segment;
+  }
+
+  isRemoved(segment: number): boolean {
+    return this.isTrimmed(segment) && segment < (this.#trimmer.full[0]?.number ?? Infinity);
+  }
+
+  /** Makes the log move on from this segment, so that it can be removed. Returns true once it has. */
+  leave(segment: number): boolean {
+    const current = this.#current;
+    if (current?.number !== segment) return true;
+    if (this.#phase === 'open' && this.#abandoned !== current) {
+      this.#abandoned = current;
+      this.#demandWrite();
+    }
+    return false;
+  }
+
+  /** The slot that a snapshot must reach before the segments up to this one can be removed. */
+  highestSlotThrough(segment: number): Slot {
+    return Math.max(this.#trimmer.trimmed.slot, this.#index.highestThrough(segment));
   }
 
   /**
@@ -388,17 +424,17 @@ export class WriteAheadLog {
     const current = this.#current;
     const ownBytes = BATCH_RECORD_BYTES + (this.#startDue ? START_RECORD_BYTES : 0);
     const needed = batchStart(this.#end) + ownBytes + this.#buffer.bytes;
-    if (
-      current !== undefined &&
-      needed <= this.#usableBytes(current) &&
-      !this.#pool.hasReplacementFor(current)
-    ) {
+    if (current !== undefined && needed <= this.#usableBytes(current) && !this.#shouldLeave(current)) {
       this.#writeBatch(current, new WriteBatch(current.number, this.#end));
       return;
     }
     const next = this.#pool.take(PREAMBLE_BYTES_MAX + this.#buffer.firstBytes);
     if (next !== undefined) this.#begin(next);
     else if (current !== undefined && this.full) this.#writeWhatFits(current);
+  }
+
+  #shouldLeave(segment: Segment): boolean {
+    return segment === this.#abandoned || this.#pool.hasReplacementFor(segment);
   }
 
   #usableBytes({ bytes }: Segment): number {
@@ -425,7 +461,7 @@ export class WriteAheadLog {
     const { number } = segment;
     if (this.#current !== undefined) {
       this.#retire(this.#current);
-      this.#trimmer.filled(this.#current);
+      this.#trimmer.filled({ number: this.#current.number, bytes: this.#current.bytes, end: this.#end });
     }
     this.#current = segment;
     const batch = new WriteBatch(number, 0, this.#preamble.header(number));

@@ -8,6 +8,7 @@ import { DigestCheckpoints } from '../../observe/digest-checkpoints.ts';
 import { DiskSpace } from '../../observe/disk-space.ts';
 import { EventLoopDelay } from '../../observe/event-loop-delay.ts';
 import { ReplicaMetrics } from '../../observe/metrics.ts';
+import { registerFileMetrics } from '../../observe/file-metrics.ts';
 import { registerRetentionMetric } from '../../observe/retention-metric.ts';
 import { WriteTimer } from '../../observe/write-timer.ts';
 import type { Started } from '../../replica/start.ts';
@@ -48,6 +49,7 @@ export class Monitor {
       certificateEndMs: () => this.#tls?.certificateEndMs,
     });
     this.eventLoopDelay = new EventLoopDelay(this.metrics.registry);
+    registerFileMetrics(this.metrics.registry, () => this.#started?.replica.snapshots.fileFigures);
     registerRetentionMetric(
       this.metrics.registry,
       () => this.#started?.replica.snapshots.retention.bytes ?? 0,

@@ -9,7 +9,7 @@
 import fs from 'node:fs';
 import { bytesOf } from '../../codec/bytes.ts';
 import { ZEROS } from './zeros.ts';
-import { hasDirectIo } from './file-system.ts';
+import { reopenDirect } from './file-system.ts';
 import type { Done } from './files.ts';
 
 /** A multiple of the sector size of typical disks. Other disks refuse the write with EINVAL. */
@@ -42,20 +42,12 @@ export class DirectAppender {
     this.#fileBytes = fileBytes;
   }
 
-  /**
-   * Reopens the file of `descriptor` for direct I/O. Yields undefined on any failure, because the caller can
-   * fall back to the page cache.
-   */
+  /** See `reopenDirect`. */
   static open(descriptor: number, done: (appender: DirectAppender | undefined) => void): void {
-    const path = `/proc/self/fd/${descriptor}`;
-    const { O_RDWR, O_DIRECT, O_DSYNC } = fs.constants;
-    fs.statfs(path, (typeError, fileSystem) => {
-      if (typeError !== null || !hasDirectIo(fileSystem.type)) return done(undefined);
-      fs.fstat(descriptor, (sizeError, stats) => {
-        if (sizeError !== null) return done(undefined);
-        fs.open(path, O_RDWR | O_DIRECT | O_DSYNC, (error, direct) => {
-          done(error === null ? new DirectAppender(direct, stats.size) : undefined);
-        });
+    fs.fstat(descriptor, (error, stats) => {
+      if (error !== null) return done(undefined);
+      reopenDirect(descriptor, fs.constants.O_RDWR | fs.constants.O_DSYNC, (direct) => {
+        done(direct === undefined ? undefined : new DirectAppender(direct, stats.size));
       });
     });
   }

@@ -11,7 +11,8 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { areZeroBlocks, DirectAppender } from './direct-appender.ts';
-import type { Done, File, Files } from './files.ts';
+import { reopenDirect } from './file-system.ts';
+import type { Done, File, Files, FileUse } from './files.ts';
 
 /**
  * On macOS, O_DSYNC leaves the data in the drive's cache. Every sync then calls `fdatasync`, for which
@@ -32,6 +33,11 @@ export const DIRECTORY_MODE = 0o700;
 
 /** The retry interval for opening a file while no file descriptor is available. */
 const DESCRIPTOR_RETRY_MS = 100;
+
+interface OpenMode {
+  readonly writesAreDurable: boolean;
+  readonly use?: FileUse | undefined;
+}
 
 export class DiskFiles implements Files {
   readonly #directory: string;
@@ -59,13 +65,13 @@ export class DiskFiles implements Files {
   }
 
   create(name: string, done: Done<File>): void {
-    this.#open(name, 'wx+', false, done);
+    this.#open(name, 'wx+', { writesAreDurable: false }, done);
   }
 
-  open(name: string, done: Done<File>, use?: 'rarely synced'): void {
+  open(name: string, done: Done<File>, use?: FileUse): void {
     const { O_RDWR, O_DSYNC } = fs.constants;
     const writesAreDurable = DSYNC_IS_DURABLE && use === undefined;
-    this.#open(name, writesAreDurable ? O_RDWR | O_DSYNC : O_RDWR, writesAreDurable, done);
+    this.#open(name, writesAreDurable ? O_RDWR | O_DSYNC : O_RDWR, { writesAreDurable, use }, done);
   }
 
   rename(from: string, to: string, done: Done): void {
@@ -92,11 +98,14 @@ export class DiskFiles implements Files {
     });
   }
 
-  #open(name: string, flags: string | number, writesAreDurable: boolean, done: Done<File>): void {
+  #open(name: string, flags: string | number, mode: OpenMode, done: Done<File>): void {
     fs.open(join(this.#directory, name), flags, FILE_MODE, (error, descriptor) => {
-      if (this.#waits(error, () => this.#open(name, flags, writesAreDurable, done))) return;
+      if (this.#waits(error, () => this.#open(name, flags, mode, done))) return;
       if (error !== null) return done(error, undefined as never);
-      done(undefined, new DiskFile(name, descriptor, writesAreDurable));
+      const opened = (direct?: number): void =>
+        done(undefined, new DiskFile(name, descriptor, mode.writesAreDurable, direct));
+      if (mode.use === 'uncached reads') reopenDirect(descriptor, fs.constants.O_RDONLY, opened);
+      else opened();
     });
   }
 
@@ -114,6 +123,8 @@ class DiskFile implements File {
   readonly name: string;
   readonly #descriptor: number;
   readonly #writesAreDurable: boolean;
+  /** A second descriptor for reads that bypass the page cache. */
+  readonly #direct: number | undefined;
   /** False while the content may not be on disk: after the file was opened, and after a write that failed. */
   #synced = false;
   /** The operations that wait for the one in flight, so that all complete in call order. */
@@ -123,7 +134,8 @@ class DiskFile implements File {
   #appender: DirectAppender | undefined;
   #hasAppended = false;
 
-  constructor(name: string, descriptor: number, writesAreDurable: boolean) {
+  constructor(name: string, descriptor: number, writesAreDurable: boolean, direct: number | undefined) {
+    this.#direct = direct;
     this.name = name;
     this.#descriptor = descriptor;
     this.#writesAreDurable = writesAreDurable;
@@ -143,7 +155,15 @@ class DiskFile implements File {
   }
 
   readInto(offset: number, target: Uint8Array, done: Done<number>): void {
-    this.#serialize(() => this.#read(target, 0, offset, done));
+    this.#serialize(() => {
+      if (this.#direct === undefined) return this.#read(target, 0, offset, done);
+      fs.read(this.#direct, target, 0, target.length, offset, (error, bytes) => {
+        // EINVAL means that the read is not aligned. The rest of a short read is not aligned either.
+        if (error?.code === 'EINVAL') this.#read(target, 0, offset, done);
+        else if (error === null && bytes < target.length) this.#read(target, bytes, offset, done);
+        else this.#finish(done, error, bytes);
+      });
+    });
   }
 
   write(offset: number, chunks: readonly Uint8Array[], done: Done): void {
@@ -180,8 +200,12 @@ class DiskFile implements File {
     this.#serialize(() => {
       const close = (earlier: Error | null): void =>
         fs.close(this.#descriptor, (error) => this.#finish(done, earlier ?? error ?? null, undefined));
-      if (this.#appender === undefined) close(null);
-      else this.#appender.close(close);
+      const closeAppender = (earlier: Error | null): void => {
+        if (this.#appender === undefined) close(earlier);
+        else this.#appender.close((error) => close(earlier ?? error));
+      };
+      if (this.#direct === undefined) closeAppender(null);
+      else fs.close(this.#direct, (error) => closeAppender(error ?? null));
     });
   }
 

@@ -1,5 +1,5 @@
 /** Detects the properties of a directory's file system that matter to the log. */
-import { statfsSync } from 'node:fs';
+import fs from 'node:fs';
 
 /**
  * The copy-on-write file systems, by their magic numbers (`linux/magic.h`, OpenZFS). They write an
@@ -21,17 +21,35 @@ export function hasDirectIo(type: number): boolean {
 }
 
 /**
+ * Reopens the file of `descriptor` for direct I/O. Yields undefined on any failure, because the caller can
+ * fall back to the page cache.
+ */
+export function reopenDirect(
+  descriptor: number,
+  flags: number,
+  done: (direct: number | undefined) => void,
+): void {
+  const path = `/proc/self/fd/${descriptor}`;
+  fs.statfs(path, (typeError, fileSystem) => {
+    if (typeError !== null || !hasDirectIo(fileSystem.type)) return done(undefined);
+    fs.open(path, flags | fs.constants.O_DIRECT, (error, direct) =>
+      done(error === null ? direct : undefined),
+    );
+  });
+}
+
+/**
  * True on ext4 and XFS. They write reserved blocks in place, and mark them as unwritten until their data is
  * on disk, so that a crash leaves either zeros or the new data.
  */
 export function supportsPreallocation(directory: string): boolean {
-  return hasDirectIo(statfsSync(directory).type);
+  return hasDirectIo(fs.statfsSync(directory).type);
 }
 
 /** Returns the file system's name if it is copy-on-write. An overlay does not reveal what lies below it. */
 export function copyOnWriteFileSystem(directory: string): string | undefined {
   // The type is a signed number on some machines.
-  return COPY_ON_WRITE.get(statfsSync(directory).type >>> 0);
+  return COPY_ON_WRITE.get(fs.statfsSync(directory).type >>> 0);
 }
 
 /** The warning for the operator of a replica on such a file system. */

@@ -18,16 +18,19 @@ export type Done<T = void> = (error: Error | undefined, value: T) => void;
 /** Tries to reserve the blocks for the first bytes of an existing file, without changing its size. */
 export type Preallocate = (name: string, bytes: number, done: (isReserved: boolean) => void) => void;
 
+/**
+ * A hint that does not change the contract. Unless a file is `rarely synced`, each write may cost as much as
+ * a sync. With `uncached reads`, `readInto` tests the disk instead of the page cache where it can.
+ */
+export type FileUse = 'rarely synced' | 'uncached reads';
+
 export interface Files {
   /** Lists the files in the directory, in no particular order. */
   list(done: Done<string[]>): void;
   /** Creates an empty file. Fails with EEXIST if the file exists. */
   create(name: string, done: Done<File>): void;
-  /**
-   * Opens an existing file. Fails with ENOENT if it does not exist. Unless `use` says otherwise, each write
-   * may cost as much as a sync.
-   */
-  open(name: string, done: Done<File>, use?: 'rarely synced'): void;
+  /** Opens an existing file. Fails with ENOENT if it does not exist. */
+  open(name: string, done: Done<File>, use?: FileUse): void;
   /** Renames a file, replacing any file that has the new name. */
   rename(from: string, to: string, done: Done): void;
   unlink(name: string, done: Done): void;

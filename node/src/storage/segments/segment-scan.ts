@@ -35,10 +35,10 @@
  * hold across segments: everything after the segment with the last or the torn batch must be zero, and batch
  * numbers continue from one segment to the next, so that the loss of a full segment's end is detected.
  *
- * The scan cannot detect two cases. If the disk returns zeros for the end of the log, or for a whole sector of
- * its last batch, the log looks shorter or torn. That is left to the high-water mark. Stray bytes in the zeros
- * after the log, beyond the sector in which the next batch would begin, look like remains and are truncated,
- * which loses nothing (case 1).
+ * The scan cannot detect two cases. If the disk returns zeros for the end of the log, or for a whole sector
+ * of its last batch, the log looks shorter or torn. That is left to the high-water mark. Stray bytes in the
+ * zeros after the log, beyond the sector in which the next batch would begin, look like remains and are
+ * truncated, which loses nothing (case 1).
  */
 import {
   BATCH_RECORD_BYTES,

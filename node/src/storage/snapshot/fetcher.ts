@@ -16,6 +16,9 @@
  * If the sender fails, another peer can continue, because all snapshots of one slot are identical. The
  * received data survives even a restart, and is then restored from the file. A newer snapshot is fetched only
  * when no peer has the current one any more.
+ *
+ * The core keeps asking the leader, whose snapshot may be damaged. So if a sender offers a snapshot again
+ * that it has failed to deliver, the other peers are asked for the missing entries instead.
  */
 import type { SnapshotHeader } from './format/header.ts';
 import type { SnapshotOffer, SnapshotPiece } from '../../codec/snapshot-message.ts';
@@ -27,6 +30,7 @@ import type { SnapshotPart } from './snapshot-part.ts';
 import {
   RESTORE_BYTES,
   RESTORE_STEP_BYTES,
+  SNAPSHOT_AVOID_MS,
   SNAPSHOT_GIVE_UP_MS,
   SNAPSHOT_PIECES_IN_FLIGHT_MAX,
   SNAPSHOT_REPEAT_MS,
@@ -80,11 +84,20 @@ export class SnapshotFetcher {
   readonly #parts: SnapshotParts;
   readonly #pieceBytes: number;
   readonly #installer: SnapshotInstaller;
+  readonly #connected: ReadonlySet<ReplicaId>;
+  /** The latest failed transfer from each peer. */
+  readonly #failures = new Map<ReplicaId, { readonly slot: Slot; readonly atMs: number }>();
   #transfer: Transfer | undefined;
   #notBeforeMs = 0;
   #closed = false;
 
-  constructor(parts: SnapshotParts, pieceBytes: number, installer: SnapshotInstaller) {
+  constructor(
+    parts: SnapshotParts,
+    pieceBytes: number,
+    installer: SnapshotInstaller,
+    connected: ReadonlySet<ReplicaId> = new Set(),
+  ) {
+    this.#connected = connected;
     this.#parts = parts;
     this.#pieceBytes = pieceBytes;
     this.#installer = installer;
@@ -94,6 +107,7 @@ export class SnapshotFetcher {
   receiveOffer(peer: ReplicaId, { slot, bytes }: SnapshotOffer): void {
     const nowMs = this.#parts.clock.nowMs();
     if (this.#transfer !== undefined || !this.#isWanted(slot) || nowMs < this.#notBeforeMs) return;
+    if (this.#isAvoided(peer) && this.#failures.get(peer)?.slot === slot && this.#askOthers()) return;
     const transfer: Transfer = {
       source: peer,
       slot,
@@ -158,6 +172,23 @@ export class SnapshotFetcher {
   close(): void {
     this.#closed = true;
     this.#transfer = undefined;
+  }
+
+  #isAvoided(peer: ReplicaId): boolean {
+    return this.#parts.core.pausableMs - (this.#failures.get(peer)?.atMs ?? -Infinity) < SNAPSHOT_AVOID_MS;
+  }
+
+  #avoid({ source, slot }: Transfer): void {
+    for (const peer of this.#failures.keys()) if (!this.#isAvoided(peer)) this.#failures.delete(peer);
+    this.#failures.set(source, { slot, atMs: this.#parts.core.pausableMs });
+  }
+
+  /** Each peer answers with entries or with an offer. Returns false if there is no peer to ask. */
+  #askOthers(): boolean {
+    const { core, outbox } = this.#parts;
+    const others = [...this.#connected].filter((peer) => !this.#isAvoided(peer));
+    for (const peer of others) outbox.send(peer, { kind: 'fetch', from: core.chosen + 1 });
+    return others.length > 0;
   }
 
   /**
@@ -335,6 +366,7 @@ export class SnapshotFetcher {
 
   #discard(transfer: Transfer, part: SnapshotPart, why: string): void {
     transfer.isFinished = true;
+    this.#avoid(transfer);
     const text = `dropped the snapshot at slot ${transfer.slot} received from a peer: ${why}`;
     this.#parts.observe({ kind: 'notice', name: 'snapshot-dropped', text, slot: transfer.slot });
     this.#parts.snapshots.discard(part, (error) => {
@@ -353,6 +385,7 @@ export class SnapshotFetcher {
 
   /** The received data stays on disk. The next offer of the same snapshot, from any peer, resumes from it. */
   #abandon(transfer: Transfer, why: string): void {
+    this.#avoid(transfer);
     const text = `stopped fetching the snapshot at slot ${transfer.slot}: its sender ${why}`;
     this.#parts.observe({ kind: 'notice', name: 'snapshot-given-up', text, slot: transfer.slot });
     this.#transfer = undefined;

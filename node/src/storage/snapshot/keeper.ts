@@ -1,6 +1,7 @@
 /**
  * Coordinates the snapshots of a replica. It takes them, truncates the log that they cover, serves them to
- * peers that are behind, and fetches one when this replica is behind.
+ * peers that are behind, and fetches one when this replica is behind. It also verifies the files, and repairs
+ * damaged ones with a new snapshot.
  *
  *     applied ──► taker ──► file ──► old log segments are deleted
  *                            │
@@ -13,7 +14,8 @@ import { NewerData } from '../../../lib/errors.ts';
 import type { Store } from '../../kv/store.ts';
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
 import { DiskFailure, isOutOfSpace } from '../failures.ts';
-import type { Done } from '../files/files.ts';
+import type { Done, Files } from '../files/files.ts';
+import { Scrubber, type ScrubberOptions } from './scrubber.ts';
 import type { WriteAheadLog } from '../write-ahead-log.ts';
 import {
   LOG_RETAINED_BYTES,
@@ -23,7 +25,8 @@ import {
 } from './limits.ts';
 import { LogRetention, type RetentionLimits } from './log-retention.ts';
 import type { SnapshotParts } from './parts.ts';
-import { SnapshotFetcher } from './fetcher.ts';
+import { SnapshotFetcher, type SnapshotInstaller } from './fetcher.ts';
+import { FileRepair } from './file-repair.ts';
 import { SnapshotServer } from './server.ts';
 import { type LogGrowth, type SnapshotHistory, SnapshotTaker } from './taker.ts';
 
@@ -48,6 +51,10 @@ export const SNAPSHOT_SIZES: SnapshotSizes = {
 
 export interface SnapshotKeeperOptions extends Omit<SnapshotParts, 'failed'> {
   readonly log: WriteAheadLog;
+  readonly files: Files;
+  readonly after: ScrubberOptions['after'];
+  /** The peers that have a link to this replica. */
+  readonly connected: ReadonlySet<ReplicaId>;
   readonly sizes: SnapshotSizes;
   /** The log after the newest snapshot, at startup. */
   readonly replayed: LogGrowth;
@@ -74,6 +81,8 @@ export class SnapshotKeeper {
   readonly #taker: SnapshotTaker;
   readonly #server: SnapshotServer;
   readonly #fetcher: SnapshotFetcher;
+  readonly #repair: FileRepair;
+  readonly #scrubber: Scrubber;
   #retentionLimits: RetentionLimits = { bytesMax: 0, spareBytes: 0 };
   /** The slot up to which the log is obsolete, while some of it has not been removed yet. */
   #postponedThrough: Slot | undefined;
@@ -86,8 +95,11 @@ export class SnapshotKeeper {
       observe({ kind: 'notice', name: 'retention-ended', text }),
     );
     this.#taker = new SnapshotTaker(parts, sizes, options.replayed, () => this.#compact());
-    this.#server = new SnapshotServer(parts, sizes.pieceBytes);
-    this.#fetcher = new SnapshotFetcher(parts, sizes.pieceBytes, {
+    const repair = new FileRepair({ ...options, requireSnapshot: (through) => this.#taker.require(through) });
+    this.#repair = repair;
+    this.#scrubber = new Scrubber({ ...options, list: () => repair.filesToCheck() });
+    this.#server = new SnapshotServer(parts, sizes.pieceBytes, repair.noteSnapshot);
+    const installer: SnapshotInstaller = {
       // This must happen before the replica can report these slots as chosen.
       accept: (header) => options.log.skipThrough(header.applier.applied),
       release: options.release,
@@ -96,7 +108,14 @@ export class SnapshotKeeper {
         this.#taker.noteInstalled();
         this.#compact();
       },
-    });
+    };
+    this.#fetcher = new SnapshotFetcher(parts, sizes.pieceBytes, installer, options.connected);
+  }
+
+  /** What the verification of the files has found since this process started. */
+  get fileFigures(): { verifiedBytes: number; damagedFiles: number; unrepairedFiles: number } {
+    const { found, unrepaired } = this.#repair;
+    return { verifiedBytes: this.#scrubber.verifiedBytes, damagedFiles: found, unrepairedFiles: unrepaired };
   }
 
   get figures(): SnapshotFigures {
@@ -142,6 +161,7 @@ export class SnapshotKeeper {
 
   /** Starts a snapshot if one is due, and retries stalled fetches. Called at the end of every turn. */
   endTurn(nowMs: number): void {
+    this.#repair.proceed();
     this.#taker.takeIfDue(nowMs);
     this.#fetcher.retryStalled();
   }
@@ -175,6 +195,7 @@ export class SnapshotKeeper {
     this.#postponedThrough = undefined;
     this.#taker.close();
     this.#fetcher.close();
+    this.#scrubber.close();
   }
 
   /** Removes the log segments and the older snapshots that the newest durable snapshot has made obsolete. */

@@ -74,6 +74,11 @@ export const SNAPSHOT_REPEAT_MS = 1_000;
  * times around it, it is measured by the `PausableClock`.
  */
 export const SNAPSHOT_GIVE_UP_MS = 5_000;
+/**
+ * After a transfer has failed, other peers are asked instead of its sender for this long, which is enough for
+ * several requests.
+ */
+export const SNAPSHOT_AVOID_MS = 3_000;
 /** A snapshot and the log after it are retained for this long after a peer has requested a piece of it. */
 export const SNAPSHOT_HOLD_MS = 10_000;
 /**

@@ -4,6 +4,7 @@ import type { SnapshotMessage } from '../../codec/snapshot-message.ts';
 import type { Store } from '../../kv/store.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
+import type { Message } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { WriteAheadLog } from '../write-ahead-log.ts';
 import type { CopyLimits } from './copy-allowance.ts';
@@ -22,7 +23,7 @@ export interface AppliedState {
 
 /** Both methods return false if the message is lost. */
 export interface SnapshotOutbox {
-  send(to: ReplicaId, message: SnapshotMessage): boolean;
+  send(to: ReplicaId, message: SnapshotMessage | Extract<Message, { kind: 'fetch' }>): boolean;
   /**
    * Sends the piece that starts at `PIECE_HEAD_BYTES` in `frame`. Calls `sent` when the frame may be reused.
    */

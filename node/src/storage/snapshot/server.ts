@@ -2,11 +2,25 @@
  * Serves this replica's snapshot to peers that are too far behind to catch up from its log. The peers request
  * it piece by piece. A piece is read directly into the frame in which it is sent, and each peer's frames are
  * reused for all pieces. See `File.readInto`.
+ *
+ * Each transfer verifies the file ahead of the pieces that it sends. The owner thereby notices damage itself,
+ * and no peer receives it. A damaged snapshot is still offered, because the refusal of its pieces is what
+ * makes the peer turn to another replica.
  */
 import { PIECE_HEAD_BYTES, type SnapshotFetch } from '../../codec/snapshot-message.ts';
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
+import { FileCheck } from './file-check.ts';
+import { SnapshotVerifier } from './format/snapshot.ts';
 import { SNAPSHOT_FRAMES_PER_READER, SNAPSHOT_HOLD_MS, SNAPSHOT_PIECES_IN_FLIGHT_MAX } from './limits.ts';
 import type { SnapshotParts } from './parts.ts';
+import type { SnapshotFile } from './snapshots.ts';
+
+/** The verification of a snapshot for one transfer. */
+interface TransferCheck {
+  readonly snapshot: SnapshotFile;
+  readonly file: FileCheck;
+  isReading: boolean;
+}
 
 /** A peer that is fetching a snapshot from this replica. */
 interface Reader {
@@ -17,6 +31,7 @@ interface Reader {
   readonly requests: SnapshotFetch[];
   /** The frames that are not in use. */
   readonly freeFrames: Uint8Array[];
+  check: TransferCheck | undefined;
 }
 
 export class SnapshotServer {
@@ -25,8 +40,16 @@ export class SnapshotServer {
   readonly #parts: SnapshotParts;
   readonly #pieceBytes: number;
   readonly #readers = new Map<ReplicaId, Reader>();
+  readonly #damaged: (snapshot: SnapshotFile, finding: string) => void;
 
-  constructor(parts: SnapshotParts, pieceBytes: number) {
+  /** `damaged` must mark the snapshot as damaged. */
+  constructor(
+    parts: SnapshotParts,
+    pieceBytes: number,
+    damaged: (snapshot: SnapshotFile, finding: string) => void = (snapshot) =>
+      void parts.snapshots.markDamaged(snapshot),
+  ) {
+    this.#damaged = damaged;
     this.#parts = parts;
     this.#pieceBytes = pieceBytes;
   }
@@ -48,6 +71,8 @@ export class SnapshotServer {
     // The peer retries a request that is dropped here.
     if (reader.requests.length >= SNAPSHOT_PIECES_IN_FLIGHT_MAX) return;
     reader.requests.push(fetch);
+    // A peer that starts over may have found damage that has occurred since the last check.
+    if (fetch.offset === 0 && reader.check?.isReading === false) reader.check = undefined;
     this.#serveNext(reader);
   }
 
@@ -73,19 +98,58 @@ export class SnapshotServer {
     if (present !== undefined) return present;
     const frameBytes = PIECE_HEAD_BYTES + this.#pieceBytes;
     const freeFrames = Array.from({ length: SNAPSHOT_FRAMES_PER_READER }, () => new Uint8Array(frameBytes));
-    const reader = { peer, slot, requestedAtMs: 0, requests: [], freeFrames };
+    const reader = { peer, slot, requestedAtMs: 0, requests: [], freeFrames, check: undefined };
     this.#readers.set(peer, reader);
     return reader;
   }
 
   #serveNext(reader: Reader): void {
+    for (let fetch = reader.requests[0]; fetch !== undefined; fetch = reader.requests[0]) {
+      const snapshot = this.#parts.snapshots.at(fetch.slot);
+      if (snapshot === undefined) {
+        // The snapshot was removed or found damaged while this request was queued.
+        reader.requests.shift();
+        this.#deny(reader.peer, fetch);
+        continue;
+      }
+      const { file } = this.#checkAhead(reader, snapshot);
+      const isVerified = file.isComplete || fetch.offset + fetch.length <= file.verifiedBytes;
+      if (!isVerified || reader.freeFrames.length === 0) return;
+      reader.requests.shift();
+      this.#send(reader, fetch);
+    }
+  }
+
+  /** Continues the check unless it has passed all queued requests. */
+  #checkAhead(reader: Reader, snapshot: SnapshotFile): TransferCheck {
+    const check = reader.check?.snapshot === snapshot ? reader.check : this.#beginCheck(snapshot);
+    reader.check = check;
+    const { file } = check;
+    const isAhead = reader.requests.every(({ offset, length }) => offset + length <= file.verifiedBytes);
+    if (check.isReading || file.isComplete || isAhead) return check;
+    check.isReading = true;
+    file.step((finding) => {
+      check.isReading = false;
+      if (finding !== undefined) this.#damaged(snapshot, finding);
+      this.#serveNext(reader);
+    });
+    return check;
+  }
+
+  #beginCheck(snapshot: SnapshotFile): TransferCheck {
+    const { snapshots } = this.#parts;
+    // One read verifies as much as the frames can send in the same time.
+    const buffer = new Uint8Array(SNAPSHOT_FRAMES_PER_READER * this.#pieceBytes);
+    const readInto = snapshots.readInto.bind(snapshots, snapshot.slot);
+    return {
+      snapshot,
+      file: new FileCheck(readInto, snapshot.bytes, new SnapshotVerifier(), buffer),
+      isReading: false,
+    };
+  }
+
+  #send(reader: Reader, { slot, offset, length }: SnapshotFetch): void {
     const { outbox, throttle, snapshots } = this.#parts;
-    if (reader.freeFrames.length === 0) return;
-    const fetch = reader.requests.shift();
-    if (fetch === undefined) return;
-    const { slot, offset, length } = fetch;
-    // The snapshot was removed while this request was queued.
-    if (snapshots.at(slot) === undefined) return this.#deny(reader.peer, fetch);
     const frame = reader.freeFrames.pop() as Uint8Array;
     const free = (): void => {
       reader.freeFrames.push(frame);

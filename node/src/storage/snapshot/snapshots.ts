@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import type { Slot } from '../../paxos/ballot.ts';
+import { isMissing } from '../failures.ts';
 import type { Done, File, Files } from '../files/files.ts';
 import {
   isWrittenName,
@@ -20,9 +21,12 @@ export interface SnapshotFile {
   /** The last slot that the snapshot covers. */
   readonly slot: Slot;
   readonly bytes: number;
+  /** True once the file has been found to differ from what was written. */
+  readonly isDamaged: boolean;
 }
 
 interface CompleteSnapshot extends SnapshotFile {
+  isDamaged: boolean;
   readonly file: File;
 }
 
@@ -57,9 +61,29 @@ export class Snapshots {
     return this.#complete.at(-1);
   }
 
-  /** Returns the complete snapshot at exactly `slot`, if there is one. */
+  /** The slot of the newest snapshot, or 0 if there is none or it is damaged. */
+  get intactThrough(): Slot {
+    const { newest } = this;
+    return newest === undefined || newest.isDamaged ? 0 : newest.slot;
+  }
+
+  /** Returns the complete snapshot at exactly `slot`, unless there is none or it is damaged. */
   at(slot: Slot): SnapshotFile | undefined {
-    return this.#at(slot);
+    const complete = this.#at(slot);
+    return complete?.isDamaged === true ? undefined : complete;
+  }
+
+  /** Whether a snapshot at `slot` would go further than the newest one, or would replace a damaged one. */
+  isImprovedBy(slot: Slot): boolean {
+    return slot > this.intactThrough && slot >= (this.newest?.slot ?? 0);
+  }
+
+  /** Returns false if the damage is already known, or the snapshot has been removed or replaced. */
+  markDamaged(snapshot: SnapshotFile): boolean {
+    const complete = this.#complete.find((each) => each === snapshot);
+    if (complete === undefined || complete.isDamaged) return false;
+    complete.isDamaged = true;
+    return true;
   }
 
   /** Creates the file for a local snapshot. */
@@ -103,7 +127,7 @@ export class Snapshots {
       this.#publications[0]?.();
     };
     this.#publications.push(() => {
-      if (part.slot > (this.newest?.slot ?? 0)) this.#publish(part, published);
+      if (this.isImprovedBy(part.slot)) this.#publish(part, published);
       else this.discard(part, published);
     });
     if (this.#publications.length === 1) this.#publications[0]?.();
@@ -123,17 +147,24 @@ export class Snapshots {
             if (directoryError !== undefined) return done(directoryError);
             this.#files.open(name, (openError, file) => {
               if (openError !== undefined) return done(openError);
-              assert(
-                slot > (this.newest?.slot ?? 0),
-                'SnapshotsGrow: a snapshot goes further than all before it',
-              );
-              this.#complete.push({ slot, bytes, file });
-              done(undefined);
+              this.#add({ slot, bytes, file, isDamaged: false }, done);
             });
           });
         });
       });
     });
+  }
+
+  /** The rename has already replaced the file of a damaged snapshot of the same slot. */
+  #add(complete: CompleteSnapshot, done: Done): void {
+    assert(
+      this.isImprovedBy(complete.slot),
+      'SnapshotsGrow: a snapshot goes further than all before it, or replaces a damaged one',
+    );
+    const replaced = complete.slot === this.newest?.slot ? this.#complete.pop() : undefined;
+    this.#complete.push(complete);
+    if (replaced === undefined) done(undefined);
+    else replaced.file.close(done);
   }
 
   /** Closes and deletes an incomplete snapshot. */
@@ -165,7 +196,7 @@ export class Snapshots {
     complete.file.close((closeError) => {
       if (closeError !== undefined) return done(closeError);
       this.#files.unlink(complete.file.name, (unlinkError) => {
-        if (unlinkError !== undefined) return done(unlinkError);
+        if (unlinkError !== undefined && !isMissing(unlinkError)) return done(unlinkError);
         this.removeOlder(kept, done);
       });
     });
@@ -213,7 +244,7 @@ export class Snapshots {
     this.#files.open(snapshotName(slot), (openError, file) => {
       if (openError !== undefined) return done(openError);
       file.size((error, bytes) => {
-        if (error === undefined) this.#complete.push({ slot, bytes, file });
+        if (error === undefined) this.#complete.push({ slot, bytes, file, isDamaged: false });
         done(error);
       });
     });

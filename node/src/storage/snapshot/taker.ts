@@ -130,6 +130,7 @@ export class SnapshotTaker {
   /** The chunk that did not fit into the last write. It is valid until the writer is asked for another. */
   #unwritten: Uint8Array | undefined;
   #notBeforeMs = 0;
+  #requiredSlot: Slot = 0;
   #closed = false;
   #taken = 0;
   #lastDurationMs: number | undefined;
@@ -224,6 +225,18 @@ export class SnapshotTaker {
     this.#requests.push({ slot: applier.applied + Number(applier.isWithinSlot), done });
   }
 
+  /** Makes a snapshot due once `through` is applied, until an intact one covers that slot. */
+  require(through: Slot): void {
+    this.#requiredSlot = Math.max(this.#requiredSlot, through);
+  }
+
+  /** True if a snapshot is needed to replace a damaged file, which may be the newest snapshot. */
+  #isRequired(): boolean {
+    const { applier, snapshots } = this.#parts;
+    const slot = Math.max(this.#requiredSlot, snapshots.newest?.slot ?? 0);
+    return snapshots.intactThrough < slot && applier.applied >= slot;
+  }
+
   /** Called at the end of every turn. */
   takeIfDue(nowMs: number): void {
     if (this.#requests.length > 0) this.#answerRequests();
@@ -233,7 +246,8 @@ export class SnapshotTaker {
     const isDue = isSupported && progress > 1;
     this.#reserveSpace();
     const needsSpace = isSupported && this.#parts.log.full && this.#grownBytes > 0;
-    if (!isDue && !needsSpace && this.#requests.length === 0) return;
+    const isRequired = isSupported && this.#isRequired();
+    if (!isDue && !needsSpace && !isRequired && this.#requests.length === 0) return;
     if (this.#current !== undefined || nowMs < this.#notBeforeMs || this.#parts.applier.isWithinSlot) return;
     if (needsSpace) this.#notBeforeMs = nowMs + SNAPSHOT_SPACE_RETRY_MS;
     this.#take(nowMs, isDue && progress < 1 + LATE_SHARE);
@@ -301,7 +315,7 @@ export class SnapshotTaker {
   }
 
   #answerRequests(): void {
-    const slot = this.#parts.snapshots.newest?.slot ?? 0;
+    const slot = this.#parts.snapshots.intactThrough;
     const answered = this.#requests.filter((request) => request.slot <= slot);
     this.#requests = this.#requests.filter((request) => request.slot > slot);
     for (const { done } of answered) done(undefined, slot);
@@ -311,7 +325,7 @@ export class SnapshotTaker {
     const { applier, core, snapshots } = this.#parts;
     const cluster = this.#parts.cluster();
     const slot = applier.applied;
-    if (cluster === undefined || slot <= (snapshots.newest?.slot ?? 0)) return;
+    if (cluster === undefined || !snapshots.isImprovedBy(slot)) return;
     const view = applier.store.openView();
     const configurations = core.configurations.through(slot);
     const header = { cluster, applier: applier.state, configurations, store: view.header };
@@ -343,7 +357,7 @@ export class SnapshotTaker {
 
   #writeNext(current: SnapshotInProgress, part: SnapshotPart): void {
     if (this.#closed) return;
-    if (current.slot <= (this.#parts.snapshots.newest?.slot ?? 0)) return this.#discard(current, part);
+    if (!this.#parts.snapshots.isImprovedBy(current.slot)) return this.#discard(current, part);
     const piece = this.#nextPiece(current);
     if (piece.length === 0) {
       current.view.close();

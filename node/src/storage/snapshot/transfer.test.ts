@@ -23,6 +23,7 @@ import type { SnapshotPart } from './snapshot-part.ts';
 import { Snapshots } from './snapshots.ts';
 import { Applier } from '../../replica/apply/applier.ts';
 import {
+  SNAPSHOT_AVOID_MS,
   SNAPSHOT_GIVE_UP_MS,
   SNAPSHOT_PIECES_IN_FLIGHT_MAX,
   SNAPSHOT_REPEAT_MS,
@@ -56,6 +57,9 @@ class World {
   readonly events: ReplicaEvent[] = [];
   readonly installed: { readonly slot: number; readonly digest: string }[] = [];
   readonly servers = new Map<ReplicaId, SnapshotServer>();
+  /** The peers that the laggard may ask for entries, and those that it has asked. */
+  readonly connected = new Set<ReplicaId>();
+  readonly asked: ReplicaId[] = [];
   readonly core = new Paxos(
     { self: LAGGARD, timing: TIMING, lease: false, random: () => 0.5 },
     { promised: { round: 1, replica: 1 }, chosen: 0, entries: [], configurations: [] },
@@ -99,8 +103,8 @@ class World {
     };
   }
 
-  async addServer(self: ReplicaId, slot: number): Promise<SnapshotParts> {
-    const parts = await this.partsOf(self, new MemoryFiles());
+  async addServer(self: ReplicaId, slot: number, files = new MemoryFiles()): Promise<SnapshotParts> {
+    const parts = await this.partsOf(self, files);
     await write(parts.snapshots, slot);
     this.servers.set(self, new SnapshotServer(parts, PIECE_BYTES));
     return parts;
@@ -112,18 +116,27 @@ class World {
     const state = { applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 };
     if (ownData !== undefined) (parts.applier as Applier).takeOver(state, ownData);
     this.snapshots = parts.snapshots;
-    const fetcher = new SnapshotFetcher(parts, PIECE_BYTES, {
-      accept: () => undefined,
-      release: () => void this.released.push(parts.snapshots.newest?.slot),
-      install: ({ applier }, store) =>
-        void this.installed.push({ slot: applier.applied, digest: store.state.digest.text }),
-    });
+    const fetcher = new SnapshotFetcher(
+      parts,
+      PIECE_BYTES,
+      {
+        accept: () => undefined,
+        release: () => void this.released.push(parts.snapshots.newest?.slot),
+        install: ({ applier }, store) =>
+          void this.installed.push({ slot: applier.applied, digest: store.state.digest.text }),
+      },
+      this.connected,
+    );
     this.fetcher = fetcher;
     return fetcher;
   }
 
   deliver(frame: Frame): void {
     const { from, to, message } = frame;
+    if (message.kind === 'fetch') {
+      this.asked.push(to);
+      return void this.servers.get(to)?.offer(from, message.from);
+    }
     assert.ok(isSnapshotMessage(message));
     // The receiver gets its own copy of the bytes, as it would over a link.
     const own =
@@ -361,6 +374,41 @@ test('a damaged snapshot, or one of another cluster, is dropped and leaves nothi
   const notices = world.events.map((event) => (event.kind === 'notice' ? event.text : '')).filter(Boolean);
   assert.match(notices[0] ?? '', /^dropped .* at slot 51 .*: it belongs to cluster ffff/);
   assert.match(notices[1] ?? '', /^dropped .* at slot 50 .*: a snapshot is damaged at byte/);
+});
+
+/** Damages the snapshot of a new server, whose peers include the server 2. */
+async function worldWithDamagedServer(): Promise<{ world: World; snapshots: Snapshots }> {
+  const world = new World();
+  const files = new MemoryFiles();
+  const { snapshots } = await world.addServer(1, 50, files);
+  const file = await toPromise<File>((done) => files.open('snapshot-000000000050', done));
+  await toPromise<void>((done) => file.write(5_000, [Buffer.from('rot')], done));
+  world.connected.add(1).add(2);
+  await world.startFetcher();
+  world.servers.get(1)?.offer(LAGGARD, 1);
+  await world.run();
+  assert.deepEqual(world.installed, []);
+  return { world, snapshots };
+}
+
+test('the sender notices that its snapshot is damaged, and the receiver turns to another peer', async () => {
+  const { world, snapshots } = await worldWithDamagedServer();
+  assert.equal(snapshots.newest?.isDamaged, true);
+  assert.ok(!world.events.some((event) => event.kind === 'notice' && event.name === 'snapshot-dropped'));
+  await world.addServer(2, 50);
+  world.servers.get(1)?.offer(LAGGARD, 1);
+  await world.run();
+  assert.deepEqual(world.asked, [2]);
+  assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).state.digest.text }]);
+});
+
+test('if no other peer answers, the receiver returns to a sender that has replaced its snapshot', async () => {
+  const { world, snapshots } = await worldWithDamagedServer();
+  await write(snapshots, 50);
+  await world.later(SNAPSHOT_AVOID_MS);
+  world.servers.get(1)?.offer(LAGGARD, 1);
+  await world.run();
+  assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).state.digest.text }]);
 });
 
 // After a failed sync, the kernel may serve pages that no later sync writes to the disk.
