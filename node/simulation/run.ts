@@ -6,6 +6,8 @@ import type { CopyCounts } from './faults/copied-directories.ts';
 import { endlessKey } from './expiries.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { FaultCounts } from './faults/fault-options.ts';
+import { FileRot } from './faults/file-rot.ts';
+import { checkLostTail } from './lost-tail.ts';
 import { checkSickDisks } from './sick-disks.ts';
 import { History } from './clients/history.ts';
 import { hasEvictionSettings } from './clients/eviction-calls.ts';
@@ -69,6 +71,8 @@ const SPREAD_MS_MAX = 300;
 const LAST_WRITES_MS_MAX = 5_000;
 /** No client sets a TTL above 3 s, but clocks may be slow and an election may intervene. */
 const EXPIRIES_MS_MAX = 6_000;
+/** The time in which damage must be repaired, which covers two passes over many tiny segments. */
+const REPAIR_MS_MAX = 180_000;
 /** The time in which a watcher must receive all changes once the faults have ended. */
 const LEVEL_MS_MAX = 5_000;
 
@@ -82,6 +86,8 @@ export interface RunResult {
   readonly faults: FaultCounts;
   readonly operator: OperatorCounts;
   readonly copies: CopyCounts;
+  /** The files that were damaged, by the kind of damage. */
+  readonly damage: Readonly<Record<string, number>>;
   /** Replicas that exited permanently because they were removed or refused. */
   readonly retirements: number;
   readonly network: NetworkCounts;
@@ -134,6 +140,7 @@ export function runSeed(
   const startMs = time.now;
   const nemesis = startNemesis(random, world, startMs + CALM_MS);
   const operator = startOperator(random, world, startMs + LOAD_END_MS);
+  const rot = new FileRot(world, random.fork('rot'), startMs + CALM_MS);
   const requestCounts = new Map<number, number>();
   cluster.copies.begin({ random: random.fork('copies'), untilMs: startMs + CALM_MS, history, requestCounts });
   startClients(random, world, history, requestCounts, startMs + LOAD_END_MS, variation);
@@ -144,6 +151,7 @@ export function runSeed(
   const subscribers = new ChangingSubscribers(random.fork('subscribers'), () => cluster.servers, time);
   subscribers.runUntil(startMs + LOAD_END_MS);
   runLoad(time, history, startMs + LOAD_END_MS, variation.loadLongerMsMax);
+  within(time, REPAIR_MS_MAX, 500, () => rot.fault);
   awaitRecovery(cluster, time, history);
   subscribers.publishLast(cluster.members, history, requestCounts);
   within(time, LAST_WRITES_MS_MAX, 50, () => subscribers.fault);
@@ -156,6 +164,7 @@ export function runSeed(
   awaitDeliveries(time, watchers, listeners);
   const checker = checkOutcome(cluster, history, watchers);
   checkSickDisks(world, random.fork('sick disks'));
+  const hasLostTail = checkLostTail(world, random.fork('lost tail'));
   return {
     seed,
     hash: trace.hash,
@@ -165,6 +174,7 @@ export function runSeed(
     faults: nemesis.counts,
     operator: operator.counts,
     copies: cluster.copies.counts,
+    damage: { ...rot.counts, 'end of a log lost': Number(hasLostTail) },
     retirements: cluster.placement.retirements,
     network: network.counts,
     leaderChanges: cluster.leaderChanges,

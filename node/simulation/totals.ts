@@ -13,6 +13,7 @@ export class Totals {
       ...faults,
       ...operator,
       ...result.copies,
+      ...result.damage,
       'replica exited permanently': result.retirements,
       'run with leases': result.lease ? 1 : 0,
       'process exited after a disk error': result.deaths,

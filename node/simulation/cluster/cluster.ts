@@ -306,7 +306,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
 
   died(machine: Machine, error: Error): void {
     // A replica that rejects its directory although the disk was not corrupted has a bug.
-    if (error instanceof Corruption || error instanceof AssertionError) throw error;
+    if ((error instanceof Corruption && !machine.disk.hasRotted) || error instanceof AssertionError)
+      throw error;
     this.#trace.event(`replica ${machine.place} ends: ${error.message}`);
     this.deaths += 1;
     this.#losses.giveUpOlderDisks();
@@ -375,6 +376,10 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
         case 'retired':
           return this.#retired(machine, event.why);
         case 'notice':
+          if (event.name === 'file-damaged' && !machine.disk.hasRotted)
+            throw new Violation(
+              `DamageIsRepaired: replica ${machine.place} has no damage, but says: ${event.text}`,
+            );
           return this.#trace.event(`${machine.place}: ${event.text}`);
         default:
           return undefined;

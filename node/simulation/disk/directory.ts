@@ -58,6 +58,12 @@ export class Directory {
     this.#underWay = [];
   }
 
+  /** Removes a file durably, as a repair of the file system might. */
+  lose(name: string): void {
+    this.#names.delete(name);
+    this.#durableNames.delete(name);
+  }
+
   /** What a copy of the volume made now would hold. */
   durableCopy(): Directory {
     const copy = new Directory();

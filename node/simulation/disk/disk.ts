@@ -76,6 +76,8 @@ export class Disk {
   #busyUntilMs = 0;
   /** The next operation of that kind fails with EIO; the process must not survive that. */
   failNext: 'write' | 'sync' | undefined;
+  /** True if `rot` has damaged a file since the last crash. */
+  hasRotted = false;
   /** Notified of each completed write and sync before the process is. */
   trigger: Trigger | undefined;
   readonly counts = { writes: 0, syncs: 0, stalls: 0, failures: 0, crashes: 0 };
@@ -104,6 +106,8 @@ export class Disk {
     this.trigger = undefined;
     this.#mount?.end((file) => this.#tear(file, kind));
     this.#mount = undefined;
+    this.hasRotted = false;
+    for (const inode of this.#directory.names.values()) inode.heal();
     if (kind === 'kill') this.#directory.loseProcess(this.#random);
     else this.#directory.losePower(this.#random);
   }
@@ -156,6 +160,14 @@ export class Disk {
       if (inode.flipBit(offset, this.#random.integer(0, 7))) return { name, offset };
     }
     return undefined;
+  }
+
+  /** Like `corrupt`, but the damage ends with the next crash. Returns the name of the file. */
+  rot(accepts: (name: string) => boolean, random: Random): string | undefined {
+    const files = [...this.#directory.names].filter(([name]) => accepts(name));
+    const [name] = random.shuffle(files).find(([, inode]) => inode.rot(random)) ?? [];
+    this.hasRotted ||= name !== undefined;
+    return name;
   }
 
   get usedBytes(): number {

@@ -21,6 +21,12 @@ export class Inode {
    * them, later syncs succeed without writing them, and they become durable only if they are written again.
    */
   #forgotten = new Map<number, Uint8Array | undefined>();
+  /** A bit that reads as flipped. It is not part of the data, so no copy of the file has it. */
+  #rot: { readonly offset: number; readonly mask: number } | undefined;
+
+  get isRotten(): boolean {
+    return this.#rot !== undefined;
+  }
 
   get size(): number {
     return this.#size;
@@ -31,7 +37,30 @@ export class Inode {
   }
 
   read(offset: number, length: number): Uint8Array {
-    return this.#data.slice(offset, Math.min(offset + length, this.#size));
+    const bytes = this.#data.slice(offset, Math.min(offset + length, this.#size));
+    const at = (this.#rot?.offset ?? -1) - offset;
+    if (this.#rot !== undefined && at >= 0 && at < bytes.length)
+      bytes[at] = (bytes[at] ?? 0) ^ this.#rot.mask;
+    return bytes;
+  }
+
+  /** Makes one bit of the file's data read as flipped until `heal`. Returns false if it has no data. */
+  rot(random: Random): boolean {
+    const last = this.#data.findLastIndex(Boolean);
+    if (last >= 0) this.#rot = { offset: random.integer(0, last), mask: 1 << random.integer(0, 7) };
+    return last >= 0;
+  }
+
+  heal(): void {
+    this.#rot = undefined;
+  }
+
+  /** Replaces everything from `offset` on, durably. */
+  loseEnd(offset: number, rest: 'zeros' | 'nothing'): void {
+    this.#data.fill(0, offset);
+    if (rest === 'nothing') this.#size = offset;
+    this.#forgotten.clear();
+    this.sync();
   }
 
   holdsZeros(offset: number, length: number): boolean {

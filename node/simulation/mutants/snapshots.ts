@@ -77,6 +77,20 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     why: 'an entry accepted above the snapshot is a vote, which is then forgotten',
   },
   {
+    name: 'damaged file not repaired',
+    file: KEEPER,
+    replace: 'this.#repair.proceed();',
+    by: '',
+    why: 'the replica knows of the damage, and still cannot restart',
+  },
+  {
+    name: 'damaged segment dropped before a snapshot covers it',
+    file: 'src/storage/snapshot/file-repair.ts',
+    replace: 'if (slot <= snapshots.intactThrough) log',
+    by: 'if (slot >= 0) log',
+    why: 'its entries exist only in memory, so a restart loses them',
+  },
+  {
     name: 'segments removed unannounced',
     file: 'src/storage/write-ahead-log.ts',
     replace: 'this.whenDurable(() => this.#trimmer.remove());',

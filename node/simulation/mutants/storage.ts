@@ -80,6 +80,20 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     why: 'of two entries accepted for a slot, the older one is restored',
   },
   {
+    name: 'high-water mark ignored',
+    file: RECOVERY,
+    replace: 'if (mark === undefined || mark.sequence <= last) return this.#repair();',
+    by: 'if (mark === undefined || mark.sequence > 0) return this.#repair();',
+    why: 'a replica votes although its log has lost its end',
+  },
+  {
+    name: 'high-water mark ahead of the log',
+    file: LOG,
+    replace: 'sequence: this.#sequence - 1,',
+    by: 'sequence: this.#sequence,',
+    why: 'a replica refuses an intact log after a crash',
+  },
+  {
     name: 'promise read back lower',
     file: RECOVERY,
     replace: 'if (compareBallots(record.ballot, this.#promised) > 0) this.#promised = record.ballot;',
