@@ -33,8 +33,8 @@ async function verify(cluster: RealCluster): Promise<{ code: number | null; rows
   return { code: said.code, rows: jsonOf(said) as Verdict[] };
 }
 
-async function clusterWithVictim(t: TestContext, environment = {}): Promise<RealCluster> {
-  const cluster = await RealCluster.start(t, 3, { program, environment });
+async function clusterWithVictim(t: TestContext, environment = {}, replicas = 3): Promise<RealCluster> {
+  const cluster = await RealCluster.start(t, replicas, { program, environment });
   await execute(cluster, ['SET victim balance']);
   await cluster.assertSameState();
   return cluster;
@@ -101,12 +101,12 @@ test('paxosctl verify names the replica with a flipped byte, and accepts it when
 });
 
 test('the scheduled check of an idle cluster shows a flipped byte in the metrics of the alert and in the console', async (t) => {
-  const cluster = await clusterWithVictim(t, { VERIFY_INTERVAL: '1s' });
+  // With two voters, neither is outvoted, so both keep taking part in the checks.
+  const cluster = await clusterWithVictim(t, { VERIFY_INTERVAL: '1s' }, 2);
   const applied = async (): Promise<number> => (await cluster.status(1))?.applied ?? assert.fail('no status');
   assert.equal(new Set(await checkpoints(cluster, await applied())).size, 1);
   await flip(cluster, 1);
-  const [first, second, third] = await checkpoints(cluster, await applied());
-  assert.equal(first, third);
+  const [first, second] = await checkpoints(cluster, await applied());
   assert.notEqual(first, second);
   await consoleTells(t, cluster, 0, 'digests-differ');
 });
