@@ -18,6 +18,7 @@ export const STORIES: readonly Story[] = [
   { name: 'volume-lost', labels: ['smoke'] },
   { name: 'rolling-update', labels: ['smoke'], images: ['update'] },
   { name: 'scaled', labels: [] },
+  { name: 'old-volume', labels: [] },
   { name: 'bad-image', labels: [] },
   { name: 'storage-class', labels: [] },
   { name: 'out-of-memory', labels: [] },

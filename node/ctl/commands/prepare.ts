@@ -86,12 +86,12 @@ export const PREPARE: Command = {
     parseMemberAddress('--address', placeOf(address, pod));
     // This must run before `takeNext`, so that the directory moved into place is not marked as a copy.
     await checkVolumeClaim({ directory, file, pod, note: (text) => output.note(text), signal });
+    takeNext(directory);
     const peers = readOrders(file).pods?.map((each) =>
       parseMemberAddress('--address', placeOf(address, each)),
     );
     const problem = peers && namePeers(directory, peers);
     if (problem !== undefined) output.note(problem);
-    takeNext(directory);
     for (;;) {
       const orders = readOrders(file);
       if (await takeRestored(directory, orders.restoredCluster))
