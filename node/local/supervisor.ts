@@ -7,7 +7,7 @@ import { credentialArguments, type CredentialFiles } from '../src/process/option
 import { sentinelArguments, type SentinelChoice } from '../src/process/options/sentinel-options.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
-import { namePeers } from '../src/storage/address-files.ts';
+import { namePeers, withoutVacated } from '../src/storage/address-files.ts';
 import { DIRECTORY_MODE } from '../src/storage/files/disk-files.ts';
 import { addressesOf } from './options.ts';
 import { ReplicaProcess, type ReplicaProcessEvent } from './replica-process.ts';
@@ -86,7 +86,7 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
   try {
     mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
     // A replica with --join has no --peers, but a copy must still wait for the others.
-    const problem = options.join === true ? namePeers(directory, all) : undefined;
+    const problem = options.join === true ? namePeers(directory, withoutVacated(directory, all)) : undefined;
     if (problem !== undefined) process.emitWarning(problem);
   } catch (error) {
     const why = (error as NodeJS.ErrnoException).message;

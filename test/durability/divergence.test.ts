@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import type { Divergence } from '../../node/lib/admin-api/divergence.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { FAULTY_REPLICA, setFaults } from '../testing/machine-faults.ts';
-import { jsonOf, paxosctlAt, succeeded, succeeds } from '../testing/paxosctl.ts';
+import { jsonOf, paxosctl, paxosctlAt, succeeded, succeeds } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
@@ -83,6 +83,18 @@ test('a leader whose replies differ stops, also after a restart, while the other
   // The fault was in memory, so the replayed log is right.
   cluster.signal(odd, 'SIGTERM');
   await cluster.ended(odd);
+  const verdict = await paxosctl(['verify', '--dir', cluster.directoryOf(odd)]);
+  assert.deepEqual([verdict.code, / diverged /.test(verdict.out)], [1, true]);
+  await cluster.kill(one);
+  const mixed = await paxosctl([
+    'recover',
+    '--dir',
+    cluster.directoryOf(odd),
+    '--dir',
+    cluster.directoryOf(one),
+  ]);
+  assert.match(mixed.error, /differs from that of a quorum[^]*omit this directory/);
+  cluster.restart(one);
   rmSync(path.join(cluster.directoryOf(odd), 'diverged'));
   cluster.restart(odd);
   await cluster.allReady();

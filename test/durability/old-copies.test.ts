@@ -13,7 +13,7 @@ import { RealCluster } from '../testing/real-cluster.ts';
 import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';
-import { growBeyondCopies, untilTrusted } from './testing/copies.ts';
+import { addMember, growBeyondCopies, untilTrusted } from './testing/copies.ts';
 import { answer, ask, idOf } from './testing/requests.ts';
 
 const [A, B, C] = [0, 1, 2] as const;
@@ -32,7 +32,7 @@ async function assertAwaits(cluster: RealCluster, copy: number, silent: readonly
     return found !== undefined && found.uptimeMs > 6_000 && found.unreadyReasons[0]?.includes(wait) && found;
   });
   assert.deepEqual([status.ready, status.leader], [false, null]);
-  assert.match(status.unreadyReasons[0] ?? '', /empty directory.*--peers.*paxosctl member trust/);
+  assert.match(status.unreadyReasons[0] ?? '', /empty directory.*paxosctl member trust.*--peers/);
   await eventually('the log names the addresses', () =>
     cluster.lines(copy).some((line) => line.includes(wait)),
   );
@@ -70,25 +70,28 @@ test('an empty replica counts as an answer', async (t) => {
   assert.equal(await answer(cluster, A, 'SET', 'key', 'new'), '+OK\r\n');
 });
 
-test('copies of a whole cluster do not wait for a removed member whose address is still in --peers', async (t) => {
-  const cluster = await RealCluster.start(t);
-  await answer(cluster, A, 'SET', 'key', 'acknowledged');
-  succeeded(await paxosctlAt(cluster, [A, B], ['member', 'remove', await idOf(cluster, C)]));
-  await cluster.ended(C);
-  for (const index of [A, B]) {
-    const directory = cluster.directoryOf(index);
-    await eventually('the address is recorded', () => existsSync(path.join(directory, 'vacated-addresses')));
-  }
-  // After these writes and a snapshot, no replayed entry names the removed member.
-  await write(cluster, A, 600);
-  for (const index of [A, B])
-    await fetch(`http://127.0.0.1:${cluster.address(index).adminPort}/v1/snapshot`, { method: 'POST' });
-  await cluster.kill(A, B);
-  for (const index of [A, B]) copyOf(cluster.directoryOf(index))();
-  for (const index of [A, B]) cluster.restart(index);
-  for (const index of [A, B]) await untilTrusted(cluster, index);
-  assert.equal(await answer(cluster, B, 'GET', 'key'), ACKNOWLEDGED);
-});
+for (const how of ['option', 'file'] as const)
+  test(`copies of a whole cluster do not wait for a removed member that the ${how} would name`, async (t) => {
+    const cluster = await RealCluster.start(t);
+    await answer(cluster, A, 'SET', 'key', 'acknowledged');
+    succeeded(await paxosctlAt(cluster, [A, B], ['member', 'remove', await idOf(cluster, C)]));
+    await cluster.ended(C);
+    for (const index of [A, B]) {
+      const directory = cluster.directoryOf(index);
+      await eventually('the address is recorded', () =>
+        existsSync(path.join(directory, 'vacated-addresses')),
+      );
+    }
+    // After these writes and a snapshot, no replayed entry names the removed member.
+    await write(cluster, A, 600);
+    for (const index of [A, B])
+      await fetch(`http://127.0.0.1:${cluster.address(index).adminPort}/v1/snapshot`, { method: 'POST' });
+    await cluster.kill(A, B);
+    for (const index of [A, B]) copyOf(cluster.directoryOf(index))();
+    for (const index of [A, B]) cluster.restartNamingPeers(index, how);
+    for (const index of [A, B]) await untilTrusted(cluster, index);
+    assert.equal(await answer(cluster, B, 'GET', 'key'), ACKNOWLEDGED);
+  });
 
 test('a copy refuses to start with a malformed list of peers, and names the file', async (t) => {
   const cluster = await RealCluster.startUnjoined(t, 1);
@@ -151,6 +154,43 @@ for (const longer of ['originals', 'copy'] as const) {
     await assertStaysApart(cluster);
   });
 }
+
+test('an original that was a learner in the copy never merges, although the copy has since changed its members', async (t) => {
+  const cluster = await RealCluster.startUnjoined(t, 3);
+  for (const index of cluster.indexes) await idOf(cluster, index);
+  succeeded(await paxosctlAt(cluster, [A], ['bootstrap']));
+  await cluster.ready(A);
+  await addMember(cluster, [A], B);
+  await cluster.ready(B);
+  await cluster.kill(A);
+  const restore = copyOf(cluster.directoryOf(A));
+  cluster.restart(A);
+  await cluster.ready(A);
+  await answer(cluster, A, 'SET', 'key', 'acknowledged');
+  await answer(cluster, B, 'GET', 'key');
+  await write(cluster, B, 20);
+  await cluster.kill(A, B);
+
+  restore();
+  cluster.restart(A);
+  await untilTrusted(cluster, A);
+  await answer(cluster, A, 'SET', 'key', 'copy');
+  await addMember(cluster, [A], C);
+  await cluster.ready(C);
+  // Only the file of the new learner remembers where the copy began to lead.
+  await cluster.kill(A, C);
+  rmSync(path.join(cluster.directoryOf(A), 'fork-points'));
+  cluster.restart(C);
+  await idOf(cluster, C);
+  cluster.restart(A);
+  await eventually('the point is adopted', () =>
+    existsSync(path.join(cluster.directoryOf(A), 'fork-points')),
+  );
+  cluster.restart(B);
+  for (const index of cluster.indexes) await untilReported(cluster, index);
+  const [copy, original] = [await cluster.status(A), await cluster.status(B)];
+  assert.ok((original?.applied ?? Infinity) + 500 < (copy?.applied ?? 0), 'the original has fetched nothing');
+});
 
 const PREVIOUS = releaseNamed('0.5.0');
 

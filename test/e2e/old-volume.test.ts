@@ -23,8 +23,8 @@ story('an old copy waits for the pods that were added later, and no write is los
   await cluster.killAllPods();
   await cluster.names('ReplicaDiverged');
   await untilTrue('the copy has waited for 40 s, and goes on waiting', HEALTHY_MS, async () => {
-    const { out } = await namespace.run('logs', 'demo-0', '--container=node');
-    return /elects no leader while demo-1\S+ has not answered and demo-2/.test(out);
+    const { stdout } = await namespace.run('logs', 'demo-0', '--container=node');
+    return /elects no leader while demo-1\S+ has not answered and demo-2/.test(stdout);
   });
   assert.doesNotMatch(await namespace.must('logs', 'demo-0', '--container=node'), /new leader/);
 

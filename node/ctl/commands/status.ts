@@ -85,8 +85,6 @@ async function showOnce(invocation: Invocation, before: string): Promise<ExitCod
   const progress = found.reached.map(({ status }) => ({ ...status, name: status.id }));
   const advice = haltAdvice(progress, found.unreached.length);
   for (const note of [advice, divergenceAdvice(progress)]) if (note !== undefined) output.note(note);
-  for (const { id, differences = [] } of progress)
-    for (const difference of differences) output.note(`${id} reports: ${difference}.`);
   noteSlowedGateways(found, output);
   await showShards(invocation, found);
   if (found.leader !== undefined) return EXIT.ok;

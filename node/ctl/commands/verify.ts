@@ -5,6 +5,7 @@ import { counted } from '../../lib/counted.ts';
 import { NewerData, NodeError } from '../../lib/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import { SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
+import { readDivergence } from '../../src/storage/divergence-mark.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import { DirectoryNotLocked, lockForReading } from '../../src/storage/files/lock.ts';
 import { SEGMENT_SIZES } from '../../src/storage/segments/segment-size.ts';
@@ -252,6 +253,9 @@ async function verifyDirectory(directory: string, progress: Progress): Promise<R
   const names = await toPromise<string[]>((done) => files.list(done));
   const snapshots = names.filter((name) => snapshotSlot(name) !== undefined).toSorted();
   const rows = [await judged('log', async () => await logDetail(directory, files))];
+  const divergence = readDivergence(directory);
+  if (divergence !== undefined)
+    rows.push({ what: 'data', state: 'diverged', detail: `the replica ${divergenceText(divergence)}` });
   for (const name of snapshots) {
     rows.push(
       await judged(name, async () => {

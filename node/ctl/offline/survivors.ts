@@ -1,7 +1,9 @@
 /** Reads the directories that are left after the loss of a quorum, and finds the data that can be kept. */
 import { type ReplicaId, replicaText } from '../../src/paxos/ballot.ts';
 import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
+import { readDivergence } from '../../src/storage/divergence-mark.ts';
 import { SEGMENT_SIZES } from '../../src/storage/segments/segment-size.ts';
+import { divergenceText } from '../../lib/admin-api/divergence.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import type { Omissions } from './omissions.ts';
@@ -42,6 +44,7 @@ export async function examine(
   const { ReplicaState } = await import('./replica-state.ts');
   const { survivors, unusable } = await openAll(names);
   const cluster = oneCluster(survivors);
+  const warnings = divergenceWarnings(survivors);
   const plan = planRecovery(survivors);
   const { chosen } = plan.base;
   const showSlot = (slot: number): void => progress.show(slot / Math.max(1, chosen), `slot ${slot}`);
@@ -58,6 +61,7 @@ export async function examine(
   const replication = stateAfterRecovery(state.applier.state.replication, omissions.droppedAtMs);
   const consequences = [
     ...consequencesOf(plan, survivors, active.configuration, replicaText, omissions.report),
+    ...warnings,
     ...recoveryNotes(state.applier.replication, replication),
     ...omissionWarnings(omissions, survivors),
     ...unusable.map(
@@ -66,6 +70,21 @@ export async function examine(
     ),
   ];
   return { survivors, cluster, plan, state, certainRevision, omissions, replication, consequences };
+}
+
+/** The logs of a diverged replica and of any other may differ, so they are never combined. */
+function divergenceWarnings(survivors: readonly ReplicaDirectory[]): string[] {
+  return survivors.flatMap(({ name }) => {
+    const divergence = readDivergence(name);
+    if (divergence === undefined) return [];
+    const finding = `replica of ${name} ${divergenceText(divergence)}`;
+    if (survivors.length === 1)
+      return [`The ${finding}. The new cluster gets its data, not that of the quorum.`];
+    throw refused(
+      `the ${finding}`,
+      'omit this directory, or name only this one to make a separate cluster of its data',
+    );
+  });
 }
 
 /** A snapshot proves that its replica has applied all slots in it. */

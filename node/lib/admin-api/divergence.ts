@@ -13,19 +13,33 @@ export type Divergence = Parsed<typeof DIVERGENCE>;
 export const DIVERGED_BACKUP_HEADER = 'paxoskv-accept-diverged';
 
 export const DIVERGENCE_REMEDY =
-  'It may be the only replica with some acknowledged writes, so back it up before you replace it. See the runbook PaxosKVReplicasDiverged';
+  'The replica that differs may be the only one with some acknowledged writes, so back it up before you replace it. See the runbook PaxosKVReplicasDiverged';
 
 /** Completes a sentence whose subject is the replica. */
 export function divergenceText({ evidence }: Divergence): string {
   return `has stopped because its data differs from that of a quorum: ${evidence}`;
 }
 
-/** Returns the remedy for the replicas of one cluster, or undefined if none has diverged. */
-export function divergenceAdvice(
-  replicas: readonly { readonly name: string; readonly divergence?: Divergence | undefined }[],
-): string | undefined {
-  const findings = replicas.flatMap(({ name, divergence }) =>
+/** What the status of a replica says about differences. */
+export interface DivergenceReport {
+  readonly name: string;
+  readonly divergence?: Divergence | undefined;
+  readonly differences?: readonly string[] | undefined;
+}
+
+/** Names the replicas of one cluster that have diverged, or else the first difference that any has found. */
+export function divergenceFinding(replicas: readonly DivergenceReport[]): string | undefined {
+  const stopped = replicas.flatMap(({ name, divergence }) =>
     divergence === undefined ? [] : [`${name} ${divergenceText(divergence)}.`],
   );
-  return findings.length === 0 ? undefined : `${findings.join(' ')} ${DIVERGENCE_REMEDY}.`;
+  if (stopped.length > 0) return stopped.join(' ');
+  return replicas.flatMap(({ name, differences = [] }) =>
+    differences.map((each) => `${name} reports: ${each}.`),
+  )[0];
+}
+
+/** Returns the finding and its remedy, or undefined if no replica has found a difference. */
+export function divergenceAdvice(replicas: readonly DivergenceReport[]): string | undefined {
+  const finding = divergenceFinding(replicas);
+  return finding && `${finding} ${DIVERGENCE_REMEDY}.`;
 }

@@ -168,7 +168,13 @@ test('encodeRefusal() cuts a long reason', () => {
 });
 
 test('a hello carries the position in the history, and a refusal says that the histories differ', () => {
-  const history = { applied: 40, epoch: MINE.promised, configuredFrom: 2, isMember: true };
+  const history = {
+    applied: 40,
+    epoch: MINE.promised,
+    configuredFrom: 2,
+    isMember: true,
+    forkPoints: [{ applied: 9, epoch: MINE.promised }],
+  };
   const sent = JSON.parse(encodeHello({ ...MINE, history })) as { history: object };
   assert.deepEqual(parseHello(sent).history, history);
   assert.throws(

@@ -5,7 +5,7 @@
  */
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
-import type { HistoryPosition } from '../paxos/rollback-detector.ts';
+import type { EpochPosition, HistoryPosition } from '../paxos/rollback-detector.ts';
 import { decodeAddresses } from '../codec/configuration.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { BALLOT_NONE, ballotText, replicaText } from '../paxos/ballot.ts';
@@ -104,7 +104,10 @@ export function encodeHello(hello: Hello): string {
     start: hello.start,
     promised: ballotText(hello.promised),
     held: hello.held,
-    history: hello.history && { ...hello.history, epoch: ballotText(hello.history.epoch) },
+    history: hello.history && {
+      ...encodePosition(hello.history),
+      forkPoints: hello.history.forkPoints.map(encodePosition),
+    },
     supports: hello.supports,
     versionMax: hello.versionMax,
     scriptMemory: hello.scriptMemory,
@@ -181,21 +184,33 @@ function parseDiskState(fields: Record<string, unknown>): Pick<Hello, 'start' | 
   };
 }
 
+function encodePosition(position: EpochPosition): object {
+  return { ...position, epoch: ballotText(position.epoch) };
+}
+
 function parseHistory(value: unknown): Pick<Hello, 'history'> {
   if (value === undefined) return {};
-  if (typeof value !== 'object' || value === null)
-    throw new InvalidInput('hello.history', value, 'must be a record');
-  const { applied, epoch, configuredFrom, isMember } = value as Record<string, unknown>;
+  const position = parsePosition(value, 'history');
+  const { configuredFrom, isMember, forkPoints } = value as Record<string, unknown>;
   if (typeof isMember !== 'boolean')
     throw new InvalidInput('hello.history.isMember', isMember, 'must be a boolean');
+  if (!Array.isArray(forkPoints))
+    throw new InvalidInput('hello.history.forkPoints', forkPoints, 'must be a list');
   return {
     history: {
-      applied: count(applied, 'history.applied'),
-      epoch: parseBallot(epoch, 'history.epoch'),
+      ...position,
       configuredFrom: count(configuredFrom, 'history.configuredFrom'),
       isMember,
+      forkPoints: forkPoints.map((point: unknown) => parsePosition(point, 'history.forkPoints')),
     },
   };
+}
+
+function parsePosition(value: unknown, name: string): EpochPosition {
+  if (typeof value !== 'object' || value === null)
+    throw new InvalidInput(`hello.${name}`, value, 'must be a record');
+  const { applied, epoch } = value as Record<string, unknown>;
+  return { applied: count(applied, `${name}.applied`), epoch: parseBallot(epoch, `${name}.epoch`) };
 }
 
 /** Returns the reason for a refusal if only one of the two replicas has a cluster secret. */

@@ -364,7 +364,8 @@ export class Paxos {
       return this.#election.shorten(this.#leaderStickiness.boundUntilMs);
     this.#delayElection();
     if (this.#quarantine?.awaitsOnlyRemoved(this.#nowMs) === true) this.#skipRounds(this.#quarantine, out);
-    if (!this.#mayElect(this.#self)) return;
+    // A copy that may not campaign still gives up a silent leader, and then fetches from all its peers.
+    if (!this.#mayElect(this.#self)) return this.#follow(undefined, out);
     if (this.#acceptor.configurations.isVoterFrom(this.#acceptor.chosen + 1, this.#self)) this.#preVote(out);
   }
 

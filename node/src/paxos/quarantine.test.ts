@@ -350,3 +350,11 @@ test('a sole voter that is a copy leads in a round above the Unix time, also if 
     assert.deepEqual(replica.core.promised, { round: 1_800_000_001, replica: B });
   }
 });
+
+test('a copy that may not campaign gives up a leader that has fallen silent', () => {
+  const replica = copy();
+  replica.hear(A, heartbeat(1, A));
+  assert.equal(replica.core.leader, A);
+  replica.tick(2_000);
+  assert.equal(replica.core.leader, undefined);
+});

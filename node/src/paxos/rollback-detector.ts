@@ -21,11 +21,16 @@ export interface DiskState {
   readonly held: Slot;
 }
 
-/** How far a replica is in the history of its cluster. Each hello contains the sender's current position. */
-export interface HistoryPosition {
+/** A slot, and the ballot of the newest leadership that is applied at that slot. */
+export interface EpochPosition {
   readonly applied: Slot;
-  /** The ballot of the newest leadership that has been applied. */
   readonly epoch: Ballot;
+}
+
+/** How far a replica is in the history of its cluster. Each hello contains the sender's current position. */
+export interface HistoryPosition extends EpochPosition {
+  /** The earlier positions at which copies began to lead, and the history may therefore have forked. */
+  readonly forkPoints: readonly EpochPosition[];
   /** The first slot that the newest known configuration applies to. */
   readonly configuredFrom: Slot;
   /** True if that configuration contains the replica. */

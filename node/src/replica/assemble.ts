@@ -195,12 +195,13 @@ function buildBase(options: ReplicaOptions, expectsSuccessor: () => boolean): Ba
   const versionUpgrade = new ClusterVersionUpgrade(self, core, options.versionMax);
   const { supports } = versionUpgrade;
   const watchdog = new DiskWatchdog(log, observe);
+  const identity = new ClusterIdentity(log, options.cluster);
   return {
     core,
     outbox,
     connected,
     peerQueries: new PeerQueries(core, outbox, connected),
-    identity: new ClusterIdentity(log, options.cluster),
+    identity,
     timeKeeper: new TimeKeeper(core, applier, outbox, { self, clock, observe }),
     versionUpgrade,
     watchdog,
@@ -215,7 +216,7 @@ function buildBase(options: ReplicaOptions, expectsSuccessor: () => boolean): Ba
     }),
     readiness: new Readiness(),
     lifecycle: new Lifecycle(applier, options.divergence),
-    forkGuard: new ForkGuard({ self, core, applier, links: options.links }),
+    forkGuard: new ForkGuard({ ...options, core, identity, isCopy }),
     differences: new Differences(clock, observe),
   };
 }
@@ -392,6 +393,7 @@ function buildStateKeeping(
     { core, backups, write: (code, args, sink, token) => admission.write(code, args, sink, token) },
     { applier, clock, observe, defer, throttle, verifyIntervalMs },
   );
+  const digestComparison = new DigestComparison({ ...options, ...parts, contentChecks, wake: turn.wake });
   applier.onReplayedCheck = (primary, { slot }) =>
     contentChecks.beginReplayed(primary, (onAbort) => backups.openReplayed(primary, slot, onAbort));
   const replication = new ReplicationService({
@@ -426,12 +428,13 @@ function buildStateKeeping(
       log,
       outbox,
       observe,
-      (peer, from) => snapshots.offer(peer, from),
+      // The peer repeats its request until the dispute is over.
+      (peer, from) => digestComparison.isDisputed || snapshots.offer(peer, from),
       options.memory.logBytes,
     ),
     backups,
     contentChecks,
-    digestComparison: new DigestComparison({ ...options, ...parts, contentChecks, wake: turn.wake }),
+    digestComparison,
     replication,
     applyLoop,
     quarantine: new QuarantineMonitor(core, admission, { ...options, step: turn.step }),

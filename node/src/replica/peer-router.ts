@@ -82,8 +82,8 @@ export class PeerRouter {
   /** Records an accepted hello, before `linkUp`. An unjoined replica joins the cluster of the peer. */
   hello(peer: ReplicaId, hello: PeerHello): void {
     const { peerRegistry, versionUpgrade, memoryAgreement, forkGuard } = this.#options;
-    forkGuard.noteHello(peer, hello);
     if (hello.cluster !== undefined) peerRegistry.join(hello.cluster);
+    forkGuard.noteHello(peer, hello);
     versionUpgrade.note(peer, hello.supports, hello.versionMax);
     memoryAgreement.note(peer, hello);
   }
@@ -140,8 +140,7 @@ export class PeerRouter {
     } else if (message.kind === 'fetch') {
       this.#serveCatchUp(peer, message.from);
     } else if (message.kind === 'snapshotOffer') {
-      // The snapshot replaces the data, and with it any evidence that this replica has diverged.
-      parts.digestComparison.afterComparing(() => {
+      parts.digestComparison.considerSnapshot(peer, () => {
         if (parts.connected.has(peer) && !parts.lifecycle.isClosed) parts.snapshots.receive(peer, message);
       });
     } else if (isSnapshotMessage(message)) {
@@ -175,7 +174,10 @@ export class PeerRouter {
   #serveCatchUp(peer: ReplicaId, from: Slot): void {
     const { snapshots, largeScripts, catchUpServer } = this.#options;
     const tooLarge = this.#lastSlotTooLargeFor(peer);
-    if (from <= tooLarge && (snapshots.offer(peer, tooLarge) || largeScripts.prepareSnapshot(snapshots)))
+    if (
+      from <= tooLarge &&
+      (catchUpServer.offerSnapshot(peer, tooLarge) || largeScripts.prepareSnapshot(snapshots))
+    )
       return;
     catchUpServer.serve(peer, from, this.#loop.chosenDurable);
   }

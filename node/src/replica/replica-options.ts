@@ -19,6 +19,7 @@ import type { Applier } from './apply/applier.ts';
 import type { LargeScripts } from './members/large-scripts.ts';
 import type { ApplyFailure } from './apply/apply-failure.ts';
 import type { ReadFailed } from './apply/read-guard.ts';
+import type { ForkPointStore } from './peers/fork-points.ts';
 import type { ProposalOptions } from './proposals/proposer.ts';
 import type { CopiedDirectory } from './health/quarantine-monitor.ts';
 import type { PendingWrites } from './bundles/pending-writes.ts';
@@ -33,6 +34,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly cluster: string | undefined;
   /** Set if the data directory is a copy. The replica then starts in quarantine. */
   readonly copied?: CopiedDirectory | undefined;
+  /** Without it, a restart forgets the fork points until a peer reports them. */
+  readonly forkPointStore?: ForkPointStore | undefined;
   /** See `PaxosOptions.startedAtMs`. */
   readonly startedAtMs: number;
   /** The data directory. */

@@ -369,6 +369,7 @@ export class Replica implements Turn {
     const { diverged } = this.#options;
     assert(diverged !== undefined, `SameState: this replica ${divergenceText(divergence)}`);
     this.#parts.lifecycle.divergence = divergence;
+    this.#parts.backups.abortAll('this replica has diverged');
     this.close();
     diverged(divergence);
   }

@@ -2,11 +2,10 @@
  * The lists of peer addresses in a data directory, with one address on each line. They tell a copy of the
  * directory whom to wait for. Earlier releases ignore them.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
 import { type PeerAddress, peerText } from '../../lib/net/peer-address.ts';
-import { syncDirectory } from '../../lib/sync-directory.ts';
 import { segmentNumber } from './segments/segment.ts';
+import { replaceSmallFile, smallFileText } from './small-file.ts';
 
 /** All replicas of the cluster, as a supervisor names them to a replica that has no `--peers`. */
 export const PEERS_NAME = 'peers';
@@ -15,12 +14,7 @@ export const VACATED_NAME = 'vacated-addresses';
 
 /** Replaces the file atomically, unless it is up to date. Throws the system's error. */
 export function writeAddressFile(directory: string, name: string, addresses: readonly PeerAddress[]): void {
-  const file = join(directory, name);
-  const text = addresses.map((address) => `${peerText(address)}\n`).join('');
-  if ((existsSync(file) ? readFileSync(file, 'utf8') : '') === text) return;
-  writeFileSync(`${file}.unfinished`, text, { flush: true, mode: 0o600 });
-  renameSync(`${file}.unfinished`, file);
-  syncDirectory(directory);
+  replaceSmallFile(directory, name, addresses.map((address) => `${peerText(address)}\n`).join(''));
 }
 
 /**
@@ -38,4 +32,10 @@ export function namePeers(directory: string, peers: readonly PeerAddress[]): str
     if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error;
     return `Cannot list the peers in ${directory}: ${message}. If the directory is an old copy, its replica does not wait for all of them.`;
   }
+}
+
+/** Returns the addresses that the replica in `directory` has not recorded as vacated. */
+export function withoutVacated(directory: string, addresses: readonly PeerAddress[]): PeerAddress[] {
+  const vacated = smallFileText(directory, VACATED_NAME).split('\n');
+  return addresses.filter((address) => !vacated.includes(peerText(address)));
 }

@@ -56,24 +56,29 @@ test('a replacement is not suggested for a pod that may only be restarting on a 
   assert.match(scene.condition('Degraded'), /demo-2 on the node c is unreachable.*paxoskv replace/);
 });
 
-test('a diverged member is replaced only on request, even after its node has failed', async () => {
-  const scene = await Scene.on('abc');
-  const { world } = scene;
-  const pod = world.pods.get('demo-2') ?? assert.fail();
-  const divergence = { slot: 7, evidence: 'the digests differ' };
-  world.frozenReports.set(pod.uid, { ...(reportOf(world, pod) ?? assert.fail()), ready: false, divergence });
-  pod.frozen = true;
-  await scene.run(6);
-  await scene.after(DELAY_MS);
-  assert.match(scene.condition('Degraded'), /^True ReplicaDiverged.*demo-2 has stopped.*back it up/);
-  scene.power('c', false);
-  await scene.run(6);
-  await scene.after(DELAY_MS);
-  assert.equal(scene.started, 0);
-  runStep(world, { kind: 'replace', ordinal: 2 });
-  await scene.run(40);
-  scene.assertHealthyOn('aab');
-});
+for (const how of ['has diverged', 'has another history'])
+  test(`a member that ${how} is replaced only on request, even after its node has failed`, async () => {
+    const scene = await Scene.on('abc');
+    const { world } = scene;
+    const pod = world.pods.get('demo-2') ?? assert.fail();
+    const report = reportOf(world, pod) ?? assert.fail();
+    const finding =
+      how === 'has diverged'
+        ? { divergence: { slot: 7, evidence: 'the digests differ' } }
+        : { differences: [`replicas ${report.id} and another have different histories`] };
+    world.frozenReports.set(pod.uid, { ...report, ready: false, ...finding });
+    pod.frozen = true;
+    await scene.run(6);
+    await scene.after(DELAY_MS);
+    assert.match(scene.condition('Degraded'), /^True ReplicaDiverged.*demo-2 .*back it up/);
+    scene.power('c', false);
+    await scene.run(6);
+    await scene.after(DELAY_MS);
+    assert.equal(scene.started, 0);
+    runStep(world, { kind: 'replace', ordinal: 2 });
+    await scene.run(40);
+    scene.assertHealthyOn('aab');
+  });
 
 test('a member is not replaced if only the operator cannot reach it, or if its image is bad', async () => {
   for (const step of [

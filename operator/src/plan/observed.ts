@@ -323,6 +323,8 @@ export interface ReplicaReport extends Capacity {
   readonly halt?: Halt;
   /** Set if the replica has stopped because a quorum has other data. */
   readonly divergence?: Divergence;
+  /** A sentence for each peer with other data or another history, which contains the id of that peer. */
+  readonly differences?: readonly string[];
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
   readonly version: string;

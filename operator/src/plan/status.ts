@@ -145,7 +145,7 @@ function remembered({ status, reports, pods }: Observed, clusterId: string | und
       id,
       pod: name,
       ...(node === undefined ? {} : { node }),
-      ...((report === undefined ? diverged === true : report.divergence !== undefined) && { diverged: true }),
+      ...((diverged === true || report?.divergence !== undefined) && { diverged: true }),
       role: role === 'Leader' ? 'Voter' : role,
       ready: report?.ready === true && pod?.ready === true,
       lag: undefined,

@@ -31,7 +31,7 @@ export function namedAddresses(
   };
   return {
     addresses: named.filter((address) => !samePeer(address, options.addresses)),
-    // A supervisor's list is up to date, so an address in it may be in use again.
+    // The operator's list is up to date, so an address in it may be in use again. `npm start` omits these.
     isVacated: (address) => !options.join && vacated.has(address),
     probe: (address, done) =>
       links.probe(address.host, address.peerPort, (_error, reply) =>

@@ -6,6 +6,7 @@ import { type Started, type StartOptions, startReplica } from '../../replica/sta
 import type { Setup } from '../setup/setup.ts';
 import { SYSTEM_CLOCK } from '../system-clock.ts';
 import { type DataDirectory, refuseDirectory } from './data-directory.ts';
+import { forkPointFile } from './fork-point-file.ts';
 import { readFailedEvent } from './halt-log.ts';
 import type { Halting } from './halting.ts';
 import { diskFiles, logOptions } from './log-files.ts';
@@ -33,6 +34,7 @@ export function replayLog(
       files: diskFiles(setup),
       logOptions: logOptions(setup),
       copied: copyCheck.copied,
+      forkPointStore: forkPointFile(options.directory, setup.events.notice),
       incarnation: randomInt(1, 2 ** 48 - 1),
       addresses: options.addresses,
       digests: monitor.digests,

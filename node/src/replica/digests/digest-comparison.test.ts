@@ -91,7 +91,7 @@ test('a snapshot waits for a round that begins after its offer, and is dropped i
     comparison.tick();
     apply(10);
     let isFetching = false;
-    comparison.afterComparing(() => (isFetching = true));
+    comparison.considerSnapshot(B, () => (isFetching = true));
     voters.deliver();
     comparison.tick();
     assert.equal(isFetching, false);
@@ -104,7 +104,19 @@ test('peers of an earlier release neither outvote a replica nor hold up its snap
   const voters = new Voters();
   const { comparison } = voters.start(A, 10, 5);
   let isFetching = false;
-  comparison.afterComparing(() => (isFetching = true));
+  comparison.considerSnapshot(B, () => (isFetching = true));
   voters.deliver();
   assert.deepEqual([isFetching, comparison.divergence, voters.reports], [true, undefined, []]);
+});
+
+test('without a quorum, two replicas that differ neither take nor offer a snapshot', () => {
+  const voters = new Voters();
+  const sender = voters.start(B, 100).comparison;
+  const { comparison } = voters.start(A, 10, 5);
+  let isFetching = false;
+  comparison.considerSnapshot(B, () => (isFetching = true));
+  voters.deliver();
+  assert.deepEqual([isFetching, comparison.divergence, sender.isDisputed], [false, undefined, true]);
+  voters.nowMs += 5_000;
+  assert.equal(sender.isDisputed, false);
 });

@@ -25,6 +25,8 @@ const QUERY = 'digests';
 const WORDS_PER_DIGEST = 3;
 /** The peers still have the digest of each slot that is this old. See `DigestHistory`. */
 const ROUND_INTERVAL_MS = 1_000;
+/** A difference that lasts is found again in every round. */
+const DISPUTE_MS = 5 * ROUND_INTERVAL_MS;
 
 const KIND_NAMES = { log: 'digest of the log', contents: 'digest of the contents' } as const;
 
@@ -59,6 +61,8 @@ export class DigestComparison {
   /** Set once a quorum has outvoted this replica, which must then stop. */
   divergence: Divergence | undefined;
   readonly #options: DigestComparisonOptions;
+  /** When a difference from each peer was last found. */
+  readonly #differedAtMs = new Map<ReplicaId, number>();
   #round: Round | undefined;
   #dueAtMs = 0;
   /** The applied slot of the last complete round. */
@@ -71,6 +75,18 @@ export class DigestComparison {
     options.peerQueries.handle(QUERY, (words) => this.#answer(words));
   }
 
+  /**
+   * True while any peer has other data. A snapshot of this replica could then create a quorum for data that
+   * is wrong, so it offers none.
+   */
+  get isDisputed(): boolean {
+    return this.#differedAtMs.keys().some((peer) => this.#differsFrom(peer));
+  }
+
+  #differsFrom(peer: ReplicaId): boolean {
+    return this.#options.clock.nowMs() - (this.#differedAtMs.get(peer) ?? -Infinity) < DISPUTE_MS;
+  }
+
   /** The next tick begins a round that includes the new peer. */
   linkUp(): void {
     this.#dueAtMs = 0;
@@ -81,11 +97,14 @@ export class DigestComparison {
   }
 
   /**
-   * Calls `act` when the present state has been compared with all connected peers, unless the replica is
-   * outvoted. Only the last action that waits is kept.
+   * Calls `accept` when the present state has been compared with all connected peers, unless the replica is
+   * outvoted or differs from `sender`. A snapshot would replace the data, which may be the only one with some
+   * writes. Only the last offer that waits is kept.
    */
-  afterComparing(act: () => void): void {
-    this.#deferred = act;
+  considerSnapshot(sender: ReplicaId, accept: () => void): void {
+    this.#deferred = () => {
+      if (this.divergence === undefined && !this.#differsFrom(sender)) accept();
+    };
     if (this.#round === undefined) this.#begin();
   }
 
@@ -143,6 +162,7 @@ export class DigestComparison {
 
   #compare(own: Sample, peer: ReplicaId, theirs: string): void {
     if (theirs === own.digest) return;
+    this.#differedAtMs.set(peer, this.#options.clock.nowMs());
     const name = replicaText(peer);
     const text = `the data of this replica differs from that of replica ${name}: ${sampleText(own)}, but ${theirs} there`;
     this.#options.differences.note(name, 'digests-differ', text);
@@ -171,7 +191,7 @@ export class DigestComparison {
   #end({ applied, deferred }: Round): void {
     this.#round = undefined;
     this.#compared = applied;
-    if (this.divergence === undefined) deferred?.();
+    deferred?.();
     if (this.#deferred !== undefined) this.#dueAtMs = 0;
   }
 }

@@ -71,7 +71,7 @@ export class QuarantineMonitor implements ReplySink {
   #reviewNamedPeers(namedPeers: NamedPeers, quarantine: QuarantineStatus): void {
     const { clock, observe, step } = this.#options;
     step({ kind: 'namedPeers', peers: namedPeers.all });
-    if (!quarantine.areCopiesQuorum || this.#core.leader !== undefined) return;
+    if (!quarantine.areCopiesQuorum) return;
     namedPeers.probe(clock.nowMs());
     if (!quarantine.hasWaitedForPeers || quarantine.awaitedPeers.length === 0) return;
     const text = `this replica is a copy, and ${namedPeersWait(quarantine.awaitedPeers)}`;
@@ -123,7 +123,7 @@ function namedPeersWait(peers: readonly NamedPeer[]): string {
   );
   return (
     `elects no leader while ${states.join(' and ')}: a replica there may have writes that the copies lack. ` +
-    'Start that replica, with an empty directory if its disk is lost. If it no longer exists, remove its ' +
-    'address from --peers and restart the copies, or see "paxosctl member trust --help"'
+    'Start that replica, with an empty directory if its disk is lost. If it no longer exists, see ' +
+    '"paxosctl member trust --help"; copies that have --peers can instead be restarted without its address'
   );
 }

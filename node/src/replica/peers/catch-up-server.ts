@@ -26,12 +26,12 @@ export class CatchUpServer {
   readonly #log: WriteAheadLog;
   readonly #outbox: Outbox;
   readonly #observe: Observer;
-  readonly #offerSnapshot: (peer: ReplicaId, from: Slot) => boolean;
+  /** Returns false if no snapshot covers the slot `from`. */
+  readonly offerSnapshot: (peer: ReplicaId, from: Slot) => boolean;
   readonly #chunkBytesMax: number;
   readonly #readingFor = new Set<ReplicaId>();
   readonly #lastChunks = new Map<ReplicaId, SentChunk>();
 
-  /** `offerSnapshot` returns false if no snapshot covers the slot `from`. */
   constructor(
     log: WriteAheadLog,
     outbox: Outbox,
@@ -43,7 +43,7 @@ export class CatchUpServer {
     this.#log = log;
     this.#outbox = outbox;
     this.#observe = observe;
-    this.#offerSnapshot = offerSnapshot;
+    this.offerSnapshot = offerSnapshot;
   }
 
   /**
@@ -59,7 +59,7 @@ export class CatchUpServer {
     const bytesMax = Math.min(FETCH_BYTES + 2 * grownBytes, this.#chunkBytesMax);
     this.#log.read(from, Math.min(through, from + FETCH_ENTRIES_MAX - 1), bytesMax, (error, entries) => {
       this.#readingFor.delete(peer);
-      if (error instanceof NotHeld && this.#offerSnapshot(peer, from)) return;
+      if (error instanceof NotHeld && this.offerSnapshot(peer, from)) return;
       if (error !== undefined) {
         const text = `cannot read slot ${from} for a peer: ${error.message}`;
         this.#observe({ kind: 'notice', name: 'log-unreadable', text, slot: from });

@@ -8,7 +8,7 @@ import { forkEvidence } from './fork-evidence.ts';
 const RESTORED = 1_800_000_000;
 
 function at(applied: number, round: number, configuredFrom = 2): HistoryPosition {
-  return { applied, epoch: { round, replica: A }, configuredFrom, isMember: true };
+  return { applied, epoch: { round, replica: A }, configuredFrom, isMember: true, forkPoints: [] };
 }
 
 /** What A, whose members are `members`, says about B. */
@@ -40,6 +40,14 @@ test('a copy that has passed a change of members without knowing it is a fork', 
   const [copy, original] = [at(5_000, RESTORED), at(3_000, 4, 2_000)];
   assert.match(judge(original, copy, [A, B]) ?? '', /the members changed at slot 2000/);
   assert.match(judge(at(5_000, RESTORED, 4_000), original, [A, C]) ?? '', /was a member at slot 2000/);
+});
+
+test('a known peer that has passed a fork point under an earlier leadership is a fork, although it lags', () => {
+  const copy = { ...at(5_000, RESTORED, 4_000), forkPoints: [at(12, RESTORED)] };
+  assert.match(judge(copy, at(3_000, 4, 2_000), [A, B]) ?? '', /at slot 12, the other/);
+  assert.match(judge(at(3_000, 4, 2_000), copy, [A, B]) ?? '', /at slot 12, the other/);
+  assert.equal(judge(copy, at(11, 4), [A, B]), undefined);
+  assert.equal(judge(copy, at(3_000, RESTORED), [A, B]), undefined);
 });
 
 test('a peer of an earlier release is a fork if it is unknown, and has promised before a restore', () => {

@@ -4,10 +4,10 @@
  * rules compare positions in the two histories, so they need no common slot, and cannot raise a false alarm:
  * in one history, a later slot never has an earlier leadership or configuration.
  */
-import { type Ballot, ballotText, compareBallots, type ReplicaId, type Slot } from '../../paxos/ballot.ts';
+import { type Ballot, ballotText, compareBallots, type ReplicaId } from '../../paxos/ballot.ts';
 import { type Configuration, REMOVED_MAX } from '../../paxos/configuration.ts';
 import { ROUNDS_SKIPPED } from '../../paxos/quarantine.ts';
-import type { DiskState, HistoryPosition } from '../../paxos/rollback-detector.ts';
+import type { DiskState, EpochPosition, HistoryPosition } from '../../paxos/rollback-detector.ts';
 
 export interface PeerHistory extends Pick<DiskState, 'promised'> {
   /** Releases before 0.6.0 leave it out. */
@@ -35,8 +35,10 @@ export function forkEvidence(
 }
 
 function contradiction(one: HistoryPosition, other: HistoryPosition): string | undefined {
-  if (one.applied < other.applied && compareBallots(one.epoch, other.epoch) > 0)
-    return `one had ${leadershipText(one.epoch, one.applied)}, the other ${leadershipText(other.epoch, other.applied)}`;
+  const earlier = [...one.forkPoints, one].find(
+    ({ applied, epoch }) => applied < other.applied && compareBallots(epoch, other.epoch) > 0,
+  );
+  if (earlier !== undefined) return `one had ${positionText(earlier)}, the other ${positionText(other)}`;
   if (one.configuredFrom < other.configuredFrom && other.configuredFrom <= one.applied)
     return `the members changed at slot ${other.configuredFrom} for one, but not for the other`;
   return undefined;
@@ -47,6 +49,6 @@ function isBeforeRestore(promised: Ballot, epoch: Ballot): boolean {
   return promised.round > 0 && epoch.round - promised.round > ROUNDS_SKIPPED / 2;
 }
 
-function leadershipText(epoch: Ballot, slot: Slot): string {
-  return `ballot ${ballotText(epoch)} at slot ${slot}`;
+function positionText({ applied, epoch }: EpochPosition): string {
+  return `ballot ${ballotText(epoch)} at slot ${applied}`;
 }

@@ -11,12 +11,14 @@ test('a peer that connects just before a copy applies its first slot as the lead
     self: A,
     core: { configurations: new ConfigurationHistory([{ from: 2, configuration: configuration([A]) }]) },
     applier,
+    identity: { joined: 'cluster' },
+    isCopy: true,
     links: { disconnect: (peer) => void disconnected.push(peer) },
   });
   const epoch = { round: 4, replica: B };
   const hello = {
     promised: epoch,
-    history: { applied: 3_000, epoch, configuredFrom: 2_000, isMember: true },
+    history: { applied: 3_000, epoch, configuredFrom: 2_000, isMember: true, forkPoints: [] },
   };
   assert.equal(guard.judge(B, hello), undefined);
   guard.noteHello(B, hello);
@@ -26,4 +28,6 @@ test('a peer that connects just before a copy applies its first slot as the lead
   guard.review();
   assert.deepEqual(disconnected, [B]);
   assert.match(guard.judge(B, hello) ?? '', /different histories/);
+  applier.applied = 9_000;
+  assert.deepEqual(guard.position.forkPoints, [{ applied: 11, epoch: applier.epoch }]);
 });

@@ -5,22 +5,29 @@ import type { Paxos } from '../../paxos/paxos.ts';
 import type { HistoryPosition } from '../../paxos/rollback-detector.ts';
 import type { Applier } from '../apply/applier.ts';
 import { forkEvidence, type PeerHistory } from './fork-evidence.ts';
+import { ForkPoints, type ForkPointStore } from './fork-points.ts';
+import type { ClusterIdentity } from './peer-registry.ts';
 
 export interface ForkGuardOptions {
   readonly self: ReplicaId;
   readonly core: Pick<Paxos, 'configurations'>;
   readonly applier: Pick<Applier, 'applied' | 'epoch'>;
   readonly links: Pick<Links, 'disconnect'>;
+  readonly identity: Pick<ClusterIdentity, 'joined'>;
+  readonly isCopy: boolean;
+  readonly forkPointStore?: ForkPointStore | undefined;
 }
 
 export class ForkGuard {
   readonly #options: ForkGuardOptions;
   /** What each connected peer has said in its hello. */
   readonly #linked = new Map<ReplicaId, PeerHistory>();
+  readonly #forkPoints: ForkPoints;
   #reviewedEpoch: Ballot;
 
   constructor(options: ForkGuardOptions) {
     this.#options = options;
+    this.#forkPoints = new ForkPoints(options.identity, options.forkPointStore);
     this.#reviewedEpoch = options.applier.epoch;
   }
 
@@ -28,7 +35,14 @@ export class ForkGuard {
     const { self, core, applier } = this.#options;
     const { latest, latestFrom } = core.configurations;
     const isMember = latest?.members.some(({ id }) => id === self) === true;
-    return { applied: applier.applied, epoch: applier.epoch, configuredFrom: latestFrom, isMember };
+    const { applied, epoch } = applier;
+    return {
+      applied,
+      epoch,
+      configuredFrom: latestFrom,
+      isMember,
+      forkPoints: this.#forkPoints.passedBy(applier),
+    };
   }
 
   /** Returns the reason why this peer of the same cluster must not be linked, if there is one. */
@@ -43,6 +57,7 @@ export class ForkGuard {
 
   noteHello(peer: ReplicaId, history: PeerHistory): void {
     this.#linked.set(peer, history);
+    this.#forkPoints.adopt(history.history?.forkPoints ?? []);
   }
 
   linkDown(peer: ReplicaId): void {
@@ -54,9 +69,11 @@ export class ForkGuard {
    * that. It is refused when it dials again. Call this after applying.
    */
   review(): void {
-    const { applier, links } = this.#options;
-    if (sameBallot(applier.epoch, this.#reviewedEpoch)) return;
-    this.#reviewedEpoch = applier.epoch;
+    const { applier, links, isCopy } = this.#options;
+    const { applied, epoch } = applier;
+    if (sameBallot(epoch, this.#reviewedEpoch)) return;
+    if (isCopy) this.#forkPoints.noteLeadership(this.#reviewedEpoch, { applied, epoch });
+    this.#reviewedEpoch = epoch;
     for (const [peer, history] of this.#linked) {
       const reason = this.judge(peer, history);
       if (reason !== undefined) links.disconnect?.(peer, reason);

@@ -86,12 +86,11 @@ function confirmTime(replica: ReplicaApi, done: (timeMs: number | undefined) => 
 function sendEntries(
   { log, feed, digests }: LogEntriesParts,
   from: Slot,
-  { applied, digest }: ReplicaStatus,
+  { applied }: ReplicaStatus,
   response: Response,
 ): void {
   const send = (records: Buffer, last: Slot): void => {
-    // The history lacks the slot of a snapshot that the replica has loaded.
-    const value = digests.at(last) ?? (last === digest.slot ? digest.value : undefined);
+    const value = digests.at(last);
     if (value !== undefined) response.setHeader(DIGEST_HEADER, value);
     response.setHeader('Content-Type', 'application/octet-stream').end(records);
   };

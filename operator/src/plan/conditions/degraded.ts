@@ -40,7 +40,7 @@ export function degradation(
     };
   }
   const diverged = divergenceAdvice(
-    reportsOf(observed, clusterId).map(([name, { divergence }]) => ({ name, divergence })),
+    reportsOf(observed, clusterId).map(([name, report]) => ({ ...report, name })),
   );
   if (diverged !== undefined) return { type, status: 'True', reason: 'ReplicaDiverged', message: diverged };
   const halt = haltMessage(observed);

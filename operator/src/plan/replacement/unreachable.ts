@@ -33,11 +33,16 @@ export function unreachableSinceMs(
 
 /**
  * A diverged member may have the only copy of acknowledged writes, so it is replaced only on request. The
- * status remembers this while its pod does not answer.
+ * same holds for one that its peers refuse because it has another history. The status remembers this until
+ * the member is connected again.
  */
 export function hasDiverged(member: Member, observed: Observed): boolean {
-  if (member.report !== undefined) return member.report.divergence !== undefined;
-  return !member.connected && lastRecord(member, observed)?.diverged === true;
+  if (member.report?.divergence !== undefined) return true;
+  if (member.connected) return false;
+  const differences = [...observed.reports.values()].flatMap((report) => report.differences ?? []);
+  return (
+    differences.some((text) => text.includes(member.id)) || lastRecord(member, observed)?.diverged === true
+  );
 }
 
 /** A new volume does not help a replica that crashes, is loading its data, or may have a faulty template. */

@@ -41,7 +41,7 @@ const MEMBER = record('One member of the cluster.', {
   unreachableSince: optional(time('Since when a healthy quorum has been unable to reach the member.')),
   diverged: optional(
     boolean(
-      'True if the member has stopped because a quorum has other data. It is replaced only on request.',
+      'True if the member is disconnected because it has other data than its peers. It is replaced only on request.',
     ),
   ),
   role: required(

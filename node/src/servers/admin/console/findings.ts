@@ -1,5 +1,5 @@
 /** Diagnoses a cluster: lists what is wrong and what to do about it, with the most severe finding first. */
-import { DIVERGENCE_REMEDY, divergenceText } from '../../../../lib/admin-api/divergence.ts';
+import { DIVERGENCE_REMEDY, divergenceFinding } from '../../../../lib/admin-api/divergence.ts';
 import { haltAdvice, haltText } from '../../../../lib/admin-api/halt.ts';
 import { quotaNearlyReached, refusedWrites, safeQuotaNearlyReached } from './capacity-findings.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -112,17 +112,13 @@ function notOfACluster({ here }: ClusterView): Finding[] {
 }
 
 function disagreement({ replicas }: ClusterView): Finding[] {
-  const sentence = divergedSentence(replicas) ?? differenceSentence(replicas);
+  const sentence =
+    divergenceFinding(replicas.map(({ name, status }) => ({ ...status, name }))) ??
+    differenceSentence(replicas);
   if (sentence === undefined) return [];
   const advice = `Keep all data directories. paxosctl verify shows which replica differs from the others. ${DIVERGENCE_REMEDY}.`;
   const document = 'runbooks/PaxosKVReplicasDiverged.md';
   return [{ code: 'digests-differ', level: 'critical', sentence, advice, document }];
-}
-
-function divergedSentence(replicas: readonly ReplicaView[]): string | undefined {
-  for (const { name, status } of replicas)
-    if (status?.divergence !== undefined) return `${name} ${divergenceText(status.divergence)}.`;
-  return undefined;
 }
 
 function differenceSentence(replicas: readonly ReplicaView[]): string | undefined {
@@ -131,8 +127,6 @@ function differenceSentence(replicas: readonly ReplicaView[]): string | undefine
     if (other !== undefined)
       return `${one.name} and ${other.name} hold different data at slot ${differingSlot(one, other)}.`;
   }
-  for (const { name, status } of replicas)
-    if (status?.differences?.[0] !== undefined) return `${name} reports: ${status.differences[0]}.`;
   return undefined;
 }
 
