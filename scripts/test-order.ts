@@ -19,6 +19,8 @@ export const SLOW_FILES: readonly string[] = [
   // Cluster tests.
   'test/upgrade/same-rules-odd.test.ts',
   'test/upgrade/same-rules-even.test.ts',
+  'test/upgrade/held-version.test.ts',
+  'test/durability/old-copies.test.ts',
   'test/monitoring/dashboards.test.ts',
   'test/load/real-load.test.ts',
   'test/paxosctl/offline.test.ts',

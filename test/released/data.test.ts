@@ -46,7 +46,7 @@ const VERSION_4_ENTRIES = {
   'script that reaches a limit': /^kv.in 1 576 .*tail:undone.*while true/,
 };
 
-/** In a wrapper, 229 is the code of `kv.buildindex`, 745 that of `kv.purgeindex`, and 741 that of `FT.SEARCH`. */
+/** In a wrapper, the code 229 means `kv.buildindex`, 745 `kv.purgeindex`, and 741 `FT.SEARCH`. */
 const VERSION_6_ENTRIES = {
   'step of a build': /^kv.in 8 229$/,
   'step of a purge': /^kv.in 8 745$/,

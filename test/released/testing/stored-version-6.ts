@@ -1,4 +1,4 @@
-/** What a release stores from 0.5.0 on, in addition to `stored-version-4.ts`: documents and search indexes. */
+/** What a release stores from 0.5.0 on, in addition to `stored-version-4.ts`: documents and indexes. */
 import assert from 'node:assert/strict';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { run } from '../../testing/indexed-documents.ts';
