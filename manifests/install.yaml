@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: ddada3d731559c3daa4b789c087152a175e377625a4984eb922cd9158e31c5a4
+# sha256 of the chart's files: b1135921908c9d5fb658ac6987267829b1959b10e3c53a766e9395085889f5dd
 ---
 apiVersion: v1
 kind: Namespace
@@ -4638,7 +4638,7 @@ spec:
                         format: date-time
                         maxLength: 40
                       diverged:
-                        description: True if the member has stopped because a quorum has other data. It is replaced only on request.
+                        description: True if the member is disconnected because it has other data than its peers. It is replaced only on request.
                         type: boolean
                       role:
                         description: The Leader and Voters vote. A Learner receives all data but does not vote yet.

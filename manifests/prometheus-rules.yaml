@@ -273,6 +273,15 @@ groups:
           summary: The replica {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} has halted
           description: It cannot apply slot {{ $value | printf "%.0f" }}, and no longer votes or serves clients. paxosctl status names the command and the remedy.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVReplicaHalted.md
+      - alert: PaxosKVFileDamaged
+        expr: paxoskv_files_unrepaired > 0 or increase(paxoskv_files_damaged_total[30m]) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: The replica {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} has found a damaged file
+          description: A snapshot or a log file differs from what was written. The replica replaces it with a new snapshot, and cannot restart until then. Check its disk.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVFileDamaged.md
       - alert: PaxosKVClockSkew
         expr: paxoskv:clock_spread:seconds > 5
         for: 5m

@@ -4571,7 +4571,7 @@ spec:
                         format: date-time
                         maxLength: 40
                       diverged:
-                        description: True if the member has stopped because a quorum has other data. It is replaced only on request.
+                        description: True if the member is disconnected because it has other data than its peers. It is replaced only on request.
                         type: boolean
                       role:
                         description: The Leader and Voters vote. A Learner receives all data but does not vote yet.
