@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { THOROUGH_ONLY } from '../../node/lib/testing/thorough.ts';
 import { RawClient } from '../../node/src/servers/resp/testing/raw-client.ts';
 import { readHashes, writeHash } from '../testing/long-transactions.ts';
+import { poll } from '../testing/poll.ts';
 import { RealCluster, SMALL_REPLICAS } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
@@ -18,7 +19,7 @@ test('small replicas return millions of short elements from one transaction', as
   await cluster.assertSameState();
 });
 
-test('a transaction that only reads needs no log entry, and obeys WATCH, SELECT and ACLs', async (t) => {
+test('a transaction that only reads needs no log entry, and obeys WATCH, SELECT, ACLs and expiry', async (t) => {
   const cluster = await RealCluster.start(t, 3);
   const leader = await cluster.leader();
   const writer = await RespConnection.open(cluster.address(leader).redisPort);
@@ -50,6 +51,9 @@ test('a transaction that only reads needs no log entry, and obeys WATCH, SELECT 
   assert.deepEqual(await last('SET k 5', 'MULTI', 'GET k', 'EXEC'), ['5']);
   const [denied] = (await last('MULTI', `EVALSHA_RO ${sha as string} 0`, 'EXEC')) as [Error];
   assert.match(denied.message, /ACL failure in script/);
+  await writer.ask('PEXPIRE', 'k', '50');
+  await poll('the key has expired', async () => valueOf((await writer.ask('GET', 'k')) ?? '') === null);
+  assert.deepEqual(await last('MULTI', 'GET k', 'EXEC'), [null]);
   await last('MULTI', 'GET k');
   await writer.ask('ACL', 'SETUSER', 'app', 'resetkeys');
   assert.match(((await last('EXEC')) as Error).message, /NOPERM/);

@@ -83,6 +83,7 @@ async function otherDatabases(cluster: ShardedCluster): Promise<void> {
     'READONLY|GET foo',
     'WATCH foo',
     'MULTI|SELECT 2|INCR foo',
+    'MULTI|SELECT 2|GET foo',
     'EVAL return 1 foo',
   ])
     assert.equal(await ask(second, `SELECT 1|${request}`), `Error: MOVED 12182 127.0.0.1:${first}`, request);

@@ -46,6 +46,14 @@ const CASES: Cases = {
     await match(client, 'MULTI,FLUSHDB', /-CROSSSLOT 'flushdb' .* outside of MULTI\r\n$/);
     await ask(client, 'INCR b,EXEC,INCR a,INCR b', `+QUEUED,${EXECABORT},:2,:2`);
   },
+  'a transaction that only reads obeys its shard and WATCH': async (client, { other }) => {
+    await ask(client, 'INCR a,INCRBY b 2', ':1,:2');
+    await ask(client, 'MULTI,GET b,EXEC,MULTI,GET a,EXEC', '+OK,+QUEUED,*1,$1,2,+OK,+QUEUED,*1,$1,1');
+    await match(client, 'MULTI,GET a,GET b,EXEC', /CROSSSLOT .*\r\n$/);
+    await ask(client, 'WATCH b,GET a', '+OK,$1,1');
+    await ask(other, 'INCR b', ':3');
+    await ask(client, 'MULTI,GET b,EXEC', '+OK,+QUEUED,*-1');
+  },
   'WATCH outlasts requests to another shard': async (client, { other }) => {
     await ask(client, 'WATCH a,GET b,MULTI,INCR a,EXEC', '+OK,$-1,+OK,+QUEUED,*1,:1');
     await ask(client, 'WATCH a,WATCH b,GET b', `+OK,${CROSSSLOT},$-1`);

@@ -67,6 +67,8 @@ test('a standby', async (t) => {
         assert.match(await raw(line), READONLY, line.slice(0, 50));
       const replies = await connection.pipeline([['MULTI'], ['SET', 'colour', 'red'], ['EXEC']]);
       assert.match(replies[2] ?? '', READONLY);
+      const reads = await connection.pipeline([['MULTI'], ['GET', 'colour'], ['EXEC']]);
+      assert.match(reads[2] ?? '', READONLY);
       assert.match(await raw('WATCH colour'), READONLY);
     }
     await pair.assertSameContent();

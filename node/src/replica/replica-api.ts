@@ -168,7 +168,7 @@ export interface ReplicaApi {
   readonly definitions: ReadonlyDefinitions;
   /** The rules as of the same slot. On a standby, they are those of the primary. */
   readonly appliedRules: Rules;
-  readonly pendingPops: Pick<PendingPops, 'involves' | 'after'>;
+  readonly pendingPops: Pick<PendingPops, 'isEmpty' | 'involves' | 'after'>;
   /**
    * Sends a message to the subscribers on all replicas, bypassing the log. Replies with the number of
    * subscribers once the message has been delivered here.

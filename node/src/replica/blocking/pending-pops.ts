@@ -15,6 +15,10 @@ export class PendingPops {
   readonly #latest = new Map<string, (() => void)[]>();
   readonly #ends = new Set<() => void>();
 
+  get isEmpty(): boolean {
+    return this.#latest.size === 0;
+  }
+
   involves(key: string): boolean {
     return this.#latest.size > 0 && this.#latest.has(key);
   }

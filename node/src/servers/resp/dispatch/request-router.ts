@@ -89,7 +89,7 @@ export class RequestRouter {
     else if (this.#caller.client.readOnly && !mayBlock && this.#mayBeStale(command))
       this.#readStale(name, args, sent.code, sent.args);
     else if (this.#parts.server.replica.pendingPops.involves(args[0] ?? ''))
-      this.#readAfterPops(args[0] ?? '', sent.code, sent.args, this.#responder.open(name, 'read'));
+      this.#readAfterPops([args[0] ?? ''], sent.code, sent.args, this.#responder.open(name, 'read'));
     else this.#read(sent.code, sent.args, this.#responder.open(name, 'read'));
   }
 
@@ -117,9 +117,20 @@ export class RequestRouter {
     this.#parts.backpressure.repliedLocally();
   }
 
-  #readAfterPops(key: string, code: number, args: readonly string[], request: PendingRequest): void {
+  #readAfterPops(
+    keys: readonly string[],
+    code: number,
+    args: readonly string[],
+    request: PendingRequest,
+  ): void {
     this.#awaitOutcome();
-    this.#parts.server.replica.pendingPops.after(key, () => this.#read(code, args, request));
+    let awaited = keys.length;
+    for (const key of keys) {
+      this.#parts.server.replica.pendingPops.after(key, () => {
+        awaited -= 1;
+        if (awaited === 0) this.#read(code, args, request);
+      });
+    }
   }
 
   #read(code: number, args: readonly string[], request: PendingRequest): void {
@@ -285,7 +296,8 @@ export class RequestRouter {
     const { transaction, server } = this.#parts;
     const { pendingPops } = server.replica;
     const isRead = transaction.onlyReads && !this.#readsInLog();
-    const poppedKey = isRead ? transaction.findKey((key) => pendingPops.involves(key)) : undefined;
+    const poppedKeys =
+      isRead && !pendingPops.isEmpty ? transaction.findKeys((key) => pendingPops.involves(key)) : [];
     const execution = transaction.take(this.#caller);
     if (execution instanceof ErrorReply) return this.#responder.reply('exec', execution);
     if (execution.hasLostWatches && !this.#resumption.isKept)
@@ -302,7 +314,7 @@ export class RequestRouter {
     const execCode = isRead ? INTERNAL.readExec : INTERNAL.exec;
     const { code, args } = inDatabase(this.#caller.client.database, access, execCode, execution.args);
     if (!isRead) this.#write(code, args, request);
-    else if (poppedKey === undefined) this.#read(code, args, request);
-    else this.#readAfterPops(poppedKey, code, args, request);
+    else if (poppedKeys.length === 0) this.#read(code, args, request);
+    else this.#readAfterPops(poppedKeys, code, args, request);
   }
 }

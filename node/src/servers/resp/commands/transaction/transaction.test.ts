@@ -21,6 +21,28 @@ test('EXEC runs the queue as one write, and returns the replies in order', async
   assert.equal(replica.writes, 1);
 });
 
+test('a transaction that only reads waits for the pending pops of all its keys', async (context) => {
+  const { replica, client, other } = await clients(context);
+  const [endFirst, endSecond] = ['first', 'second'].map((key) => replica.pendingPops.begin([key]));
+  await client.ask(
+    'multi\r\nllen first\r\nexists absent second\r\nexec\r\n',
+    '+OK\r\n+QUEUED\r\n+QUEUED\r\n',
+  );
+  endFirst?.();
+  await other.ask('rpush second moved\r\n', ':1\r\n');
+  endSecond?.();
+  await client.expect('*2\r\n:0\r\n:1\r\n');
+  assert.equal(replica.writes, 1);
+});
+
+test('the keys of a transaction that only reads are tracked', async (context) => {
+  const { client, other } = await clients(context);
+  client.send('hello 3\r\nclient tracking on\r\nmulti\r\nget a\r\nexec\r\n');
+  await client.expectMatch(/QUEUED\r\n\*1\r\n_\r\n$/);
+  await other.ask('set a 1\r\n', '+OK\r\n');
+  await client.expect('>2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\na\r\n');
+});
+
 test('replies of connection commands are in their places', async (context) => {
   const { client } = await clients(context);
   client.send(

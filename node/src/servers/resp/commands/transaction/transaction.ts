@@ -96,11 +96,15 @@ export class Transaction {
     return this.open && !this.#queue.hasWrite;
   }
 
-  /** Returns the first watched key, or first argument of a queued command, for which `test` holds. */
-  findKey(test: (key: string) => boolean): string | undefined {
-    for (const { key } of this.#watches.values()) if (test(key)) return key;
-    for (const { args } of this.#queue) if (test(args[0] ?? '')) return args[0];
-    return undefined;
+  /** Returns the watched keys, and the keys of queued commands, for which `test` holds. */
+  findKeys(test: (key: string) => boolean): string[] {
+    const found = new Set<string>();
+    for (const { key } of this.#watches.values()) if (test(key)) found.add(key);
+    for (const { entry, args } of this.#queue) {
+      if (entry.data === undefined) continue;
+      for (const { key } of keysOfRequest(entry.data, args)) if (test(key)) found.add(key);
+    }
+    return [...found];
   }
 
   get watchedKeys(): number {
