@@ -77,9 +77,19 @@ export function keysInSteps(keyspace: Keyspace, pattern: string): Reply | LongWo
   });
   if (error !== undefined) return error;
   if (walk.isDone && bytes <= PART_BYTES) return first;
+  return continueWalk(keyspace, walk, positions);
+}
+
+/**
+ * `known` are the positions of the matches in the first step. The read may have to wait for its client, so it
+ * keeps only their marks.
+ */
+function continueWalk(keyspace: Keyspace, walk: KeyWalk, known: readonly number[]): LongWork {
   const { size } = keyspace;
+  const marks = new Uint8Array(Math.ceil(size / 8));
+  for (const position of known) mark(marks, position);
   const names = keyspace.openKeys(walk.prefix);
-  return new LongWork(2 * STEP_COST, markMatches(walk, size, positions, names), {
+  return new LongWork(2 * STEP_COST, markMatches(walk, marks, known.length, names), {
     heldBytes: Math.ceil(size * HELD_BYTES_PER_KEY),
     release: () => {
       walk.close();
@@ -88,17 +98,18 @@ export function keysInSteps(keyspace: Keyspace, pattern: string): Reply | LongWo
   });
 }
 
-/** `known` are the positions of the matches that the walk has found so far. */
-function* markMatches(walk: KeyWalk, size: number, known: readonly number[], names: KeysReader): ReadSteps {
-  const marks = new Uint8Array(Math.ceil(size / 8));
-  let count = 0;
-  const mark = (position: number): undefined => {
-    marks[position >>> 3] = (marks[position >>> 3] as number) | (1 << (position & 7));
+function mark(marks: Uint8Array, position: number): void {
+  marks[position >>> 3] = (marks[position >>> 3] as number) | (1 << (position & 7));
+}
+
+function* markMatches(walk: KeyWalk, marks: Uint8Array, marked: number, names: KeysReader): ReadSteps {
+  let count = marked;
+  const add = (_key: string, position: number): undefined => {
+    mark(marks, position);
     count += 1;
   };
-  for (const position of known) mark(position);
   while (!walk.isDone) {
-    const error = walk.step((_key, position) => mark(position));
+    const error = walk.step(add);
     if (error !== undefined) return error;
     yield;
   }

@@ -1,11 +1,11 @@
 /**
  * Holds the requests of one connection whose replies have not been sent. Outcomes may arrive in any order,
- * but replies are sent in request order. The queue is a ring of reused records that starts small, so that an
- * idle connection is cheap.
+ * but replies are sent in request order. The queue is a ring that is small while it is empty, and all queues
+ * share their unused records, so that an idle connection is cheap.
  */
 import assert from 'node:assert/strict';
 import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
-import { compacted, memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
+import { compacted, detachedForClient, memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
 import type { ClientReply, CommandResult, Protocol } from '../wire/client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
@@ -18,7 +18,14 @@ import { Failure } from '../../../replica/replica-api.ts';
 import { TRANSIENT_OVERHEAD_BYTES_MAX } from '../../../kv/replies/reply-packer.ts';
 
 const NO_ARGUMENTS: readonly string[] = [];
-const RING_START = 8;
+/** An empty queue has a ring of this length. */
+const RING_START = 32;
+/** The memory of a `PendingRequest`, with its numbers and its place in the ring. */
+const RECORD_BYTES = 256;
+/** The memory of a read in steps that has not begun: its generators and its open collection. */
+const STREAM_BYTES = 4096;
+/** Enough for the pipelines of one turn. Reusing records spares the garbage collector. */
+const SPARE_RECORDS_MAX = 4096;
 /** Consecutive pushes are concatenated up to this size, so pushes that are being streamed never grow. */
 const PUSHES_BYTES = WHOLE_REPLY_BYTES_MAX;
 /** A longer push is not copied, so that all its subscribers share its bytes. */
@@ -136,10 +143,17 @@ export class PendingRequest {
   resend: (() => void) | undefined = undefined;
 }
 
+const spareRecords: PendingRequest[] = [];
+
+function emptyRing(length: number): (PendingRequest | undefined)[] {
+  // oxlint-disable-next-line unicorn/no-new-array -- `Array.from` is too slow for each deep pipeline
+  return new Array<PendingRequest | undefined>(length);
+}
+
 export class ReplyQueue {
   isClosed = false;
   encodingListener: EncodingListener | undefined;
-  #ring: PendingRequest[] = Array.from({ length: RING_START }, () => new PendingRequest());
+  #ring = emptyRing(RING_START);
   #first = 0;
   #length = 0;
   /** The number of replies at the front that `compact` has seen. */
@@ -256,7 +270,8 @@ export class ReplyQueue {
 
   /** The approximate size of the replies that are ready but unsent. */
   get heldBytes(): number {
-    return this.#heldBytes + this.#pushBytes + (this.ready()?.stream?.heldBytes ?? 0);
+    const recordsBytes = (this.#length - this.#unsettled) * RECORD_BYTES;
+    return this.#heldBytes + recordsBytes + this.#pushBytes + (this.ready()?.stream?.heldBytes ?? 0);
   }
 
   /** The estimated size of the replies that are still pending. */
@@ -280,15 +295,18 @@ export class ReplyQueue {
       assert.fail('reply queue: a connection takes no request beyond its limit');
     if (this.#length === this.#ring.length) this.#grow();
     const token = (this.#first + this.#length) & TOKEN_MASK;
-    const request = this.#ring[token & (this.#ring.length - 1)] as PendingRequest;
+    const request = spareRecords.pop() ?? new PendingRequest();
+    this.#ring[token & (this.#ring.length - 1)] = request;
     request.token = token;
+    request.position = request.previousPosition = request.blockedMs = request.database = 0;
+    request.command = request.spelling = '';
+    request.silent = false;
     request.name = name;
     request.route = route;
     request.protocol = protocol;
     request.arrivedMs = arrivedMs;
     request.requestBytes = requestBytes;
     request.done = false;
-    request.finish = undefined;
     this.#length += 1;
     this.#unsettled += 1;
     request.args = args;
@@ -304,9 +322,8 @@ export class ReplyQueue {
 
   /** Returns the unsettled request with this token. */
   at(token: number): PendingRequest {
-    const request = this.#ring[token & (this.#ring.length - 1)] as PendingRequest;
-    const isOpen = request.token === token && ((token - this.#first) & TOKEN_MASK) < this.#length;
-    if (!isOpen || request.done) assert.fail('reply queue: a token is settled once');
+    const request = this.#ring[token & (this.#ring.length - 1)];
+    if (request?.token !== token || request.done) assert.fail('reply queue: a token is settled once');
     return request;
   }
 
@@ -314,7 +331,8 @@ export class ReplyQueue {
   settle(request: PendingRequest, value: ClientReply): void {
     request.value = this.isClosed ? NO_REPLY : value;
     // A read in steps holds its arguments until it ends.
-    request.valueBytes = request.stream === undefined ? memoryOf(request.value) : request.requestBytes;
+    request.valueBytes =
+      request.stream === undefined ? memoryOf(request.value) : STREAM_BYTES + request.requestBytes;
     request.done = true;
     if (request.stream instanceof GrowingStream) request.valueBytes += request.stream.initialBytes;
     this.#heldBytes += request.valueBytes;
@@ -328,16 +346,19 @@ export class ReplyQueue {
       this.endReservation(request);
       this.#endDelay(request);
     }
+    // These functions hold the request too, which may be a whole transaction.
     request.args = NO_ARGUMENTS;
+    request.finish = request.resend = undefined;
     this.#grew(request.valueBytes);
   }
 
-  /** Packs the replies that are known, because they have to wait for the client. */
+  /** Packs and detaches the replies that are known, because they have to wait for the client. */
   compact(): void {
     for (; this.#compacted < this.#length; this.#compacted += 1) {
-      const request = this.#ring[(this.#first + this.#compacted) & (this.#ring.length - 1)] as PendingRequest;
+      const request = this.#unsent(this.#compacted);
       if (!request.done) return;
       this.#compact(request, WAITING_OVERHEAD_BYTES_MAX);
+      if (request.stream === undefined) request.value = detachedForClient(request.value);
     }
   }
 
@@ -380,8 +401,7 @@ export class ReplyQueue {
    */
   push(encoded: string, bookmark?: Bookmark): void {
     let ahead = this.#repliesAheadOfPushes();
-    while (ahead < this.#length && this.#ring[(this.#first + ahead) & (this.#ring.length - 1)]?.done === true)
-      ahead += 1;
+    while (ahead < this.#length && this.#unsent(ahead).done) ahead += 1;
     this.#pushToken = (this.#first + ahead) & TOKEN_MASK;
     const isLong = encoded.length > PUSHES_BYTES;
     let last = this.#pushes.at(-1);
@@ -415,7 +435,7 @@ export class ReplyQueue {
   ready(): PendingRequest | undefined {
     if (this.isPushNext) return this.#pushes[0];
     if (this.#length === 0) return undefined;
-    const request = this.#ring[this.#first & (this.#ring.length - 1)] as PendingRequest;
+    const request = this.#unsent(0);
     return request.done ? request : undefined;
   }
 
@@ -427,23 +447,24 @@ export class ReplyQueue {
       pushes.unshare?.();
       return;
     }
-    const request = this.#ring[this.#first & (this.#ring.length - 1)] as PendingRequest;
+    const request = this.#unsent(0);
     this.#heldBytes -= request.valueBytes;
     request.value = NO_REPLY;
     request.valueBytes = 0;
     request.stream?.close();
     request.stream = undefined;
     request.bookmark = undefined;
-    request.finish = undefined;
-    request.resend = undefined;
+    if (spareRecords.length < SPARE_RECORDS_MAX) spareRecords.push(request);
+    this.#ring[this.#first & (this.#ring.length - 1)] = undefined;
     this.#first = (this.#first + 1) & TOKEN_MASK;
     this.#length -= 1;
+    if (this.#length === 0 && this.#ring.length > RING_START) this.#ring = emptyRing(RING_START);
     if (this.#compacted > 0) this.#compacted -= 1;
   }
 
   /** Whether an unsent reply says that the replica could not execute its request. */
   get hasRefusal(): boolean {
-    return this.#ring.some(isRefusal);
+    return this.#allUnsent().some(isRefusal);
   }
 
   /**
@@ -451,10 +472,7 @@ export class ReplyQueue {
    * because clients match replies to requests by their position. All requests must be settled.
    */
   silenceLastRefusals(): void {
-    const unsent = Array.from(
-      { length: this.#length },
-      (_, index) => this.#ring[(this.#first + index) & (this.#ring.length - 1)] as PendingRequest,
-    );
+    const unsent = this.#allUnsent();
     const lastEffect = unsent.findLastIndex(
       (request) =>
         !request.silent && request.route !== 'server' && request.route !== 'read' && !isRefusal(request),
@@ -466,7 +484,7 @@ export class ReplyQueue {
   /** Called when the connection closes. Drops its replies, and cancels its reads in steps. */
   close(): void {
     this.isClosed = true;
-    for (const request of [...this.#ring, ...this.#pushes.splice(0)]) {
+    for (const request of [...this.#allUnsent(), ...this.#pushes.splice(0)]) {
       request.stream?.close();
       request.unshare?.();
       this.endReservation(request);
@@ -487,9 +505,17 @@ export class ReplyQueue {
   }
 
   #grow(): void {
-    const old = this.#ring;
-    const ring = Array.from({ length: old.length * 2 }, () => new PendingRequest());
-    for (const request of old) ring[request.token & (ring.length - 1)] = request;
+    const ring = emptyRing(this.#ring.length * 2);
+    for (const request of this.#ring as PendingRequest[]) ring[request.token & (ring.length - 1)] = request;
     this.#ring = ring;
+  }
+
+  /** `index` is 0 for the oldest request, and must be less than the length. */
+  #unsent(index: number): PendingRequest {
+    return this.#ring[(this.#first + index) & (this.#ring.length - 1)] as PendingRequest;
+  }
+
+  #allUnsent(): PendingRequest[] {
+    return Array.from({ length: this.#length }, (_, index) => this.#unsent(index));
   }
 }

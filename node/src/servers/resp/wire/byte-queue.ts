@@ -1,12 +1,16 @@
 /** Holds bytes in buffers outside of V8's heap. A million short texts take a few thousand buffers. */
+import { flattened } from '../../../kv/lua/shared-strings.ts';
 
 /** The size of one read or write of a socket. */
 const PIECE_BYTES = 64 * 1024;
+/** V8 needs an object for each text that is appended to another, until it has copied them into one. */
+const APPENDED_TEXTS_MAX = 128;
 
 export class ByteQueue {
   #pieces: Buffer[] = [];
   /** The beginning of the next piece. */
   #pending = '';
+  #appended = 0;
   #bytes = 0;
 
   get bytes(): number {
@@ -16,8 +20,10 @@ export class ByteQueue {
   /** `text` has one character per byte. */
   add(text: string): void {
     this.#bytes += text.length;
-    this.#pending += text;
+    this.#pending += flattened(text);
+    this.#appended = (this.#appended + 1) % APPENDED_TEXTS_MAX;
     if (this.#pending.length >= PIECE_BYTES) this.#seal();
+    else if (this.#appended === 0) this.#pending = flattened(this.#pending);
   }
 
   clear(): void {

@@ -1,10 +1,18 @@
 /**
  * The replies that a client can receive: outcomes from the replica, and types specific to the Redis protocol.
  */
-import { isAggregate, OK, ProtocolReply, type Reply, Status } from '../../../../lib/redis/reply.ts';
+import {
+  ErrorReply,
+  isAggregate,
+  OK,
+  ProtocolReply,
+  type Reply,
+  Status,
+} from '../../../../lib/redis/reply.ts';
 import { Failure, type Outcome } from '../../../replica/replica-api.ts';
 import { STREAMED_BYTES_MAX } from '../limits.ts';
 import { heapBytes } from '../../../kv/replies/reply-bytes.ts';
+import { detachedReply, detachedText } from '../../../kv/replies/detached-reply.ts';
 import { packed } from '../../../kv/replies/reply-packer.ts';
 
 /** Sends nothing, as after `CLIENT REPLY OFF`. */
@@ -93,4 +101,12 @@ export function memoryOf(reply: ClientReply): number {
 export function compacted(reply: ClientReply, protocol: Protocol, overheadBytesMax: number): ClientReply {
   const shown = reply instanceof ProtocolReply ? reply.in(protocol) : reply;
   return isAggregate(shown) ? packed(shown, overheadBytesMax) : shown;
+}
+
+/** See `detachedReply`. */
+export function detachedForClient(reply: ClientReply): ClientReply {
+  if (reply instanceof Verbatim) return new Verbatim(detachedText(reply.text));
+  return typeof reply === 'string' || reply instanceof ErrorReply || isAggregate(reply)
+    ? detachedReply(reply)
+    : reply;
 }
