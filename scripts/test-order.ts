@@ -6,6 +6,7 @@
 /** The slowest first. Quick tests and cluster tests typically run apart, so each kind has its own order. */
 export const SLOW_FILES: readonly string[] = [
   // Quick tests.
+  'node/src/servers/resp/output/reply-memory.test.ts',
   'operator/src/kube/leader-election.test.ts',
   'node/client/client.test.ts',
   'node/simulation/simulate.test.ts',

@@ -21,7 +21,6 @@ import { PendingPops } from '../blocking/pending-pops.ts';
 import { PausedRead, PausedWrite } from '../../kv/execution/paused-command.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import { EvictionProposer } from '../eviction/eviction-proposer.ts';
-import { commandByCode } from '../../kv/execution/registry.ts';
 import { ResumableSessions } from '../resumable/resumable-sessions.ts';
 import type { WriteSink } from '../bundles/pending-writes.ts';
 import { searchStatus } from '../status/search-status.ts';
@@ -203,12 +202,8 @@ export class StoreReplica implements ReplicaApi {
     const { executor } = this.store;
     const context = { nowMs: this.nowMs, random: 0 };
     const tag = sink?.sessionTag?.(token);
-    if (tag !== undefined) {
-      const begun = executor.beginInSession(tag, code, args, context);
-      return begun instanceof PausedWrite ? begun.atOnce() : begun;
-    }
-    if (commandByCode(code)?.access !== 'read') return executor.execute(code, args, context);
-    const reply = executor.beginRead(code, args, context);
-    return reply instanceof PausedRead ? streamRead(reply, sink, token) : reply;
+    const begun = executor.begin(code, args, context, tag);
+    if (begun instanceof PausedWrite) return begun.atOnce();
+    return begun instanceof PausedRead ? streamRead(begun, sink, token) : begun;
   }
 }

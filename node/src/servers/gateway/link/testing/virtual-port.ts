@@ -16,6 +16,7 @@ import { ClientIds } from '../../../resp/client/client-ids.ts';
 import type { ClientTransport, TransportListener } from '../../../resp/output/client-transport.ts';
 import { RespPort } from '../../../redis-port/port.ts';
 import { Saves } from '../../../resp/saves.ts';
+import type { Mode } from '../../../resp/server-context.ts';
 import { NOW_MS, transfersOf } from '../../../resp/testing/running-server.ts';
 
 export const LINK_REQUEST = encodeLinkRequest({ key: '0'.repeat(32), name: 'tester', timeoutMs: 30_000 });
@@ -36,13 +37,13 @@ export class VirtualPort {
   readonly replica: StoreReplica;
   readonly port: RespPort;
 
-  constructor(clientsMax = 10_000, replica = new StoreReplica()) {
+  constructor(clientsMax = 10_000, replica = new StoreReplica(), mode: Mode = 'plain') {
     const { loop, routing } = this;
     this.replica = replica;
     this.port = new RespPort(
       {
         replica,
-        mode: 'plain',
+        mode,
         clock: () => NOW_MS,
         observer: (event) => void (event.kind === 'notice' && this.notices.push(event.text)),
         memory: new ClientMemory(32 * 2 ** 20, loop),
