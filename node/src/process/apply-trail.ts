@@ -12,6 +12,7 @@
  */
 import { closeSync, constants, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { comparePositions, type CommandPosition, PROCESS_DIED } from '../../lib/admin-api/halt.ts';
+import { PAXOSKV_VERSION } from '../../lib/release.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import { type ApplyGate, type ApplyStep, stepLabel } from '../replica/apply/apply-failure.ts';
 
@@ -31,6 +32,11 @@ export interface TrailRecord extends CommandPosition {
    * of the next `STRIDE` steps.
    */
   readonly deaths: number;
+}
+
+interface StoredRecord extends TrailRecord {
+  /** The release that wrote it. Those before 0.6.0 leave it out. */
+  readonly release?: string;
 }
 
 class ProcessDied extends Error {
@@ -131,7 +137,8 @@ export class TrailFile implements TrailStorage {
   write(record: TrailRecord): void {
     this.#attempt(() => {
       this.#descriptor ??= openSync(this.#file, constants.O_WRONLY | constants.O_CREAT, FILE_MODE);
-      writeSync(this.#descriptor, `${JSON.stringify(record).padEnd(RECORD_BYTES - 1)}\n`, 0);
+      const text = JSON.stringify({ ...record, release: PAXOSKV_VERSION });
+      writeSync(this.#descriptor, `${text.padEnd(RECORD_BYTES - 1)}\n`, 0);
     });
   }
 
@@ -150,14 +157,17 @@ export class TrailFile implements TrailStorage {
  * Undefined if there is no record. The file is never synced, so it may hold anything after a power failure.
  */
 function readTrail(file: string): TrailRecord | undefined {
-  let record: Partial<TrailRecord> | null;
+  let record: Partial<StoredRecord> | null;
   try {
-    record = JSON.parse(readFileSync(file, 'utf8')) as Partial<TrailRecord> | null;
+    record = JSON.parse(readFileSync(file, 'utf8')) as Partial<StoredRecord> | null;
   } catch (error) {
     if (error instanceof SyntaxError || (error instanceof Error && 'syscall' in error)) return undefined;
     throw error;
   }
   const numbers = [record?.slot, record?.position, record?.deaths];
   const isValid = numbers.every(Number.isSafeInteger) && typeof record?.command === 'string';
-  return isValid ? (record as TrailRecord) : undefined;
+  if (!isValid) return undefined;
+  const { release, ...valid } = record as StoredRecord;
+  // This release may survive a command that has ended another one, so it tries the command before it halts.
+  return release === PAXOSKV_VERSION ? valid : { ...valid, deaths: Math.min(valid.deaths, CRASHES_MAX - 1) };
 }
