@@ -33,7 +33,11 @@ interface NewReads<Holder> {
   readonly delayed: Set<Holder>;
 }
 
-export class GrowingReads<Holder extends { resume(): void }> {
+interface Resumable {
+  resume(): void;
+}
+
+export class GrowingReads<Holder extends Resumable> {
   readonly #owner: GrowthOwner<Holder>;
   /** It has an entry for each command that has ever had such a read. */
   readonly #byCommand = new Map<string, NewReads<Holder>>();

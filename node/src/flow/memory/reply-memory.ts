@@ -248,7 +248,7 @@ export class ReplyMemory {
 
   /** Resumes the waiting holders for which there is room. Called when memory has been released. */
   review(): void {
-    if (this.#waitingCount === 0 || this.#isResuming) return;
+    if (this.#waitingCount() === 0 || this.#isResuming) return;
     this.#isResuming = true;
     this.#owner.loop.defer(() => {
       this.#isResuming = false;
@@ -258,7 +258,7 @@ export class ReplyMemory {
     });
   }
 
-  get #waitingCount(): number {
+  #waitingCount(): number {
     return this.#waitingStreams.size + this.#waitingRequests.size + this.growing.waitingCount;
   }
 
@@ -300,7 +300,7 @@ export class ReplyMemory {
     if (this.#sinceSampleMs < READER_SAMPLE_MS) return this.#owner.requestTick();
     const sampledMs = this.#sinceSampleMs;
     this.#sinceSampleMs = 0;
-    if (this.#waitingCount + this.#delayed.size === 0) {
+    if (this.#waitingCount() + this.#delayed.size === 0) {
       this.#heldLogMs = 0;
       return this.#readers.clear();
     }

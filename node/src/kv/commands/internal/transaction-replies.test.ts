@@ -90,7 +90,7 @@ test('searches may use the whole memory budget, although they are held in both p
   const { code, args } = transaction(Array.from({ length: 161 }, () => 'FT.SEARCH index * LIMIT 0 100'));
   for (const kind of [code, INTERNAL.readExec]) {
     const replies = caller.store.executor.execute(kind, args, caller) as ProtocolReply[];
-    assert.equal((replies[160]?.resp2 as Reply[]).length, 201);
+    assert.equal(((replies[160] as ProtocolReply).resp2 as Reply[]).length, 201);
   }
 });
 

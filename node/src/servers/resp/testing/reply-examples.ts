@@ -168,10 +168,13 @@ export class ReplyExamples {
   }
 }
 
+function valueOf(index: number): string {
+  return 'v'.repeat(index % 4 === 0 ? 20 : 1000);
+}
+
 /** V8 represents a substring of 13 characters or more as a pointer into its source, such as a page. */
 function fillMixed(caller: Caller): void {
   const names = numbered(100, (index) => [`e${index}`, `element ${index}`.padEnd(20, '.')]);
-  const valueOf = (index: number): string => 'v'.repeat(index % 4 === 0 ? 20 : 1000);
   const items = names.map((name, index) => ({ name, n: 1, on: true, text: valueOf(index) }));
   const elements = [...names.toReversed(), ...names.map((name) => name.padEnd(400, '.'))];
   caller.words('HSET', 'hash:mixed', ...names.flatMap((name, index) => [name, valueOf(index + 2)]));
