@@ -11,7 +11,7 @@ const MIB = 1024 * 1024;
  * cluster version.
  */
 export function heldRepliesBytesMax(budgetBytes: number): number {
-  return Math.max(32 * MIB, Math.floor(2.5 * budgetBytes), 3 * budgetBytes - 32 * MIB);
+  return Math.max(32 * MIB, Math.floor(2.25 * budgetBytes), 3 * budgetBytes - 32 * MIB);
 }
 
 /** Beyond the limit, this error replaces the long replies of a transaction that cannot be rolled back. */

@@ -18,7 +18,7 @@ const ELEMENTS = Array.from({ length: 3_000 }, (_, index) => String(index));
 const READS = Array.from({ length: 20 }, () => 'LRANGE list 0 -1');
 /** The memory budget does not count the text of a status. */
 const LONG_STATUS = `EVAL return{ok=string.rep('x',${MIB})} 0`;
-const TOO_LONG = ['INCR n', ...Array.from({ length: 50 }, () => LONG_STATUS), 'INCR n'];
+const TOO_LONG = ['INCR n', ...Array.from({ length: 40 }, () => LONG_STATUS), 'INCR n'];
 
 function transaction(lines: readonly string[]): QueuedCommand {
   const commands = lines.map((line) => {
@@ -75,7 +75,7 @@ test('a transaction whose replies are too long to hold is rolled back on every r
     assert.ok(reply instanceof ErrorReply);
     assert.match(
       reply.message,
-      /rolled back and has changed nothing, because its replies exceeded 41943040 /,
+      /rolled back and has changed nothing, because its replies exceeded 37748736 /,
     );
     assert.equal(counter, null);
   }
@@ -98,11 +98,11 @@ test('at version 6, it takes effect with the usual digest, and only its last lon
   const status = new Status('x'.repeat(MIB));
   const [local, remote] = [apply(transaction(TOO_LONG), true, 6), apply(transaction(TOO_LONG), false, 6)];
   assert.deepEqual([local.counter, remote.counter], ['2', '2']);
-  assert.equal(local.digest, local.digestWith([1, ...Array.from({ length: 50 }, () => status), 2]));
+  assert.equal(local.digest, local.digestWith([1, ...Array.from({ length: 40 }, () => status), 2]));
   assert.equal(remote.digest, local.digest);
   const replies = unpacked(local.reply) as Reply[];
-  assert.deepEqual([replies.length, replies[0], replies[39], replies[51]], [52, 1, status, 2]);
-  assert.match((replies[40] as ErrorReply).message, /^ERR the transaction was executed, but this reply/);
+  assert.deepEqual([replies.length, replies[0], replies[35], replies[41]], [42, 1, status, 2]);
+  assert.match((replies[36] as ErrorReply).message, /^ERR the transaction was executed, but this reply/);
 
   const withNewScript = transaction([...TOO_LONG, 'EVAL return(1) 0']);
   assert.equal(apply(withNewScript, false, 6).digest, apply(withNewScript, true, 6).digest);
