@@ -3,6 +3,7 @@
  * them only when the process starts, so the launchers have to make them. A setting of the user is kept.
  */
 import { createRequire } from 'node:module';
+import { totalmem } from 'node:os';
 import { bundledFile } from './program-file.mjs';
 
 const MIB = 1024 * 1024;
@@ -37,12 +38,12 @@ function systemLimitBytes() {
 }
 
 /**
- * Under cgroup v1, Node.js would take the percentage of the soft limit.
+ * Node.js would take the percentage of the soft limit under cgroup v1, and ignores the limits of parent groups.
  *
  * @param {number} systemBytes
  */
 function heapFlag(systemBytes) {
-  return (process.constrainedMemory() || Infinity) < systemBytes
+  return Math.min(process.constrainedMemory() || Infinity, totalmem()) !== systemBytes
     ? `--max-old-space-size=${Math.floor((0.75 * systemBytes) / MIB)}`
     : '--max-old-space-size-percentage=75';
 }

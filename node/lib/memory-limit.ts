@@ -1,11 +1,8 @@
 /** Finds out how much memory this process may use. */
-import { existsSync, readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
+import { type MemoryCgroup, memoryCgroup, readCgroupFile } from './memory-cgroup.ts';
 
-const OWN_GROUPS = '/proc/self/cgroup';
-const VERSION_1_ROOT = '/sys/fs/cgroup/memory';
-
-/** Returns the lowest of the configured limit, the limit of the cgroup and the memory of the machine. */
+/** Returns the lowest of the configured limit, the limits of the cgroups and the memory of the machine. */
 export function memoryLimitBytes(
   configuredBytes = Infinity,
   cgroupBytes: number = cgroupLimitBytes() ?? Infinity,
@@ -14,33 +11,43 @@ export function memoryLimitBytes(
 }
 
 /**
- * Returns undefined if there is no cgroup, or if it cannot be read now. A cgroup without a limit reports more
- * than any machine has.
- *
- * Under cgroup v1, Node.js reports the soft limit if that is lower. It is only a reservation, such as
- * Docker's `--memory-reservation`, which the process may exceed.
+ * Returns the lowest limit of this process's cgroup and the groups above it, or undefined if none can be read
+ * now. Without a limit, the result is more than any machine has. `reportedBytes` is the limit that Node.js
+ * has found, which is that of the process's own group, or 0.
  */
-export function cgroupLimitBytes(): number | undefined {
-  const reportedBytes = process.constrainedMemory();
-  if (reportedBytes === 0) return undefined;
+export function cgroupLimitBytes(
+  reportedBytes = process.constrainedMemory(),
+  root = '/',
+): number | undefined {
   try {
-    const directory = version1Directory();
-    if (directory === undefined) return reportedBytes;
-    const read = (name: string): number => Number(readFileSync(`${directory}/memory.${name}`, 'latin1'));
-    return reportedBytes === read('soft_limit_in_bytes') ? read('limit_in_bytes') : reportedBytes;
+    const limits = limitsOf(memoryCgroup(root), reportedBytes).filter((bytes) => bytes > 0);
+    return limits.length === 0 ? undefined : Math.min(...limits);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EMFILE' || code === 'ENFILE' || code === 'ENOMEM') return undefined;
-    // The group is hidden from this process, or has just been removed.
-    if (code === 'EACCES' || code === 'ENOENT' || code === 'ENODEV') return reportedBytes;
     throw error;
   }
 }
 
-/** A container sees its own group at the root of the hierarchy. */
-function version1Directory(): string | undefined {
-  if (!existsSync(VERSION_1_ROOT)) return undefined;
-  const group = /^\d+:memory:(.*)$/m.exec(readFileSync(OWN_GROUPS, 'utf8'))?.[1];
-  if (group === undefined) return undefined;
-  return existsSync(VERSION_1_ROOT + group) ? VERSION_1_ROOT + group : VERSION_1_ROOT;
+/** A limit that is not known is 0. */
+function limitsOf(group: MemoryCgroup | undefined, reportedBytes: number): number[] {
+  if (group === undefined) return [reportedBytes];
+  const { version, directories } = group;
+  if (version === 2) {
+    // Above `memory.high`, the kernel all but stops a process that has no swap.
+    const limits = directories.flatMap((each) => [limitIn(each, 'memory.max'), limitIn(each, 'memory.high')]);
+    return [reportedBytes, ...limits];
+  }
+  const [own = ''] = directories;
+  // This line also covers the groups that are hidden from a container.
+  const inherited = /^hierarchical_memory_limit (\d+)$/m.exec(readCgroupFile(own, 'memory.stat'))?.[1];
+  // Node.js reports the soft limit if that is lower. It is only a reservation, such as Docker's
+  // `--memory-reservation`, which the process may exceed.
+  const isReservation = reportedBytes === limitIn(own, 'memory.soft_limit_in_bytes');
+  return [isReservation ? limitIn(own, 'memory.limit_in_bytes') : reportedBytes, Number(inherited ?? 0)];
+}
+
+function limitIn(directory: string, name: string): number {
+  const text = readCgroupFile(directory, name).trim();
+  return text === 'max' ? Infinity : Number(text);
 }

@@ -1,7 +1,7 @@
 /**
  * Memory cgroups of version 1 or 2, created below the group of this process. No existing group is changed.
  */
-import { existsSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { THOROUGH } from '../../../node/lib/testing/thorough.ts';
 import { cgroupFigure, CgroupUnavailable, createCgroup } from '../../testing/own-cgroup.ts';
@@ -10,6 +10,8 @@ const FILES = {
   1: { limit: 'memory.limit_in_bytes', swap: 'memory.memsw.limit_in_bytes', events: 'memory.oom_control' },
   2: { limit: 'memory.max', swap: 'memory.swap.max', events: 'memory.events' },
 } as const;
+
+const CHILD = 'child';
 
 export class MemoryCgroup {
   readonly #directory: string;
@@ -47,6 +49,12 @@ export class MemoryCgroup {
     return ['sh', '-c', 'echo $$ > "$0" && exec "$@"', this.#file('cgroup.procs'), ...command];
   }
 
+  /** Like `enclose`, but in a group below this one, which has no limit of its own. */
+  encloseBelow(command: readonly string[]): string[] {
+    mkdirSync(this.#file(CHILD), { recursive: true });
+    return this.enclose(command).with(3, this.#file(`${CHILD}/cgroup.procs`));
+  }
+
   /** The memory that the kernel cannot reclaim by dropping pages of files. */
   get anonymousBytes(): number {
     return this.#figure('memory.stat', this.#version === 1 ? 'rss' : 'anon');
@@ -57,11 +65,13 @@ export class MemoryCgroup {
   }
 
   get isEmpty(): boolean {
-    return readFileSync(this.#file('cgroup.procs'), 'utf8') === '';
+    const files = ['cgroup.procs', `${CHILD}/cgroup.procs`].map((name) => this.#file(name));
+    return files.every((file) => !existsSync(file) || readFileSync(file, 'utf8') === '');
   }
 
   /** All processes in the group must have exited. */
   remove(): void {
+    if (existsSync(this.#file(CHILD))) rmdirSync(this.#file(CHILD));
     rmdirSync(this.#directory);
   }
 
