@@ -3,6 +3,7 @@ import type { Logger } from '../lib/logging/logger.ts';
 import { backoffMs, type BackoffPolicy } from '../lib/retry/backoff.ts';
 import type { LinkStatus } from '../lib/gateway-protocol/frames.ts';
 import type { LinkRequest } from '../lib/gateway-protocol/handshake.ts';
+import type { SocketBuffers } from '../lib/net/socket-buffers.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { ClusterTls } from './cluster-tls.ts';
 import type { Gateway } from './core/gateway.ts';
@@ -21,6 +22,7 @@ export interface DialerOptions {
   readonly discovery: Discovery;
   readonly request: LinkRequest;
   readonly tls: ClusterTls | undefined;
+  readonly buffers: SocketBuffers;
   readonly logger: Logger;
 }
 
@@ -133,6 +135,7 @@ export class Dialer {
       gateway,
       target,
       request,
+      buffers: this.#options.buffers,
       tls: dial.triesPlaintext ? undefined : tls?.dialOptions(target.hosts),
       onClosed: (reason, mayLackTls) => {
         dial.socket = undefined;

@@ -10,6 +10,8 @@ import { memoryLimitBytes } from '../lib/memory-limit.ts';
 import { PAXOSKV_VERSION } from '../lib/release.ts';
 import { ConnectionLimiter } from '../lib/net/connection-limits.ts';
 import { descriptorsMax } from '../lib/net/descriptor-limit.ts';
+import { SocketBuffers } from '../lib/net/socket-buffers.ts';
+import { ProcessMemory } from '../src/flow/guard/process-memory.ts';
 import { HALF_CLOSED_MS } from '../src/servers/resp/limits.ts';
 import type { Endpoint } from '../src/servers/sentinel/named-master.ts';
 import { Tls } from '../lib/tls/tls.ts';
@@ -47,6 +49,7 @@ export class GatewayProcess implements AdminPages {
   readonly #counters = new Counters();
   readonly #closing = new ClosingSockets();
   readonly #tls: Tls | undefined;
+  readonly #buffers: SocketBuffers;
   readonly #gateway: Gateway;
   readonly #clusters: readonly DialedCluster[];
   readonly #server: Server;
@@ -61,6 +64,12 @@ export class GatewayProcess implements AdminPages {
       isValid ? logger.log('info', 'files-reloaded', text) : logger.log('warn', 'files-invalid', text);
     this.#tls = options.tls && new Tls(options.tls, reportFiles);
     const plan = planMemory(memoryLimitBytes(options.memoryLimitBytes), options.tls !== undefined);
+    const memory = new ProcessMemory();
+    const buffers = new SocketBuffers({
+      freeBytes: () => plan.usableBytes - memory.residentBytes(),
+      onReset: (client, detail) => logEvent(logger, { kind: 'closed', client, reason: 'memory', detail }),
+    });
+    this.#buffers = buffers;
     this.#gateway = new Gateway({
       quorumTimeoutMs: options.quorumTimeoutMs,
       clusterId: options.clusterId,
@@ -88,15 +97,21 @@ export class GatewayProcess implements AdminPages {
         discovery.setEndpoints(file.value);
         file.onChange((listed) => discovery.setEndpoints(listed));
       }
-      return { option, tls, dialer: new Dialer({ gateway: this.#gateway, discovery, request, tls, logger }) };
+      return {
+        option,
+        tls,
+        dialer: new Dialer({ gateway: this.#gateway, discovery, request, tls, buffers, logger }),
+      };
     });
     this.#server = createApplicationServer({
       gateway: this.#gateway,
       counters: this.#counters,
       closing: this.#closing,
       tls: this.#tls,
-      limiter: new ConnectionLimiter(Math.max(1, descriptorsMax() - OWN_DESCRIPTORS), (text) =>
-        logger.log('warn', 'connections-refused', text),
+      limiter: new ConnectionLimiter(
+        Math.max(1, descriptorsMax() - OWN_DESCRIPTORS),
+        (text) => logger.log('warn', 'connections-refused', text),
+        buffers,
       ),
       connectionsMax: plan.connectionsMax,
     });
@@ -110,6 +125,7 @@ export class GatewayProcess implements AdminPages {
     this.#ticker = setInterval(() => {
       const nowMs = performance.now();
       for (const { dialer } of this.#clusters) dialer.tick(nowMs);
+      this.#buffers.review();
       // The core comes last, because its probes leave only when this callback has returned.
       this.#gateway.tick(nowMs);
     }, TICK_MS);

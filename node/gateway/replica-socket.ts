@@ -7,6 +7,7 @@ import { GatewayFrameWriter } from '../lib/gateway-protocol/frame-writer.ts';
 import { encodeLinkRequest, LINK_ACCEPTED, type LinkRequest } from '../lib/gateway-protocol/handshake.ts';
 import { DirectWriter } from '../lib/net/direct-writer.ts';
 import { readWithSharedBuffer } from '../lib/net/shared-read-buffer.ts';
+import type { SocketBuffers } from '../lib/net/socket-buffers.ts';
 import type { LinkSocket } from './core/gateway-io.ts';
 import type { Gateway } from './core/gateway.ts';
 import type { Link } from './core/link.ts';
@@ -24,6 +25,7 @@ export interface ReplicaSocketOptions {
   readonly target: Target;
   readonly request: LinkRequest;
   readonly tls: ConnectionOptions | undefined;
+  readonly buffers: SocketBuffers;
   /** Called once. `mayLackTls` is true if the replica accepted the connection but showed no certificate. */
   readonly onClosed: (reason: string, mayLackTls: boolean) => void;
 }
@@ -50,6 +52,7 @@ export class ReplicaSocket implements LinkSocket {
     const to = { host: target.ip, port: target.port };
     const secure = tls && connectSecurely({ ...tls, ...to });
     this.#socket = (secure ?? connect(to)).setNoDelay(true);
+    options.buffers.addLink(this.#socket);
     this.#handshakeTimer = setTimeout(
       () => this.close(`it did not answer within ${HANDSHAKE_MS_MAX} ms`),
       HANDSHAKE_MS_MAX,

@@ -687,6 +687,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/addresses.ts',
     'node/lib/errors.ts',
     'node/lib/logging/log-throttle.ts',
+    'node/lib/memory-cgroup.ts',
+    'node/lib/memory/socket-plan.ts',
     'node:',
   ],
   'node/lib/config-files': ['node/lib/errors.ts', 'node:'],
@@ -781,7 +783,14 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   // Programs of their own, shipped with the replica.
-  'node/local': ['node/bin/program-file.mjs', 'node/ctl/', 'node/src/', 'node/lib/', 'node:'],
+  'node/local': [
+    'node/bin/program-file.mjs',
+    'node/ctl/',
+    'node/gateway/memory-plan.ts',
+    'node/src/',
+    'node/lib/',
+    'node:',
+  ],
   // The gateway loads little of the replica and no package, so that it stays small.
   'node/gateway': [
     'node/gateway/core/',

@@ -4,6 +4,7 @@
  */
 import type { Server, Socket } from 'node:net';
 import { LogThrottle } from '../logging/log-throttle.ts';
+import type { SocketBuffers } from './socket-buffers.ts';
 
 /**
  * How many refused connections stay open until their clients have read the error. Any more are closed at
@@ -30,12 +31,21 @@ export interface PortLimit {
 export class ConnectionLimiter {
   readonly max: number;
   readonly #report: (text: string) => void;
+  readonly #buffers: SocketBuffers | undefined;
   #open = 0;
   #refusals = 0;
   readonly #refusalLog = new LogThrottle();
 
-  /** `report` receives a rate-limited log message while connections are being refused. */
-  constructor(max = Number.POSITIVE_INFINITY, report: (text: string) => void = () => undefined) {
+  /**
+   * `report` receives a rate-limited log message while connections are being refused. `buffers` gets each
+   * admitted connection.
+   */
+  constructor(
+    max = Number.POSITIVE_INFINITY,
+    report: (text: string) => void = () => undefined,
+    buffers?: SocketBuffers,
+  ) {
+    this.#buffers = buffers;
     this.max = max;
     this.#report = report;
   }
@@ -46,7 +56,7 @@ export class ConnectionLimiter {
     server.removeAllListeners('connection');
     let open = 0;
     server.on('connection', (socket: Socket) => {
-      if (open >= port.max || this.#open >= this.max) {
+      if (open >= port.max || this.#open + (this.#buffers?.closingCount ?? 0) >= this.max) {
         this.#reportRefusal(port, open);
         port.refused();
         this.#refuse(socket, port.refusal);
@@ -58,6 +68,7 @@ export class ConnectionLimiter {
         open -= 1;
         this.#open -= 1;
       });
+      this.#buffers?.add(socket);
       for (const listener of admitted) listener.call(server, socket);
     });
   }

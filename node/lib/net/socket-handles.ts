@@ -15,9 +15,20 @@ export interface ReadBufferControl {
   useUserBuffer(buffer: Buffer): void;
 }
 
-interface Handle extends AcceptControl, Partial<ReadBufferControl> {
+/** The descriptor of a TCP socket. Either call releases it, and then calls `done`. */
+export interface CloseControl {
+  /** The bytes that the kernel has not accepted yet. */
+  readonly writeQueueSize: number;
+  /** The kernel keeps the output that it has accepted, and goes on sending it. */
+  close(done?: () => void): void;
+  /** The kernel discards all output. This must not be called in the same turn as `socket.end`. */
+  reset(done?: () => void): void;
+  unref(): void;
+}
+
+interface Handle extends AcceptControl, CloseControl, Partial<ReadBufferControl> {
   readonly fd?: number;
-  readonly writeQueueSize?: number;
+  readonly reading?: boolean;
 }
 
 /** Returns undefined if the socket or server is not open, and on Windows. */
@@ -43,6 +54,37 @@ export function acceptControlOf(server: Server): AcceptControl | undefined {
 export function readBufferControlOf(socket: Socket): ReadBufferControl | undefined {
   const handle = handleOf(socket);
   return handle?.useUserBuffer === undefined ? undefined : (handle as ReadBufferControl);
+}
+
+/** Calls `action` while the event loop does not poll a socket that has just been accepted. */
+export function whileUnpolled<Result>(socket: Socket, action: () => Result): Result {
+  const handle = handleOf(socket);
+  if (handle?.reading !== true) return action();
+  handle.readStop();
+  const result = action();
+  handle.readStart();
+  return result;
+}
+
+/**
+ * Calls `closing` instead of closing the descriptor when the socket is destroyed, by whatever code. The
+ * socket is no longer read then, and emits 'close' when `done` is called. It must not be a TLS socket, but
+ * may carry one.
+ */
+export function interceptClose(
+  socket: Socket,
+  closing: (control: CloseControl, isReset: boolean, done: () => void) => void,
+): void {
+  const handle = handleOf(socket);
+  if (handle === undefined) return;
+  for (const how of ['close', 'reset'] as const) {
+    handle[how] = (done = () => undefined) => {
+      Reflect.deleteProperty(handle, 'reset');
+      Reflect.deleteProperty(handle, 'close');
+      handle.readStop();
+      closing(handle, how === 'reset', done);
+    };
+  }
 }
 
 function handleOf(owner: Socket | Server): Handle | undefined {

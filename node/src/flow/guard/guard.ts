@@ -11,7 +11,7 @@ import type { MemoryPressure } from './pressure.ts';
 import type { ProcessMemory } from './process-memory.ts';
 
 const MIB = 1024 * 1024;
-/** A cgroup is also charged for the code that runs, for socket buffers and for unwritten pages of files. */
+/** A cgroup is also charged for the code that runs, the sockets of peers and unwritten pages of files. */
 export const KERNEL_BYTES = 16 * MIB;
 /** The pressure is high while the free memory is less than this many times the memory of one command. */
 const HIGH_COMMANDS = 1.25;
@@ -37,6 +37,8 @@ export type PressureLevel = 'normal' | 'high' | 'critical';
 
 export interface MemoryGuardOptions {
   readonly memory: Pick<ProcessMemory, 'residentBytes' | 'collect' | 'beginCollection'> & ExternalMemory;
+  /** The kernel's buffers for the sockets of clients. They count as resident memory. */
+  readonly socketBytes?: () => number;
   readonly nowMs: () => number;
   readonly onChange: (level: PressureLevel, residentBytes: number) => void;
 }
@@ -50,6 +52,7 @@ export class MemoryGuard implements MemoryPressure {
   #highBytes = 0;
   #criticalBytes = 0;
   #level: PressureLevel = 'normal';
+  #processBytes = 0;
   /** The lowest resident memory since the last collection. Anything above it may be garbage. */
   #lowestBytes = Infinity;
   /** The count of collections at which the incremental one will have ended. Infinity if none was begun. */
@@ -80,12 +83,17 @@ export class MemoryGuard implements MemoryPressure {
     return this.#level === 'critical';
   }
 
+  /** The memory that sockets could take before the pressure becomes critical. It may be negative. */
+  get freeBytes(): number {
+    return this.#criticalBytes - this.#processBytes;
+  }
+
   /** Measures the memory, unless it has just been measured. Call this between any two pieces of work. */
   readonly review = (): void => {
     const { nowMs, memory } = this.#options;
     if (nowMs() < this.#nextMeasurementMs) return;
     if (!this.isLoading) this.#garbage.review(nowMs());
-    let bytes = memory.residentBytes();
+    let bytes = this.#measure();
     if (memory.collections >= this.#awaitedCollections) {
       // What was allocated after the collection became due may still be garbage.
       this.#noteCollected(Math.min(bytes, this.#lowestBytes + this.#garbageBytesMax()));
@@ -103,6 +111,12 @@ export class MemoryGuard implements MemoryPressure {
     this.#level = level;
     this.#options.onChange(level, bytes);
   };
+
+  #measure(): number {
+    const { memory, socketBytes } = this.#options;
+    this.#processBytes = memory.residentBytes();
+    return this.#processBytes + (socketBytes?.() ?? 0);
+  }
 
   #intervalMs(bytes: number): number {
     if (this.#garbage.isInUse) return MEASUREMENT_INTERVAL_MS;
@@ -134,7 +148,7 @@ export class MemoryGuard implements MemoryPressure {
     memory.collect();
     const pauseMs = Math.max(PRESSURE_COLLECTION_MS, (nowMs() - startMs) / PRESSURE_COLLECTION_SHARE);
     this.#nextPressureCollectionMs = nowMs() + pauseMs;
-    this.#noteCollected(memory.residentBytes());
+    this.#noteCollected(this.#measure());
     return this.#lowestBytes;
   }
 

@@ -1,5 +1,6 @@
 /** Opens the ports for clients and the admin port. */
 import { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
+import type { SocketBuffers } from '../../../lib/net/socket-buffers.ts';
 import { REAL_LOOP } from '../../flow/event-loop.ts';
 import type { ReplicaApi, ReplicaStatus } from '../../replica/replica-api.ts';
 import type { Started } from '../../replica/start.ts';
@@ -32,10 +33,10 @@ export function openServers(
   started: Started,
   { served, shards, binding }: ServerParts,
 ): Servers {
-  const { exit, events, access } = setup;
+  const { exit, events, access, memory } = setup;
   const { replica } = started;
-  const limiterFor = (connections: number): ConnectionLimiter =>
-    new ConnectionLimiter(connections, (text) => events.notice('accept-failed', text));
+  const limiterFor = (connections: number, buffers?: SocketBuffers): ConnectionLimiter =>
+    new ConnectionLimiter(connections, (text) => events.notice('accept-failed', text), buffers);
   const shardingRefusals = new RefusalCounts(REAL_LOOP, events.observe, Date.now);
   const clientServers = !started.isHalted
     ? makeClientServers(setup, {
@@ -43,7 +44,7 @@ export function openServers(
         served,
         shards,
         shardingRefusals,
-        limiter: limiterFor(access.descriptors.clients),
+        limiter: limiterFor(access.descriptors.clients, memory.sockets),
       })
     : [];
   const clients = new ClosableGroup(clientServers);

@@ -26,6 +26,7 @@ export function startTicks(
     dueAtMs = nowMs + pace.intervalMs;
     liveness.noteTick();
     memory.guard.review();
+    memory.sockets.review();
     loop.tick();
     busy.read(nowMs, performance.nodeTiming.idleTime);
     // The memory guard needs frequent ticks whenever memory may grow quickly or is short.

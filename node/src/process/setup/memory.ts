@@ -1,5 +1,6 @@
 /** Divides the memory of the process, and keeps the process within its limit. */
 import type { MemoryBudget } from '../../../lib/memory/budget.ts';
+import { SocketBuffers } from '../../../lib/net/socket-buffers.ts';
 import { MemoryGuard } from '../../flow/guard/guard.ts';
 import { LiveBudget } from '../../flow/guard/live-budget.ts';
 import { ProcessMemory } from '../../flow/guard/process-memory.ts';
@@ -23,6 +24,7 @@ export interface GuardedMemory {
   readonly budget: LiveBudget;
   readonly usage: ProcessMemory;
   readonly guard: MemoryGuard;
+  readonly sockets: SocketBuffers;
   readonly capacityCheck: CapacityCheck;
 }
 
@@ -31,14 +33,26 @@ export function planMemory({ memoryLimitBytes }: Options): MemoryPlan {
   return { budget, hub: new WatchHub({ defer: setImmediate, limits: watchLimitsOf(budget.shares) }) };
 }
 
-export function guardMemory({ budget, hub }: MemoryPlan, { notice }: Events, exit: Exit): GuardedMemory {
+export function guardMemory(
+  { budget, hub }: MemoryPlan,
+  { notice, observe }: Events,
+  exit: Exit,
+): GuardedMemory {
   const { shares } = budget;
   const usage = new ProcessMemory();
   const capacityCheck = new CapacityCheck(shares, usage, (text) =>
     exit.end(EXIT_USAGE, 'memory-too-small', text),
   );
-  const guard = new MemoryGuard(shares, {
+  const sockets = new SocketBuffers({
+    freeBytes: () => guard.freeBytes,
+    onReset: (client, why) => {
+      notice('closing-client', `closed the connection of client ${client}: ${why}`);
+      observe({ kind: 'clientCut', reason: 'memory' });
+    },
+  });
+  const guard: MemoryGuard = new MemoryGuard(shares, {
     memory: usage,
+    socketBytes: () => sockets.heldBytes,
     nowMs: () => performance.now(),
     onChange: memoryLowNotices(shares, (text) => notice('memory-low', text)),
   });
@@ -47,7 +61,7 @@ export function guardMemory({ budget, hub }: MemoryPlan, { notice }: Events, exi
     hub.resize(watchLimitsOf(shares));
     notice('memory-resized', memoryResizedText(shares));
   });
-  return { budget, usage, guard, capacityCheck };
+  return { budget, usage, guard, sockets, capacityCheck };
 }
 
 function watchLimitsOf({ historyBytes, commandBytes }: MemoryBudget): WatchLimits {
