@@ -9,12 +9,18 @@ import { givenArguments } from './paxosctl-arguments.ts';
 export function gatewayCommand(
   port: number,
   replicas: readonly Addresses[],
-  { access: { tls }, directory, peerAccess = {} }: Pick<LocalOptions, 'access' | 'directory' | 'peerAccess'>,
+  {
+    access: { tls },
+    directory,
+    memory,
+    peerAccess = {},
+  }: Pick<LocalOptions, 'access' | 'directory' | 'memory' | 'peerAccess'>,
 ): string[] {
   const values = {
     endpoints: replicas.map(({ host, redisPort }) => `${host}:${redisPort}`).join(','),
     port,
     'admin-port': 0,
+    'memory-limit': memory?.gatewayBytes,
     'tls-cert-file': tls?.certificate,
     'tls-key-file': tls?.key,
     'tls-client-ca-file': tls?.clientAuthority,

@@ -2,9 +2,11 @@
 import { optionsOrExit } from '../lib/cli/command-line.ts';
 import { reportFailure } from '../lib/cli/process-output.ts';
 import { InvalidInput } from '../lib/errors.ts';
+import { memoryLimitBytes } from '../lib/memory-limit.ts';
 import { requireFreeGatewayPort, requireFreePorts, requireFreeSentinelPorts } from './free-ports.ts';
 import { parseLocalOptions, replicasOfAllShards } from './options.ts';
 import { runLocalCluster } from './local-cluster.ts';
+import { divideMemory } from './memory-shares.ts';
 import { onParentGone } from './parent-watch.ts';
 import { prepareDirectory } from './prepare-directory.ts';
 import { REPLICA_PROGRAM } from './supervisor.ts';
@@ -24,7 +26,8 @@ try {
     await requireFreeSentinelPorts(options.sentinel.port, options.portBase, options.replicas);
   if (options.gatewayPort !== undefined) await requireFreeGatewayPort(options.gatewayPort);
   await prepareDirectory(options, shutdown.signal);
-  const all = { ...options, program: REPLICA_PROGRAM };
+  const memory = divideMemory(memoryLimitBytes(), options.replicas, replicasOfAllShards(options));
+  const all = { ...options, memory, program: REPLICA_PROGRAM };
   process.exit(await runLocalCluster(all, console.log, shutdown.signal));
 } catch (error) {
   if (!(error instanceof InvalidInput)) process.exit(reportFailure('paxoskv', error, false));

@@ -16,6 +16,7 @@ import { type Environment, refuseOptionsOfNpm } from '../lib/cli/npm-options.ts'
 import { SHARDS_MAX } from '../lib/sharding/layout.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import { replicasIn } from './cluster-directory.ts';
+import type { MemoryShares } from './memory-shares.ts';
 import { readShardGoal, shardsIn } from './shard-directories.ts';
 
 export interface LocalOptions {
@@ -41,6 +42,8 @@ export interface LocalOptions {
   /** Its port is that of the first replica; the others use the ports after it. */
   readonly sentinel?: SentinelChoice | undefined;
   readonly gatewayPort?: number;
+  /** By default, each process may use all memory. */
+  readonly memory?: MemoryShares;
   /** The admin endpoints of the primary from which an empty directory is seeded. */
   readonly standbyOf?: string;
   /** The credentials for the other cluster of a pair, by the name of their option. */

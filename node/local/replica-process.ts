@@ -14,8 +14,9 @@ import { memoryLimitBytes } from '../lib/memory-limit.ts';
 /** As in `bin/replica-runtime.mjs`: with these, glibc returns the memory of freed buffers. */
 const ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '66560', MALLOC_TRIM_THRESHOLD_: '4194304' };
 const AMPLE_ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '1572864', MALLOC_TRIM_THRESHOLD_: '33554432' };
-/** This is 4 GiB for each of three replicas. */
-const AMPLE_MEMORY_BYTES = 12 * 1024 ** 3;
+/** Without a share, the machine is assumed to hold this many replicas. */
+const USUAL_REPLICAS = 3;
+const AMPLE_MEMORY_BYTES = 4 * 1024 ** 3;
 
 export type ReplicaProcessEvent =
   | { readonly kind: 'started'; readonly index: number; readonly pid: number }
@@ -149,6 +150,7 @@ export class ReplicaProcess {
 
 function allocatorSettings(command: readonly string[]): Readonly<Record<string, string>> {
   const isLimited = command.some((argument) => argument.startsWith('--memory-limit'));
-  const memoryBytes = memoryLimitBytes();
+  const share = /--memory-share=(\d+)/.exec(command.join(' '))?.[1];
+  const memoryBytes = share === undefined ? memoryLimitBytes() / USUAL_REPLICAS : Number(share);
   return isLimited || memoryBytes < AMPLE_MEMORY_BYTES ? ALLOCATOR_SETTINGS : AMPLE_ALLOCATOR_SETTINGS;
 }

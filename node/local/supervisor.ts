@@ -9,6 +9,7 @@ import { InvalidInput } from '../lib/errors.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import { namePeers, withoutVacated } from '../src/storage/address-files.ts';
 import { DIRECTORY_MODE } from '../src/storage/files/disk-files.ts';
+import type { MemoryShares } from './memory-shares.ts';
 import { addressesOf } from './options.ts';
 import { ReplicaProcess, type ReplicaProcessEvent } from './replica-process.ts';
 
@@ -24,6 +25,7 @@ export interface SupervisorOptions {
   /** Undefined for no quota. */
   readonly dataQuota?: string | undefined;
   readonly memoryLimit?: string | undefined;
+  readonly memory?: MemoryShares;
   /** See `--drain-time` of the replica. */
   readonly drainTime?: string | undefined;
   readonly loadBalancer?: string | undefined;
@@ -117,6 +119,7 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
     ...(options.verbose ? ['--verbose'] : []),
     ...(options.dataQuota === undefined ? [] : [`--data-quota=${options.dataQuota}`]),
     ...(options.memoryLimit === undefined ? [] : [`--memory-limit=${options.memoryLimit}`]),
+    ...(options.memory === undefined ? [] : [`--memory-share=${options.memory.replicaBytes}`]),
     ...(options.loadBalancer === undefined ? [] : [`--load-balancer=${options.loadBalancer}`]),
     ...(options.drainTime === undefined ? [] : [`--drain-time=${options.drainTime}`]),
     ...(options.consoleWrites === true ? ['--console-writes'] : []),

@@ -98,6 +98,17 @@ export function memoryBudget({ memoryBytes, heapBytes = Infinity }: MemoryLimits
   };
 }
 
+/** Returns a limit, in whole MiB, that just provides `bytes` for a share, or `limitBytesMax` if none does. */
+export function limitFor(share: keyof MemoryBudget, bytes: number, limitBytesMax: number): number {
+  let [low, high] = [0, Math.ceil(limitBytesMax / MIB)];
+  while (high - low > 1) {
+    const middle = Math.floor((low + high) / 2);
+    if (memoryBudget({ memoryBytes: middle * MIB })[share] >= bytes) high = middle;
+    else low = middle;
+  }
+  return Math.min(high * MIB, limitBytesMax);
+}
+
 function dataBytesOf(limitBytes: number): number {
   let [fromLimit, fromData] = [0, 0];
   let slope = FURTHER_DATA_SHARE;

@@ -1,6 +1,9 @@
-/** Keeps the memory budget in step with the limit of a container that is resized while it runs. */
+/**
+ * Keeps the memory budget in step with the limit of a container that is resized while it runs, and with a
+ * share of a machine that has to grow.
+ */
 import { cgroupLimitBytes, memoryLimitBytes } from '../../../lib/memory-limit.ts';
-import { type MemoryBudget, memoryBudget } from '../../../lib/memory/budget.ts';
+import { limitFor, type MemoryBudget, memoryBudget } from '../../../lib/memory/budget.ts';
 
 const MIB = 1024 * 1024;
 /**
@@ -9,18 +12,30 @@ const MIB = 1024 * 1024;
  */
 const FIXED_LOG_SHARES = 8;
 
+export interface ConfiguredMemory {
+  readonly memoryLimitBytes: number | undefined;
+  /** A lower limit that `makeRoomFor` may raise. */
+  readonly memoryShareBytes: number | undefined;
+}
+
 export class LiveBudget {
   /** This object changes in place. A part that copies a share from it must also use `onResize`. */
   readonly shares: MemoryBudget;
   readonly #configuredBytes: number | undefined;
   readonly #heapBytes: number;
   readonly #initialBytes: number;
+  readonly #initialSystemBytes: number;
+  #systemBytes: number;
+  #shareBytes: number;
   readonly #listeners: (() => void)[] = [];
 
-  constructor(configuredBytes: number | undefined, heapBytes: number) {
-    this.#configuredBytes = configuredBytes;
+  constructor(configured: ConfiguredMemory, heapBytes: number) {
+    this.#configuredBytes = configured.memoryLimitBytes;
+    this.#shareBytes = configured.memoryShareBytes ?? Infinity;
     this.#heapBytes = heapBytes;
-    this.#initialBytes = memoryLimitBytes(configuredBytes);
+    this.#systemBytes = memoryLimitBytes(this.#configuredBytes);
+    this.#initialSystemBytes = this.#systemBytes;
+    this.#initialBytes = Math.min(this.#systemBytes, this.#shareBytes);
     this.shares = this.#sharesAt(this.#initialBytes);
   }
 
@@ -32,7 +47,27 @@ export class LiveBudget {
     const cgroupBytes = cgroupLimitBytes();
     // A limit that cannot be read has not been lifted.
     if (cgroupBytes === undefined) return;
-    const limitBytes = memoryLimitBytes(this.#configuredBytes, cgroupBytes);
+    this.#systemBytes = memoryLimitBytes(this.#configuredBytes, cgroupBytes);
+    this.#resize();
+  }
+
+  /** Raises the share of the machine until a part of the budget has this size, as far as the limits allow. */
+  makeRoomFor(part: 'dataBytes' | 'commandBytes', bytes: number): void {
+    if (bytes <= this.shares[part] || this.#shareBytes >= this.#systemBytes) return;
+    this.#shareBytes = Math.max(this.#shareBytes, limitFor(part, bytes, this.#systemBytes));
+    this.#resize();
+  }
+
+  /** Doubles the share of the machine, as far as the limits allow. Returns false if that gains nothing. */
+  enlarge(): boolean {
+    if (this.#shareBytes >= this.#systemBytes) return false;
+    this.#shareBytes *= 2;
+    this.#resize();
+    return true;
+  }
+
+  #resize(): void {
+    const limitBytes = Math.min(this.#systemBytes, this.#shareBytes);
     if (limitBytes === this.shares.limitBytes) return;
     Object.assign(this.shares, this.#sharesAt(limitBytes));
     for (const listener of this.#listeners) listener();
@@ -46,9 +81,14 @@ export class LiveBudget {
     const { dataBytes, copiesBytes } = memoryBudget({ memoryBytes: limitBytes });
     const memoryBytes = Math.min(limitBytes, this.#initialBytes);
     const shares = memoryBudget({ memoryBytes, heapBytes: this.#heapBytes });
+    // The heap was sized for the system's limit, so commands can use a share of the machine that has grown.
+    const { commandBytes } = memoryBudget({
+      memoryBytes: Math.min(limitBytes, this.#initialSystemBytes),
+      heapBytes: this.#heapBytes,
+    });
     const initial = memoryBudget({ memoryBytes: this.#initialBytes });
     const excessBytes = FIXED_LOG_SHARES * Math.max(0, initial.logBytes - shares.logBytes);
     const reservedBytes = Math.min(excessBytes, Math.floor(dataBytes / 2 / MIB) * MIB);
-    return { ...shares, limitBytes, dataBytes: dataBytes - reservedBytes, copiesBytes };
+    return { ...shares, limitBytes, commandBytes, dataBytes: dataBytes - reservedBytes, copiesBytes };
   }
 }

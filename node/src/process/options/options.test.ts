@@ -50,6 +50,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     drainMs: 0,
     dataQuotaBytes: undefined,
     memoryLimitBytes: undefined,
+    memoryShareBytes: undefined,
     lease: false,
     standbyRetentionBytes: 2 ** 30,
     checksMarks: true,

@@ -67,6 +67,7 @@ export interface Options extends TracesSettings {
   readonly dataQuotaBytes: number | undefined;
   /** Lowers the memory that the replica plans with below the limit of its cgroup or machine. */
   readonly memoryLimitBytes: number | undefined;
+  readonly memoryShareBytes: number | undefined;
   /** The most log that is kept for standby clusters. */
   readonly standbyRetentionBytes: number;
   /** Inode numbers and birth times are used to detect a copy of the directory. */
@@ -179,6 +180,11 @@ const SPECS: readonly OptionSpec[] = [
     help: 'memory that the replica may use, such as 2GiB (default: the cgroup limit or machine memory)',
   },
   {
+    name: 'memory-share',
+    value: 'SIZE',
+    help: 'a lower memory limit on a shared machine; it grows to fit existing data and a configured quota',
+  },
+  {
     name: 'standby-retention',
     value: 'SIZE',
     help: 'most log to keep for a standby cluster that is behind; 0: none',
@@ -274,7 +280,8 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
       : undefined,
     lease: line.has('lease'),
     dataQuotaBytes: line.bytes('data-quota', DATA_QUOTA_BYTES_MAX),
-    memoryLimitBytes: parseMemoryLimit(line),
+    memoryLimitBytes: parseMemory(line, 'memory-limit'),
+    memoryShareBytes: parseMemory(line, 'memory-share'),
     standbyRetentionBytes: line.bytes('standby-retention', DATA_QUOTA_BYTES_MAX) ?? 0,
     checksMarks: !line.has('no-copy-check'),
     verifyIntervalMs: line.durationMs('verify-interval', 0) ?? 0,
@@ -365,10 +372,10 @@ function parseSentinel(
   });
 }
 
-function parseMemoryLimit(line: CommandLine): number | undefined {
-  const bytes = line.bytes('memory-limit', DATA_QUOTA_BYTES_MAX);
+function parseMemory(line: CommandLine, name: string): number | undefined {
+  const bytes = line.bytes(name, DATA_QUOTA_BYTES_MAX);
   if (bytes !== undefined && bytes < MEMORY_LIMIT_BYTES_MIN)
-    throw new InvalidInput('--memory-limit', line.text('memory-limit'), 'must be at least 128MiB');
+    throw new InvalidInput(`--${name}`, line.text(name), 'must be at least 128MiB');
   return bytes;
 }
 

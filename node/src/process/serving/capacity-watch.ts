@@ -2,6 +2,7 @@
 import type { Capacity } from '../../../lib/admin-api/capacity.ts';
 import type { AssembledReplica } from '../../replica/assemble.ts';
 import type { ReplicaStatus } from '../../replica/replica-api.ts';
+import { fitData, fitPrimary } from '../setup/memory-needs.ts';
 import type { Setup } from '../setup/setup.ts';
 import { capacityReport } from './capacity-report.ts';
 import { RefusalLog } from './refusal-log.ts';
@@ -26,7 +27,7 @@ export function capacityOf(
 /** The disk is measured in the background, so that the status never waits for it. */
 export function watchCapacity(
   setup: Pick<Setup, 'options' | 'monitor' | 'events' | 'memory'>,
-  { clients, memoryUpdates, snapshots }: AssembledReplica,
+  { applier, clients, memoryUpdates, snapshots }: AssembledReplica,
 ): void {
   const { options, monitor, events, memory } = setup;
   const refusals = new RefusalLog(events.notice);
@@ -35,11 +36,18 @@ export function watchCapacity(
     const { diskTotalBytes, diskUsedBytes } = monitor.diskSpace.usage;
     snapshots.reviewRetention(options.standbyRetentionBytes, diskTotalBytes - diskUsedBytes);
   };
+  const reviewMemory = (): void => {
+    memory.budget.review();
+    fitData(memory.budget, applier.store);
+    if (!applier.isPrimary) fitPrimary(memory.budget, applier.store);
+    memoryUpdates.review();
+  };
   void reviewDisk();
+  // The replay may have raised the share, and the first leader must not propose the earlier figures.
+  reviewMemory();
   setInterval(() => {
     void reviewDisk();
-    memory.budget.review();
-    memoryUpdates.review();
+    reviewMemory();
     refusals.review(capacityOf(setup, clients.status()).writesRefused, performance.now());
   }, CAPACITY_REVIEW_MS).unref();
 }

@@ -7,11 +7,12 @@
  */
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import type { MemoryBudget } from '../../../lib/memory/budget.ts';
 import { KERNEL_BYTES } from '../../flow/guard/guard.ts';
+import type { LiveBudget } from '../../flow/guard/live-budget.ts';
 import type { ProcessMemory } from '../../flow/guard/process-memory.ts';
 import type { ApplyGate, ApplyStep } from '../../replica/apply/apply-failure.ts';
 import { mebibytesText } from '../../replica/members/memory-agreement.ts';
+import { fitData } from './memory-needs.ts';
 
 /** Measuring after every command would slow the replay down. */
 const MEASURED_GROWTH_BYTES = 1024 * 1024;
@@ -21,12 +22,12 @@ const UPLOAD_COPIES = 2;
 type Memory = Pick<ProcessMemory, 'residentBytes' | 'collect'>;
 
 export class CapacityCheck {
-  readonly #budget: MemoryBudget;
+  readonly #budget: LiveBudget;
   readonly #memory: Memory;
   readonly #stop: (text: string) => void;
   #measuredDataBytes = 0;
 
-  constructor(budget: MemoryBudget, memory: Memory, stop: (text: string) => void) {
+  constructor(budget: LiveBudget, memory: Memory, stop: (text: string) => void) {
     this.#budget = budget;
     this.#memory = memory;
     this.#stop = stop;
@@ -54,8 +55,10 @@ export class CapacityCheck {
     };
   }
 
-  #reviewData({ quota: { usedBytes } }: Store): void {
-    const { dataBytes } = this.#budget;
+  #reviewData(store: Store): void {
+    fitData(this.#budget, store);
+    const { usedBytes } = store.quota;
+    const { dataBytes } = this.#budget.shares;
     this.#measuredDataBytes = usedBytes;
     if (usedBytes <= dataBytes || this.#hasRoom(0)) return;
     this.#refuse(
@@ -67,24 +70,25 @@ export class CapacityCheck {
     if (command?.code !== INTERNAL.uploadPiece) return;
     const [, offset, piece = ''] = command.args;
     const bytes = Number(offset) + piece.length;
-    if (bytes > this.#budget.commandBytes && !this.#hasRoom(UPLOAD_COPIES * bytes))
+    if (bytes > this.#budget.shares.commandBytes && !this.#hasRoom(UPLOAD_COPIES * bytes))
       this.#refuse(`a request of at least ${mebibytesText(bytes)} in slot ${slot} of its log`);
   }
 
   #hasRoom(bytes: number): boolean {
     const fits = (): boolean =>
-      this.#memory.residentBytes() + bytes <= this.#budget.limitBytes - KERNEL_BYTES;
+      this.#memory.residentBytes() + bytes <= this.#budget.shares.limitBytes - KERNEL_BYTES;
     // V8 frees buffers on another thread, and only the next collection waits for that.
     for (let collections = 0; collections < 2; collections += 1) {
       if (fits()) return true;
       this.#memory.collect();
     }
-    return fits();
+    while (!fits()) if (!this.#budget.enlarge()) return false;
+    return true;
   }
 
   #refuse(what: string): void {
     this.#stop(
-      `this replica is stopping because its memory limit of ${mebibytesText(this.#budget.limitBytes)} is too low for ${what}. ` +
+      `this replica is stopping because its memory limit of ${mebibytesText(this.#budget.shares.limitBytes)} is too low for ${what}. ` +
         'Nothing is damaged. Raise the limit of its container or --memory-limit, and start it again. To run it with ' +
         'this limit afterwards, delete data as needed, and run paxosctl snapshot first',
     );

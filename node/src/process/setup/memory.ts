@@ -28,8 +28,9 @@ export interface GuardedMemory {
   readonly capacityCheck: CapacityCheck;
 }
 
-export function planMemory({ memoryLimitBytes }: Options): MemoryPlan {
-  const budget = new LiveBudget(memoryLimitBytes, heapLimitBytes());
+export function planMemory(options: Options): MemoryPlan {
+  const budget = new LiveBudget(options, heapLimitBytes());
+  budget.makeRoomFor('dataBytes', options.dataQuotaBytes ?? 0);
   return { budget, hub: new WatchHub({ defer: setImmediate, limits: watchLimitsOf(budget.shares) }) };
 }
 
@@ -40,7 +41,7 @@ export function guardMemory(
 ): GuardedMemory {
   const { shares } = budget;
   const usage = new ProcessMemory();
-  const capacityCheck = new CapacityCheck(shares, usage, (text) =>
+  const capacityCheck = new CapacityCheck(budget, usage, (text) =>
     exit.end(EXIT_USAGE, 'memory-too-small', text),
   );
   const sockets = new SocketBuffers({
