@@ -10,6 +10,7 @@ import { kernelBytes, kernelQueues, withoutSocketTable as skip } from './testing
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
+const STALLED_READERS = 60;
 const LONG = Buffer.alloc(8 * MIB, 'long');
 /** The kernel accepts this at once if its buffer is not limited, but the client's kernel does not. */
 const REPLY = LONG.subarray(0, 400 * KIB);
@@ -67,7 +68,7 @@ class Port {
 
   /** Fills so many buffers that they are not negligible. */
   async addStalledReaders(): Promise<void> {
-    for (const { accepted } of await this.connectMany(30)) accepted.write(LONG);
+    for (const { accepted } of await this.connectMany(STALLED_READERS)) accepted.write(LONG);
     await eventually('the buffers are counted', () => this.buffers.heldBytes > 0);
   }
 }
@@ -128,7 +129,7 @@ test(
   'a closed socket still delivers its output, and counts as a connection until then',
   { skip },
   async (t) => {
-    const port = await Port.open(t, 64 * MIB, 31);
+    const port = await Port.open(t, 128 * MIB, STALLED_READERS + 1);
     await port.addStalledReaders();
     const { client, accepted } = await port.connect();
     accepted.end(REPLY.subarray(0, 250 * KIB), () => accepted.destroy());
@@ -142,6 +143,8 @@ test(
 
 test('closed sockets whose clients never read cannot fill the memory', { skip }, async (t) => {
   const port = await Port.open(t, 16 * MIB);
+  // Otherwise the first few are left to the kernel, because they are negligible.
+  await port.addStalledReaders();
   for (let count = 0; count < 200; count++) {
     const { accepted } = await port.connect();
     // Half of them are closed with output that the kernel has not accepted.
