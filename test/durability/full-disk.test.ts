@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
   closeSync,
+  existsSync,
   fsyncSync,
   mkdirSync,
   mkdtempSync,
@@ -14,6 +15,7 @@ import {
   rmdirSync,
   rmSync,
   statfsSync,
+  statSync,
   symlinkSync,
   truncateSync,
   writeFileSync,
@@ -24,6 +26,7 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { THOROUGH_ONLY } from '../../node/lib/testing/thorough.ts';
+import { execute } from '../testing/keys-of-all-types.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { allAccept, allRefuse } from '../testing/refused-writes.ts';
@@ -221,6 +224,29 @@ test(
     connection.close();
   },
 );
+
+test('a replica restarts on a disk that has no room for its high-water mark, and writes it later', async (t) => {
+  const disk = smallDisk(t, 100);
+  if (disk === undefined) return t.skip('a file system can not be mounted here');
+  const cluster = await RealCluster.start(t, 1, { parent: disk });
+  await execute(cluster, [`SET ${OTHER} kept`]);
+  // A restart would free the space of an unfinished spare.
+  await eventually('the spare is ready', () =>
+    existsSync(path.join(cluster.directoryOf(0), 'log-000000000002')),
+  );
+  await cluster.kill(0);
+  // The directories of earlier releases have no mark.
+  const mark = path.join(cluster.directoryOf(0), 'high-water');
+  rmSync(mark);
+  const ballast = path.join(disk, 'ballast');
+  fillWith(ballast);
+  cluster.restart(0);
+  await cluster.ready(0);
+  assert.deepEqual(await execute(cluster, [`GET ${OTHER}`]), ['kept']);
+  await eventually('the replica warns', () => /cannot update the file high-water/.test(cluster.story()));
+  rmSync(ballast);
+  await eventually('the mark is written', () => statSync(mark).size > 0);
+});
 
 test(
   'on btrfs a disk that another program fills ends no replica and loses nothing, and writing resumes',

@@ -31,8 +31,12 @@ const LARGE = [
 ];
 
 /** Sends commands, given as words with spaces between them, to the first replica. None may fail. */
-export async function execute(cluster: RealCluster, lines: readonly string[]): Promise<ReplyValue[]> {
-  const connection = await RespConnection.open(cluster.address(0).redisPort);
+export async function execute(
+  cluster: RealCluster,
+  lines: readonly string[],
+  index = 0,
+): Promise<ReplyValue[]> {
+  const connection = await RespConnection.open(cluster.address(index).redisPort);
   const raw = await Promise.all(lines.map((line) => connection.ask(...line.split(' '))));
   connection.close();
   const replies = raw.map((reply) => valueOf(reply ?? '-no reply\r\n'));

@@ -10,13 +10,17 @@ function adminUrl(cluster: RealCluster, index: number, route: string): string {
   return `http://127.0.0.1:${cluster.address(index).adminPort}${route}`;
 }
 
-/** Overwrites one key until the log has grown by this much, and then lets every replica trim its log. */
-export async function growLog(cluster: RealCluster, mebibytes: number): Promise<void> {
+/** Overwrites one key until the log has grown by this much, and then lets these replicas trim their logs. */
+export async function growLog(
+  cluster: RealCluster,
+  mebibytes: number,
+  indexes = cluster.indexes,
+): Promise<void> {
   const client = await RespConnection.open(cluster.address(await cluster.leader()).clusterPort);
   for (let count = 0; count < mebibytes; count += 1)
     assert.equal(await client.ask('SET', 'key', String(count).padEnd(MIB)), '+OK\r\n');
   client.close();
-  for (const index of cluster.indexes)
+  for (const index of indexes)
     assert.equal((await fetch(adminUrl(cluster, index, '/v1/snapshot'), { method: 'POST' })).status, 200);
 }
 
