@@ -31,7 +31,9 @@ export const SUBSEQUENCE_COMMANDS: readonly Command[] = [
       if (options.LEN === true && options.IDX === true) return LENGTH_AND_INDEXES;
       const pairs = (first.length + 1) * (second.length + 1);
       if (pairs > COMPARED_PAIRS_MAX) return TOO_LONG;
-      return new LongWork(pairs / PAIRS_PER_COST, compare(first, second, options));
+      // The strings have been read already. A meter counts them while the read waits, and refuses nothing.
+      const meter = { heldBytes: first.length + second.length };
+      return new LongWork(pairs / PAIRS_PER_COST, compare(first, second, options), { meter });
     },
   }),
 ];
