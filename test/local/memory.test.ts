@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { freePort } from '../../node/lib/net/free-port.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
+import { copyOf } from '../testing/directory-copy.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
@@ -19,7 +20,12 @@ async function start(
   ...options: string[]
 ): Promise<Start> {
   const machine = `--import=data:text/javascript,process.constrainedMemory=()=>${machineMebibytes * MIB}`;
-  const all = [`--dir=${directory}`, `--port-base=${portBase}`, '--replicas=1', ...options];
+  const all = [
+    `--dir=${directory}`,
+    `--port-base=${portBase}`,
+    ...(options.includes('--replicas=3') ? [] : ['--replicas=1']),
+    ...options,
+  ];
   const started = new Start(t, all, ['env', [`NODE_OPTIONS=${machine}`, process.execPath, PROGRAM]]);
   await started.line(/redis-cli /);
   return started;
@@ -77,20 +83,25 @@ test('--data-quota raises the share, and a standby grows to the budget of its pr
   assert.deepEqual([await standby.interrupt(), await primary.interrupt()], [0, 0]);
 });
 
-test('data that was written with more memory is neither evicted nor frozen by the share', async (t) => {
-  const cluster = await RealCluster.start(t, 1, { memoryLimit: '768MiB' });
+test('an existing cluster keeps its limits and its data, although one of its replicas has missed them', async (t) => {
+  const cluster = await RealCluster.start(t, 3, { memoryLimit: '256MiB' });
   const port = cluster.address(0).redisPort;
   assert.equal(await ask(port, 'CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru'), '+OK\r\n');
-  // A share of 256 MiB holds 36 MiB of data.
+  await cluster.kill(...cluster.indexes);
+  // A share of 256 MiB holds 36 MiB of data. The third replica never learns that the quota has been raised.
+  const restore = copyOf(cluster.directoryOf(2));
+  const raised = await start(t, 1024, cluster.directory, port, '--replicas=3', '--data-quota=616MiB');
+  await reaches(port, 'data_quota_safe', 616);
   for (let key = 0; key < 60; key++)
     assert.equal(await ask(port, 'SETRANGE', `key${key}`, String(MIB - 1), 'x'), `:${MIB}\r\n`);
-  cluster.signal(0, 'SIGTERM');
-  await cluster.ended(0);
+  assert.equal(await ask(port, 'CONFIG', 'SET', 'maxmemory', '0'), '+OK\r\n');
+  assert.equal(await raised.interrupt(), 0);
+  restore();
 
-  const started = await start(t, 768, cluster.directory, port);
+  const started = await start(t, 1024, cluster.directory, port, '--replicas=3');
+  await poll('the third replica has all keys', async () => (await ask(port + 2, 'DBSIZE')) === ':60\r\n');
   assert.equal(await ask(port, 'SETRANGE', 'another', String(MIB - 1), 'x'), `:${MIB}\r\n`);
   assert.equal(await ask(port, 'DBSIZE'), ':61\r\n');
-  const quotaBytes = Number(/\nmaxmemory:(\d+)/.exec(await ask(port, 'INFO', 'memory'))?.[1]);
-  assert.ok(quotaBytes > 70 * MIB && quotaBytes < 130 * MIB, `${quotaBytes}`);
+  await reaches(port, 'data_quota_safe', 616);
   assert.equal(await started.interrupt(), 0);
 });

@@ -277,6 +277,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
   const memoryAgreement = new MemoryAgreement(core, {
     self,
     own,
+    sharedCeiling: options.sharedCeiling,
     applier,
     connected,
     versionUpgrade,

@@ -51,6 +51,11 @@ export class LiveBudget {
     this.#resize();
   }
 
+  /** The budget to which a share of the machine can grow. Undefined if the replica has no such share. */
+  get ceiling(): MemoryBudget | undefined {
+    return this.#shareBytes === Infinity ? undefined : this.#sharesAt(this.#systemBytes);
+  }
+
   /** Raises the share of the machine until a part of the budget has this size, as far as the limits allow. */
   makeRoomFor(part: 'dataBytes' | 'commandBytes', bytes: number): void {
     if (bytes <= this.shares[part] || this.#shareBytes >= this.#systemBytes) return;

@@ -182,7 +182,7 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'memory-share',
     value: 'SIZE',
-    help: 'a lower memory limit on a shared machine; it grows to fit existing data and a configured quota',
+    help: 'a lower memory limit on a shared machine; it grows to fit a configured quota and earlier limits',
   },
   {
     name: 'standby-retention',

@@ -29,6 +29,7 @@ export function replayLog(
   const { options, hub, monitor, tracing, memory, liveness } = setup;
   const { observe } = setup.events;
   const { capacityCheck, guard } = memory;
+  const { ceiling } = memory.budget;
   startReplica(
     {
       files: diskFiles(setup),
@@ -61,6 +62,7 @@ export function replayLog(
       verifyIntervalMs: options.verifyIntervalMs,
       dataQuotaBytes: options.dataQuotaBytes,
       memory: memory.budget.shares,
+      sharedCeiling: ceiling && { scriptMemory: ceiling.commandBytes, dataMemory: ceiling.dataBytes },
       memoryPressure: guard,
       reviewMemory: guard.review,
       makeLinks,

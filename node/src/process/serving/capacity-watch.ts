@@ -2,7 +2,7 @@
 import type { Capacity } from '../../../lib/admin-api/capacity.ts';
 import type { AssembledReplica } from '../../replica/assemble.ts';
 import type { ReplicaStatus } from '../../replica/replica-api.ts';
-import { fitData, fitPrimary } from '../setup/memory-needs.ts';
+import { fitLimits } from '../setup/memory-needs.ts';
 import type { Setup } from '../setup/setup.ts';
 import { capacityReport } from './capacity-report.ts';
 import { RefusalLog } from './refusal-log.ts';
@@ -38,8 +38,7 @@ export function watchCapacity(
   };
   const reviewMemory = (): void => {
     memory.budget.review();
-    fitData(memory.budget, applier.store);
-    if (!applier.isPrimary) fitPrimary(memory.budget, applier.store);
+    fitLimits(memory.budget, applier.store);
     memoryUpdates.review();
   };
   void reviewDisk();

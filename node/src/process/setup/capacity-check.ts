@@ -12,7 +12,7 @@ import type { LiveBudget } from '../../flow/guard/live-budget.ts';
 import type { ProcessMemory } from '../../flow/guard/process-memory.ts';
 import type { ApplyGate, ApplyStep } from '../../replica/apply/apply-failure.ts';
 import { mebibytesText } from '../../replica/members/memory-agreement.ts';
-import { fitData } from './memory-needs.ts';
+import { fitLimits } from './memory-needs.ts';
 
 /** Measuring after every command would slow the replay down. */
 const MEASURED_GROWTH_BYTES = 1024 * 1024;
@@ -56,7 +56,7 @@ export class CapacityCheck {
   }
 
   #reviewData(store: Store): void {
-    fitData(this.#budget, store);
+    fitLimits(this.#budget, store);
     const { usedBytes } = store.quota;
     const { dataBytes } = this.#budget.shares;
     this.#measuredDataBytes = usedBytes;

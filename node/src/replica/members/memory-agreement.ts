@@ -44,6 +44,11 @@ export interface MemoryFigures {
 export interface MemoryAgreementOptions {
   readonly self: ReplicaId;
   readonly own: MemoryFigures;
+  /**
+   * Set if the members share a machine. Their figures then grow to the limits in the log, up to these, so the
+   * smaller figure of one that has yet to catch up lowers no limit.
+   */
+  readonly sharedCeiling?: MemoryFigures | undefined;
   readonly applier: Pick<Applier, 'store'>;
   readonly connected: ReadonlySet<ReplicaId>;
   readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'isNewCluster'>;
@@ -196,14 +201,14 @@ export class MemoryAgreement implements LeaderCommandSource {
 
   /** `unknownBytes` stands in for a member that has stated nothing, as long as the log has set no limit. */
   #smallest(figure: keyof MemoryFigures, currentBytes: number | undefined, unknownBytes: number): number {
-    const { self, connected } = this.#options;
+    const { self, connected, sharedCeiling } = this.#options;
     let bytes = Infinity;
     for (const { id } of this.#core.configurations.latest?.members ?? []) {
       const affordable = this.#figures.get(id)?.[figure] ?? currentBytes ?? unknownBytes;
       const isPresent = id === self || connected.has(id);
       bytes = Math.min(bytes, affordable, isPresent ? affordable : (currentBytes ?? affordable));
     }
-    return bytes;
+    return Math.max(bytes, Math.min(currentBytes ?? 0, sharedCeiling?.[figure] ?? 0));
   }
 }
 
