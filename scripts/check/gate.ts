@@ -1,5 +1,5 @@
 /**
- * The stages that every change must pass, the cheapest first. Together they must take less than 20 minutes
+ * The stages that every change must pass, the cheapest first. Together they must take less than 25 minutes
  * on two cores. A test that does not fit belongs in the release check.
  */
 import { RELEASE_IMAGES } from '../kubernetes/images.ts';
@@ -18,6 +18,7 @@ function tests(folder: string, names: readonly string[]): string {
 
 const DURABILITY = [
   tests('durability', ['bootstrap', 'exactly-once', 'full-disk', 'kill', 'restart', 'whole-transactions']),
+  tests('durability', ['damaged-files', 'divergence', 'file-repair', 'old-copies']),
   tests('paxosctl', ['archive/restore']),
   tests('local', ['start']),
   tests('load', ['transaction-replies']),
@@ -49,7 +50,11 @@ export const GATE: readonly Stage[] = [
     ],
     needs: ['redis', 'tcl'],
   },
-  { name: 'durability', commands: [`npm test -- ${DURABILITY.join(' ')}`], needs: ['git history'] },
+  {
+    name: 'durability',
+    commands: [`npm test -- ${DURABILITY.join(' ')}`, `npm test -- ${tests('memory', ['socket-buffers'])}`],
+    needs: ['git history'],
+  },
   {
     name: 'releases',
     commands: [
