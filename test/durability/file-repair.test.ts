@@ -1,6 +1,6 @@
 /** Running replicas find damage in their files, and repair it. */
 import assert from 'node:assert/strict';
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { test } from 'node:test';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { currentSegment, DAMAGES, filesIn, SEGMENT, SNAPSHOT } from '../testing/file-damage.ts';
@@ -72,4 +72,26 @@ test('a follower catches up although every snapshot of its peers is damaged', as
   await repaired(cluster, leader, 1);
   assert.equal(await metric(cluster, behind, 'damaged_total'), 0);
   assert.doesNotMatch(cluster.story(), /disk failed/);
+});
+
+test('a follower catches up although the entry that it needs is damaged in the logs of its peers', async (t) => {
+  const cluster = await RealCluster.start(t, 3);
+  const leader = await cluster.leader();
+  const [behind = -1, other = -1] = cluster.indexes.filter((index) => index !== leader);
+  await cluster.kill(behind);
+  await execute(cluster, ['SET missed kept'], leader);
+  // Later writes must not share a block with the damage, because they would write that block again.
+  await growLog(cluster, 1, [leader, other]);
+  for (const index of [leader, other]) {
+    const segment = currentSegment(cluster.directoryOf(index));
+    flipBit(segment, readFileSync(segment).indexOf('missed'));
+  }
+  cluster.restart(behind);
+  await cluster.ready(behind);
+  assert.deepEqual(await execute(cluster, ['GET missed'], behind), ['kept']);
+  await repaired(cluster, leader, 1);
+  assert.doesNotMatch(cluster.story(), /disk failed/);
+  await cluster.kill(leader);
+  cluster.restart(leader);
+  await cluster.ready(leader);
 });

@@ -24,6 +24,11 @@ export class NotHeld extends NodeError {
   readonly code = 'NOT_HELD';
 }
 
+/** A segment of the running log cannot be read. The replica is replacing it with a snapshot. */
+export class UnderRepair extends NodeError {
+  readonly code = 'UNDER_REPAIR';
+}
+
 /**
  * The log differs from what was written. The message says what to do, since other replicas may have the data.
  */

@@ -52,14 +52,19 @@ interface SegmentPart {
 /** The entry written last for each slot. */
 type HeldStretch = ReadonlyMap<Slot, Entry>;
 
+/** Is told that a segment cannot be read, or is damaged. Returns the error for the request. */
+type Unreadable = (segment: number, error: Error) => Error;
+
 export class LogReader {
   readonly #files: Files;
   readonly #index: SlotIndex;
+  readonly #unreadable: Unreadable;
   readonly #requests: Request[] = [];
   #pendingTrim: { readonly segment: number; readonly done: Done } | undefined;
   #open: { readonly segment: number; readonly file: File } | undefined;
 
-  constructor(files: Files, index: SlotIndex) {
+  constructor(files: Files, index: SlotIndex, unreadable: Unreadable = (_segment, error) => error) {
+    this.#unreadable = unreadable;
     this.#files = files;
     this.#index = index;
   }
@@ -130,7 +135,7 @@ export class LogReader {
         if (part?.segment !== stretch.segment || stretch.offset < part.offset || stretch.end > part.end)
           return this.#load(request, position, stretch);
         const error = hold(request, position, stretch, part);
-        if (error !== undefined) return this.#finish(request, error);
+        if (error !== undefined) return this.#finish(request, this.#unreadable(stretch.segment, error));
         continue;
       }
       const entry = held.get(request.next);
@@ -162,9 +167,9 @@ export class LogReader {
       end = next.end;
     }
     this.#openSegment(segment, (openError, file) => {
-      if (openError !== undefined) return this.#finish(request, openError);
+      if (openError !== undefined) return this.#finish(request, this.#unreadable(segment, openError));
       file.read(offset, end - offset, (readError, image) => {
-        if (readError !== undefined) return this.#finish(request, readError);
+        if (readError !== undefined) return this.#finish(request, this.#unreadable(segment, readError));
         request.part = { segment, offset, end, image };
         this.#serve(request);
       });

@@ -293,7 +293,7 @@ test('WriteAheadLog removes a segment that was not finished, and uses a spare th
   await closed(again.log);
 });
 
-test('WriteAheadLog read() reports a record that has changed on disk, and the process has to end', async (context) => {
+test('WriteAheadLog read() reports a record that has changed on disk, which is fatal without a repair', async (context) => {
   const files = new DiskFiles(temporaryDirectory(context, 'paxoskv-log'));
   const failures: Error[] = [];
   const { log } = await opened(files, { fatal: (error) => failures.push(error) });

@@ -20,7 +20,7 @@ import type { LogWrite } from '../paxos/message.ts';
 import { WriteBatch } from './write-batch.ts';
 import { type DiskWrite, DiskWriter } from './disk-writer.ts';
 import { Durability } from './durability.ts';
-import { DiskFailure } from './failures.ts';
+import { DiskFailure, LogCorruption, UnderRepair } from './failures.ts';
 import type { Done, Files } from './files/files.ts';
 import { type HighWaterOptions, HighWaterWriter } from './high-water-writer.ts';
 import { type BufferedWrites, type RequiredWrite, WriteBuffer } from './write-buffer.ts';
@@ -29,7 +29,7 @@ import { LogTrimmer, type RemovableSegment } from './log-trimmer.ts';
 import { recover, type Recovery } from './recovery.ts';
 import { batchStart, SECTOR_BYTES } from './segments/sectors.ts';
 import { type SegmentOptions, SegmentPool } from './segments/segment-pool.ts';
-import type { Segment } from './segments/segment.ts';
+import { type Segment, segmentName } from './segments/segment.ts';
 import { type SegmentCheck, segmentCheck } from './segments/segment-verifier.ts';
 import type { SlotIndex } from './segments/slot-index.ts';
 
@@ -107,6 +107,7 @@ export class WriteAheadLog {
   #isReserveIdle = false;
   /** The segment that the log must leave early, because it is damaged. */
   #abandoned: Segment | undefined;
+  #repair: ((segment: number, finding: string) => void) | undefined;
   readonly #trimmer: LogTrimmer;
   readonly #highWater: HighWaterWriter | undefined;
 
@@ -149,7 +150,7 @@ export class WriteAheadLog {
     const usedBytes = (): number => this.#reservedBytes();
     this.#pool = new SegmentPool(files, options, recovery, usedBytes, this.#onPoolReady);
     this.#index = recovery.index;
-    const reader = new LogReader(files, recovery.index);
+    const reader = new LogReader(files, recovery.index, this.#onUnreadable);
     this.#reader = reader;
     const trimming = {
       files,
@@ -297,18 +298,33 @@ export class WriteAheadLog {
   /**
    * Reads the last entry written for each consecutive slot from `from` on. It returns at least one entry,
    * then as many as fit in `bytesMax` bytes of records, and none after `through`. The slots must be durable
-   * here. Fails with `Corruption` if a record has changed on disk, and with `NotHeld` if the log has no entry
-   * for `from`.
+   * here. Fails with `NotHeld` if the log has no entry for `from`. If a segment is damaged, it fails with
+   * `UnderRepair`, or with the cause itself before `repairWith` has been called.
    */
   read(from: Slot, through: Slot, bytesMax: number, done: Done<Entry[]>): void {
     assert.ok(this.#phase !== 'closing' && this.#phase !== 'closed', 'nothing is read from a closed log');
     this.#reader.read(from, through, bytesMax, (error, entries) => {
-      // Synced data has changed on the disk, so nothing on that disk can be trusted any more.
+      // Synced data has changed on the disk, and nothing can replace it.
       if (error instanceof Corruption) this.#options.fatal(error);
       done(error, entries);
       this.#closeIfIdle();
     });
   }
+
+  /** From now on, a segment that `read` finds damaged is passed to `repair`, and is no longer fatal. */
+  repairWith(repair: (segment: number, finding: string) => void): void {
+    this.#repair = repair;
+  }
+
+  readonly #onUnreadable = (segment: number, cause: Error): Error => {
+    if (this.#repair === undefined) return cause;
+    const finding = cause instanceof LogCorruption ? cause.finding : cause.message;
+    this.#repair(segment, finding);
+    const message =
+      `the file ${segmentName(segment)} is damaged (${finding}), and this replica is replacing it with a ` +
+      'snapshot. Read the entries from another replica';
+    return new UnderRepair(message, { cause });
+  };
 
   /**
    * A snapshot of everything up to `slot` is on disk. Removes the oldest segments that hold nothing above it,

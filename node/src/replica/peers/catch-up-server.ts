@@ -1,6 +1,6 @@
 /**
  * Answers `fetch` messages with chosen entries from the log on disk, one chunk per peer at a time. If the log
- * no longer has the requested slot, it offers a snapshot.
+ * no longer has the requested slot, or has it in a damaged file, it offers a snapshot.
  *
  * Transferring a chunk takes several passes of both event loops, and in each pass clients may write more than
  * a typical chunk holds. To let the peer catch up anyway, its next chunk is enlarged by twice the growth of
@@ -8,7 +8,7 @@
  */
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
-import { NotHeld } from '../../storage/failures.ts';
+import { NotHeld, UnderRepair } from '../../storage/failures.ts';
 import type { WriteAheadLog } from '../../storage/write-ahead-log.ts';
 import { FETCH_BYTES, FETCH_BYTES_MAX, FETCH_ENTRIES_MAX } from '../limits.ts';
 import type { Outbox } from './outbox.ts';
@@ -60,6 +60,8 @@ export class CatchUpServer {
     this.#log.read(from, Math.min(through, from + FETCH_ENTRIES_MAX - 1), bytesMax, (error, entries) => {
       this.#readingFor.delete(peer);
       if (error instanceof NotHeld && this.offerSnapshot(peer, from)) return;
+      // The damage has been reported. The peer repeats its request until the repair has written a snapshot.
+      if (error instanceof UnderRepair) return void this.offerSnapshot(peer, from);
       if (error !== undefined) {
         const text = `cannot read slot ${from} for a peer: ${error.message}`;
         this.#observe({ kind: 'notice', name: 'log-unreadable', text, slot: from });

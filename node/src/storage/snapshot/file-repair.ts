@@ -4,7 +4,7 @@
  * at the beginning of the next segment.
  */
 import type { Slot } from '../../paxos/ballot.ts';
-import type { SegmentCheck } from '../segments/segment-verifier.ts';
+import { segmentName } from '../segments/segment.ts';
 import type { WriteAheadLog } from '../write-ahead-log.ts';
 import { snapshotName } from './file-name.ts';
 import { SnapshotVerifier } from './format/snapshot.ts';
@@ -29,6 +29,7 @@ export class FileRepair {
 
   constructor(options: FileRepairOptions) {
     this.#options = options;
+    options.log.repairWith((segment, finding) => this.#noteSegment(segment, finding));
   }
 
   get unrepaired(): number {
@@ -50,7 +51,7 @@ export class FileRepair {
     }
     for (const segment of log.segmentChecks()) {
       if (!this.#segments.has(segment.number))
-        files.push({ ...segment, damaged: (finding) => this.#noteSegment(segment, finding) });
+        files.push({ ...segment, damaged: (finding) => this.#noteSegment(segment.number, finding) });
     }
     return files;
   }
@@ -62,8 +63,9 @@ export class FileRepair {
     this.#report(snapshotName(snapshot.slot), finding);
   };
 
-  #noteSegment({ number, name }: SegmentCheck, finding: string): void {
-    if (this.#options.log.isTrimmed(number)) return;
+  #noteSegment(number: number, finding: string): void {
+    if (this.#options.log.isTrimmed(number) || this.#segments.has(number)) return;
+    const name = segmentName(number);
     this.#segments.set(number, name);
     this.#report(name, finding);
   }
