@@ -103,6 +103,20 @@ test('the small segments of a seed are accepted, also if the extension of its sp
   assert.equal(await slotsIn(extended, options), 1);
 });
 
+test('the sizes of a seed are refused in a log that did not begin as one', async () => {
+  const images = without(await written(new MemoryFiles(), 1, 20, 'killed'), MARK);
+  const cuts = [
+    [SECOND, 12_288],
+    [THIRD, 4_096],
+  ] as const;
+  for (const [name, size] of cuts) {
+    const files = changed(images, name, (bytes) => bytes.subarray(0, size));
+    await assert.rejects(opened(files, { seedSegmentBytes: 4_096 }), {
+      message: new RegExp(`^${name} was truncated: it has ${size} bytes`),
+    });
+  }
+});
+
 test('a damaged mark is reported and replaced, and one that a crash left empty is only replaced', async () => {
   const images = await written(new MemoryFiles(), 1, 3, 'closed');
   const { length } = images.get(MARK) ?? [];

@@ -120,6 +120,7 @@ class Recoverer {
   readonly #lossCheck: LossCheck;
   readonly #mark: HighWaterMark | undefined;
   #markWarning: string | undefined;
+  #previousSize: number | undefined;
   /** The first segment that is too short. */
   #truncation: LogLoss | undefined;
 
@@ -182,7 +183,9 @@ class Recoverer {
 
   #checkSize(number: number, size: number): void {
     const { sizes } = this.#lossCheck;
-    if (sizes === undefined || !isTruncated(number, size, sizes)) return;
+    const previousSize = this.#previousSize;
+    this.#previousSize = size;
+    if (sizes === undefined || !isTruncated(number, size, previousSize, sizes)) return;
     const file = segmentName(number);
     const finding = `${file} was truncated: it has ${size} bytes instead of ${sizes.segmentBytes}`;
     this.#truncation ??= new LogLoss(finding, { file });

@@ -16,11 +16,19 @@ export const SEGMENT_SIZES = {
   seedSegmentBytes: 1024 * 1024,
 } as const satisfies SegmentSizes;
 
-/** The spare of a seed. A replica may have begun to extend it, so it can have any larger size too. */
-const SEED_SPARE = 2;
-
-export function isTruncated(number: number, bytes: number, sizes: SegmentSizes): boolean {
+/**
+ * A seed consists of the segments 1 and 2. The second is its spare, which a replica may have begun to extend.
+ * `previousBytes` is the size of the preceding segment, unless that has been removed.
+ */
+export function isTruncated(
+  number: number,
+  bytes: number,
+  previousBytes: number | undefined,
+  sizes: SegmentSizes,
+): boolean {
   const { segmentBytes, seedSegmentBytes = segmentBytes } = sizes;
   if (bytes >= segmentBytes) return false;
-  return number === SEED_SPARE ? bytes < seedSegmentBytes : bytes !== seedSegmentBytes;
+  if (number === 1) return bytes !== seedSegmentBytes;
+  const mayBeSeedSpare = number === 2 && (previousBytes ?? seedSegmentBytes) === seedSegmentBytes;
+  return !mayBeSeedSpare || bytes < seedSegmentBytes;
 }
