@@ -167,6 +167,19 @@ test('a copy may have a later mark than log only if its replica was running', as
   }
 });
 
+test('a copy without a mark that was written over a newer directory is told the way out', async () => {
+  const early = without(await written(new MemoryFiles(), 1, 3, 'closed'), MARK);
+  const late = await written(new MemoryFiles(early), 4, 8, 'closed');
+  const overwritten = new Map([...late, ...early]);
+  const advice = /no file high-water, delete that file/;
+  await assert.rejects(opened(new MemoryFiles(overwritten), { isCopy: true }), advice);
+  await assert.rejects(
+    opened(new MemoryFiles(overwritten)),
+    ({ message }: Error) => message.includes('lost synced writes') && !advice.test(message),
+  );
+  assert.equal(await slotsIn(new MemoryFiles(without(overwritten, MARK)), { isCopy: true }), 3);
+});
+
 /** Refuses to create the mark while `code` is set. */
 class NoMarkFiles extends MemoryFiles {
   code: string | undefined;

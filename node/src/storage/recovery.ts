@@ -27,6 +27,10 @@ import { scanSegment, type SegmentScan } from './segments/segment-scan.ts';
 import { isTruncated, type SegmentSizes } from './segments/segment-size.ts';
 import { SlotIndex } from './segments/slot-index.ts';
 
+const LEFTOVER_MARK_ADVICE =
+  `If you wrote an older copy over this directory, and the copy has no file ${HIGH_WATER_NAME}, delete that ` +
+  'file and start again, in quarantine. Otherwise the copy is incomplete';
+
 export interface Recovery {
   /** Undefined when nothing was ever written: the directory must be formatted. */
   readonly replica: ReplicaId | undefined;
@@ -329,9 +333,10 @@ class Recoverer {
     const finding =
       `${file} has lost synced writes: the log ${last === 0 ? 'is empty' : `ends with batch ${last}`}, ` +
       `but the file ${HIGH_WATER_NAME} shows that it had reached batch ${mark.sequence}`;
+    if (this.#lossCheck.isCopy !== true || last === 0) return this.#fail(new LogLoss(finding, { file }));
+    // Only the operator can tell a leftover mark from an incomplete copy, which a sole voter must not use.
+    if (mark.isFinal) return this.#fail(new LogLoss(`${finding}. ${LEFTOVER_MARK_ADVICE}`, { file }));
     // If the replica was running while it was copied, its mark may have been read later than its log.
-    if (this.#lossCheck.isCopy !== true || mark.isFinal || last === 0)
-      return this.#fail(new LogLoss(finding, { file }));
     this.#markWarning = `${finding}. This is expected if the directory was copied while its replica was running`;
     // The mark must not outlast the quarantine. The directory is synced after the repair.
     this.#files.unlink(HIGH_WATER_NAME, (error) => {
