@@ -46,12 +46,17 @@ export class FileRepair {
         name: snapshotName(newest.slot),
         bytesMin: newest.bytes,
         verifier: new SnapshotVerifier(),
+        isObsolete: () => snapshots.newest !== newest,
         damaged: (finding) => this.noteSnapshot(newest, finding),
       });
     }
     for (const segment of log.segmentChecks()) {
-      if (!this.#segments.has(segment.number))
-        files.push({ ...segment, damaged: (finding) => this.#noteSegment(segment.number, finding) });
+      if (this.#segments.has(segment.number)) continue;
+      files.push({
+        ...segment,
+        isObsolete: () => log.isTrimmed(segment.number),
+        damaged: (finding) => this.#noteSegment(segment.number, finding),
+      });
     }
     return files;
   }

@@ -19,6 +19,7 @@ import { Scrubber, type ScrubberOptions } from './scrubber.ts';
 import type { WriteAheadLog } from '../write-ahead-log.ts';
 import {
   LOG_RETAINED_BYTES,
+  SCRUB_IDLE_REST_MS,
   SNAPSHOT_EVERY_BYTES_MIN,
   SNAPSHOT_PIECE_BYTES,
   SNAPSHOT_POSTPONED_BYTES_MAX,
@@ -40,6 +41,8 @@ export interface SnapshotSizes {
   readonly logRetainedBytes: number;
   /** The size of the pieces that a peer requests. */
   readonly pieceBytes: number;
+  /** See `ScrubberOptions.idleRestMs`. */
+  readonly scrubIdleRestMs?: number;
 }
 
 export const SNAPSHOT_SIZES: SnapshotSizes = {
@@ -47,6 +50,7 @@ export const SNAPSHOT_SIZES: SnapshotSizes = {
   postponedBytesMax: SNAPSHOT_POSTPONED_BYTES_MAX,
   logRetainedBytes: LOG_RETAINED_BYTES,
   pieceBytes: SNAPSHOT_PIECE_BYTES,
+  scrubIdleRestMs: SCRUB_IDLE_REST_MS,
 };
 
 export interface SnapshotKeeperOptions extends Omit<SnapshotParts, 'failed'> {
@@ -97,7 +101,11 @@ export class SnapshotKeeper {
     this.#taker = new SnapshotTaker(parts, sizes, options.replayed, () => this.#compact());
     const repair = new FileRepair({ ...options, requireSnapshot: (through) => this.#taker.require(through) });
     this.#repair = repair;
-    this.#scrubber = new Scrubber({ ...options, list: () => repair.filesToCheck() });
+    this.#scrubber = new Scrubber({
+      ...options,
+      idleRestMs: sizes.scrubIdleRestMs,
+      list: () => repair.filesToCheck(),
+    });
     this.#server = new SnapshotServer(parts, sizes.pieceBytes, repair.noteSnapshot);
     const installer: SnapshotInstaller = {
       // This must happen before the replica can report these slots as chosen.

@@ -87,6 +87,9 @@ export const SNAPSHOT_HOLD_MS = 10_000;
  */
 export const SNAPSHOT_SPACE_RETRY_MS = 10_000;
 
+/** The rest between two verifications of the files, in a replica that has run for a while. */
+export const SCRUB_IDLE_REST_MS = 3_600_000;
+
 /** The log is kept for a standby for this long after its last request, which covers a seed or an outage. */
 export const STANDBY_HOLD_MS = 3_600_000;
 /** The log that is kept for standbys takes at most this share of the disk space that would be spare. */

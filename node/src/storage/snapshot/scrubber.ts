@@ -21,6 +21,8 @@ export interface ScrubbedFile {
   /** Only this much of a file that is still being written is checked. */
   readonly checkedBytes?: number | undefined;
   readonly verifier: Verifier;
+  /** True once the file has been replaced. Its space is freed only when the scrubber has closed it. */
+  readonly isObsolete: () => boolean;
   /** It is also called if the file was removed on purpose in the meantime, which the caller must ignore. */
   readonly damaged: (finding: string) => void;
 }
@@ -29,6 +31,8 @@ export interface ScrubberOptions {
   readonly files: Pick<Files, 'open'>;
   /** Returns the files for one pass. */
   readonly list: () => ScrubbedFile[];
+  /** The shortest rest doubles after each pass, up to this limit. Without it, that rest stays the same. */
+  readonly idleRestMs?: number | undefined;
   readonly after: (delayMs: number, callback: () => void) => unknown;
 }
 
@@ -37,6 +41,7 @@ export class Scrubber {
   readonly #options: ScrubberOptions;
   #buffer: Uint8Array | undefined;
   #piecesInPass = 0;
+  #restMsMin = REST_MS_MIN;
   #isClosed = false;
 
   constructor(options: ScrubberOptions) {
@@ -49,9 +54,10 @@ export class Scrubber {
   }
 
   #rest(): void {
-    const { after, list } = this.#options;
-    after(Math.max(REST_MS_MIN, this.#piecesInPass * PIECE_REST_MS), () => this.#checkAll(list()));
+    const { after, list, idleRestMs = REST_MS_MIN } = this.#options;
+    after(Math.max(this.#restMsMin, this.#piecesInPass * PIECE_REST_MS), () => this.#checkAll(list()));
     this.#piecesInPass = 0;
+    this.#restMsMin = Math.min(2 * this.#restMsMin, idleRestMs);
   }
 
   #checkAll(left: ScrubbedFile[]): void {
@@ -88,19 +94,20 @@ export class Scrubber {
         0,
         PIECE_BYTES,
       );
-      this.#read(new FileCheck(file.readInto.bind(file), checkedBytes ?? size, verifier, this.#buffer), done);
+      const check = new FileCheck(file.readInto.bind(file), checkedBytes ?? size, verifier, this.#buffer);
+      this.#read(scrubbed, check, done);
     });
   }
 
-  #read(check: FileCheck, done: (finding: string | undefined) => void): void {
+  #read(scrubbed: ScrubbedFile, check: FileCheck, done: (finding: string | undefined) => void): void {
     this.#piecesInPass += 1;
     const before = check.verifiedBytes;
     check.step((finding) => {
       this.verifiedBytes += check.verifiedBytes - before;
       if (finding !== undefined) return done(finding);
       this.#options.after(PIECE_PAUSE_MS, () => {
-        if (check.isComplete || this.#isClosed) done(undefined);
-        else this.#read(check, done);
+        if (check.isComplete || this.#isClosed || scrubbed.isObsolete()) done(undefined);
+        else this.#read(scrubbed, check, done);
       });
     });
   }
