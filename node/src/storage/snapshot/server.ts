@@ -5,7 +5,8 @@
  *
  * Each transfer verifies the file ahead of the pieces that it sends. The owner thereby notices damage itself,
  * and no peer receives it. A damaged snapshot is still offered, because the refusal of its pieces is what
- * makes the peer turn to another replica.
+ * makes the peer turn to another replica. A transfer that resumes far into the file is not delayed by the
+ * check, because the peer would give up. The peer verifies what it receives in any case.
  */
 import { PIECE_HEAD_BYTES, type SnapshotFetch } from '../../codec/snapshot-message.ts';
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
@@ -14,6 +15,9 @@ import { SnapshotVerifier } from './format/snapshot.ts';
 import { SNAPSHOT_FRAMES_PER_READER, SNAPSHOT_HOLD_MS, SNAPSHOT_PIECES_IN_FLIGHT_MAX } from './limits.ts';
 import type { SnapshotParts } from './parts.ts';
 import type { SnapshotFile } from './snapshots.ts';
+
+/** A piece waits for the check only if that has at most this much to read before it. */
+const AWAITED_CHECK_BYTES_MAX = 16 * 1024 * 1024;
 
 /** The verification of a snapshot for one transfer. */
 interface TransferCheck {
@@ -114,7 +118,8 @@ export class SnapshotServer {
       }
       const { file } = this.#checkAhead(reader, snapshot);
       const isVerified = file.isComplete || fetch.offset + fetch.length <= file.verifiedBytes;
-      if (!isVerified || reader.freeFrames.length === 0) return;
+      const isFarAhead = fetch.offset - file.verifiedBytes > AWAITED_CHECK_BYTES_MAX;
+      if (!(isVerified || isFarAhead) || reader.freeFrames.length === 0) return;
       reader.requests.shift();
       this.#send(reader, fetch);
     }

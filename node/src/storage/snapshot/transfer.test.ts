@@ -411,6 +411,20 @@ test('if no other peer answers, the receiver returns to a sender that has replac
   assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).state.digest.text }]);
 });
 
+test('a transfer that resumes far into a snapshot does not wait for the check, which still runs', async () => {
+  const world = new World();
+  const { snapshots } = await world.addServer(1, 50);
+  const offset = 17 * 2 ** 20;
+  // The check fails at the first byte of this file, so a piece that waited for it would be denied.
+  const part = await toPromise<SnapshotPart>((done) => snapshots.create(51, done));
+  await toPromise<void>((done) => part.write(0, Buffer.alloc(offset + PIECE_BYTES, 255), done));
+  await toPromise<void>((done) => snapshots.publish(part, done));
+  world.servers.get(1)?.serve(LAGGARD, { kind: 'snapshotFetch', slot: 51, offset, length: PIECE_BYTES });
+  await settle();
+  const sent = world.frames.map(({ message }) => message.kind === 'snapshotChunk' && message.bytes.length);
+  assert.deepEqual([sent, snapshots.newest?.isDamaged], [[PIECE_BYTES], true]);
+});
+
 // After a failed sync, the kernel may serve pages that no later sync writes to the disk.
 test('a snapshot whose last sync failed is fetched again from its beginning', async (t) => {
   const world = new World();
