@@ -78,10 +78,14 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'damaged file not repaired',
-    file: KEEPER,
-    replace: 'this.#repair.proceed();',
-    by: '',
+    file: 'src/storage/snapshot/file-repair.ts',
+    replace: 'if (this.unrepaired === 0) return;',
+    by: 'if (this.unrepaired >= 0) return;',
     why: 'the replica knows of the damage, and still cannot restart',
+    seenBy: {
+      file: 'src/storage/snapshot/file-repair.test.ts',
+      name: 'a segment that a read finds damaged is removed, but only after a snapshot covers it',
+    },
   },
   {
     name: 'damaged segment dropped before a snapshot covers it',
@@ -89,6 +93,10 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     replace: 'if (slot <= snapshots.intactThrough) log',
     by: 'if (slot >= 0) log',
     why: 'its entries exist only in memory, so a restart loses them',
+    seenBy: {
+      file: 'src/storage/snapshot/file-repair.test.ts',
+      name: 'a segment that a read finds damaged is removed, but only after a snapshot covers it',
+    },
   },
   {
     name: 'segments removed unannounced',
