@@ -69,6 +69,8 @@ export interface Recovered {
   readonly cutBytes: number;
 }
 
+export type NamedSegment = Pick<SegmentCheck, 'number' | 'name'>;
+
 /** Space for the records that begin a segment: header, batch, joined, promise, chosen and start. */
 const PREAMBLE_BYTES_MAX = 256;
 
@@ -107,7 +109,7 @@ export class WriteAheadLog {
   #isReserveIdle = false;
   /** The segment that the log must leave early, because it is damaged. */
   #abandoned: Segment | undefined;
-  #repair: ((segment: number, finding: string) => void) | undefined;
+  #repair: ((segment: NamedSegment, finding: string) => void) | undefined;
   readonly #trimmer: LogTrimmer;
   readonly #highWater: HighWaterWriter | undefined;
 
@@ -312,16 +314,17 @@ export class WriteAheadLog {
   }
 
   /** From now on, a segment that `read` finds damaged is passed to `repair`, and is no longer fatal. */
-  repairWith(repair: (segment: number, finding: string) => void): void {
+  repairWith(repair: (segment: NamedSegment, finding: string) => void): void {
     this.#repair = repair;
   }
 
-  readonly #onUnreadable = (segment: number, cause: Error): Error => {
+  readonly #onUnreadable = (number: number, cause: Error): Error => {
     if (this.#repair === undefined) return cause;
     const finding = cause instanceof LogCorruption ? cause.finding : cause.message;
-    this.#repair(segment, finding);
+    const name = segmentName(number);
+    this.#repair({ number, name }, finding);
     const message =
-      `the file ${segmentName(segment)} is damaged (${finding}), and this replica is replacing it with a ` +
+      `the file ${name} is damaged (${finding}), and this replica is replacing it with a ` +
       'snapshot. Read the entries from another replica';
     return new UnderRepair(message, { cause });
   };

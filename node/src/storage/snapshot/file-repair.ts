@@ -4,8 +4,7 @@
  * at the beginning of the next segment.
  */
 import type { Slot } from '../../paxos/ballot.ts';
-import { segmentName } from '../segments/segment.ts';
-import type { WriteAheadLog } from '../write-ahead-log.ts';
+import type { NamedSegment, WriteAheadLog } from '../write-ahead-log.ts';
 import { snapshotName } from './file-name.ts';
 import { SnapshotVerifier } from './format/snapshot.ts';
 import type { SnapshotParts } from './parts.ts';
@@ -55,7 +54,7 @@ export class FileRepair {
       files.push({
         ...segment,
         isObsolete: () => log.isTrimmed(segment.number),
-        damaged: (finding) => this.#noteSegment(segment.number, finding),
+        damaged: (finding) => this.#noteSegment(segment, finding),
       });
     }
     return files;
@@ -68,9 +67,8 @@ export class FileRepair {
     this.#report(snapshotName(snapshot.slot), finding);
   };
 
-  #noteSegment(number: number, finding: string): void {
+  #noteSegment({ number, name }: NamedSegment, finding: string): void {
     if (this.#options.log.isTrimmed(number) || this.#segments.has(number)) return;
-    const name = segmentName(number);
     this.#segments.set(number, name);
     this.#report(name, finding);
   }
