@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
+import { connect } from 'node:net';
 import { test } from 'node:test';
 import { THOROUGH_ONLY } from '../../node/lib/testing/thorough.ts';
-import { RawClient } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { RawClient, request } from '../../node/src/servers/resp/testing/raw-client.ts';
 import { readHashes, writeHash } from '../testing/long-transactions.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster, SMALL_REPLICAS } from '../testing/real-cluster.ts';
@@ -17,6 +18,24 @@ test('small replicas return millions of short elements from one transaction', as
   await readHashes(gateway.port, 'read');
   await readHashes(gateway.port, 'write', 2_000);
   await cluster.assertSameState();
+});
+
+test('a small replica returns a status that a script repeats beyond the size of its heap', async (t) => {
+  const cluster = await RealCluster.start(t, 1, SMALL_REPLICAS);
+  const script = "local s, t = string.rep('x', 15000), {} for i = 1, 10000 do t[i] = {ok = s} end return t";
+  const call = request('EVAL', script, '0');
+  const statusesLength = '*10000\r\n'.length + 10_000 * '+\r\n'.length + 10_000 * 15_000;
+  for (const [input, otherReplies] of [
+    [call, '+OK\r\n'],
+    [`MULTI\r\n${call}PING\r\nEXEC\r\n`, '+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n+PONG\r\n+OK\r\n'],
+  ] as const) {
+    const socket = connect(cluster.address(0).redisPort, '127.0.0.1');
+    t.after(() => socket.destroy());
+    socket.write(`${input}QUIT\r\n`);
+    let length = 0;
+    for await (const chunk of socket) length += (chunk as Buffer).length;
+    assert.equal(length, statusesLength + otherReplies.length);
+  }
 });
 
 test('a transaction that only reads needs no log entry, and obeys WATCH, SELECT, ACLs and expiry', async (t) => {

@@ -42,14 +42,13 @@ type Begun = Reply | PausedRead | PausedWrite;
 export class Executor implements NestedExecutor {
   /** Whether a client of this replica waits for the reply to the current request. */
   isRequestLocal = true;
+  isOnce = false;
   readonly #store: ExecutorScope;
   readonly #pausedMemory: PausedMemory;
   /** Set until the end of a request of a resumable connection. */
   #request: SessionRequest | undefined;
   /** In a shard, what the current request has used so far. */
   #reach: RequestReach | undefined;
-  /** Whether `kv.once` keeps the reply to the current request, and wraps it. */
-  #isOnce = false;
 
   constructor(store: ExecutorScope) {
     this.#store = store;
@@ -60,7 +59,7 @@ export class Executor implements NestedExecutor {
     // A resumable session replaces a longer reply with an error.
     if (this.#request !== undefined && !this.#store.scripts.isReading)
       return Math.max(this.#request.replyBytesMax, this.#store.state.sessions.limits.replyBytesMax);
-    return this.isRequestLocal || this.#isOnce ? Infinity : 0;
+    return this.isRequestLocal || this.isOnce ? Infinity : 0;
   }
 
   /** Must be called before the commands of a batch. `checksum` is that of its bytes. */
@@ -88,7 +87,7 @@ export class Executor implements NestedExecutor {
     const { state, rules, work, effects, scripts } = this.#store;
     const command = knownCommand(code);
     this.#reach = undefined;
-    this.#isOnce = false;
+    this.isOnce = false;
     this.#store.rehearsal.beginRequest(this.isRequestLocal);
     work.charge(1);
     if (effects.recordsKeys) effects.dropReads();
@@ -192,7 +191,7 @@ export class Executor implements NestedExecutor {
     if (namesDatabase(command.code)) return this.#performInDatabase(args, context, mayPause);
     const store = this.#store;
     const { databases } = store;
-    if (command.code === INTERNAL.once) this.#isOnce = true;
+    if (command.code === INTERNAL.once) this.isOnce = true;
     if (databases.hasIndexes && databases.journal === undefined && writesIndexedKey(databases, command, args))
       return this.#performReversibly(command, args, context);
     // `command` and `storeCommand` guarantee that the function accepts the scope that they name.

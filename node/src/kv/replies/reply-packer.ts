@@ -119,7 +119,7 @@ class SerializedMembers implements PackedPart {
 }
 
 /** A member that is packed itself, or a long string, which is not copied. */
-class LargeMember implements PackedPart {
+export class LargeMember implements PackedPart {
   readonly heapBytes: number;
   readonly #part: Aggregate;
 

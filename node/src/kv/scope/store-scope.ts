@@ -78,6 +78,8 @@ export interface NestedExecutor {
    * the digest needs it. It differs between replicas, and must never decide a result.
    */
   readonly neededReplyBytes: number;
+  /** Whether `kv.once` keeps the reply to the current request, and wraps it. */
+  readonly isOnce: boolean;
   /** Executes a command as part of the current one, without pausing. Their changes share one revision. */
   executeWithin(code: number, args: readonly string[], context: Context): Reply;
   /** Records that a blocking command has been served, so that it causes its keyspace notifications. */

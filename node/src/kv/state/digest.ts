@@ -101,6 +101,12 @@ export class Digest {
     }
   }
 
+  /** Mixes what precedes the elements of an array reply. */
+  beginArray(length: number): void {
+    this.mix(KIND.array);
+    this.mix(length);
+  }
+
   mixReply(reply: Reply): void {
     if (reply === OK) this.mix(KIND.ok);
     else if (reply === null) this.mix(KIND.nil);
@@ -151,27 +157,33 @@ export class Digest {
 }
 
 /** Hashes the elements of an array reply while they are produced, so that they need not be held. */
-export class EarlyDigest {
+export interface ElementDigest {
+  add(element: Reply): void;
+  /** Mixes the whole array. It may be called only once. */
+  mixInto(digest: Digest): void;
+}
+
+/** Hashes the elements into a copy of the digest that is expected to precede the array. */
+export class EarlyDigest implements ElementDigest {
+  readonly digest = new Digest();
   readonly #start: DigestState;
-  readonly #digest = new Digest();
 
   constructor({ state }: Digest, length: number) {
     this.#start = state;
-    this.#digest.restore(state);
-    this.#digest.mix(KIND.array);
-    this.#digest.mix(length);
+    this.digest.restore(state);
+    this.digest.beginArray(length);
   }
 
   add(element: Reply): void {
-    this.#digest.mixReply(element);
+    this.digest.mixReply(element);
   }
 
   /**
-   * If `digest` has not changed in the meantime, the result is that of mixing the whole reply. Otherwise it
+   * If `digest` is the expected one, the result is that of mixing the whole reply. Otherwise it
    * depends on the element at which hashing began, which must then be the same on every replica.
    */
   mixInto(digest: Digest): void {
-    const { state } = this.#digest;
+    const { state } = this.digest;
     if (digest.first === this.#start[0] && digest.second === this.#start[1]) digest.restore(state);
     else for (const word of state) digest.mix(word);
   }
@@ -179,9 +191,9 @@ export class EarlyDigest {
 
 /** An array that was hashed early. Its parts hold what was kept for a client, which may be nothing. */
 export class HashedReply extends PackedReply {
-  readonly digest: EarlyDigest;
+  readonly digest: ElementDigest;
 
-  constructor(size: PackedSize, parts: readonly PackedPart[], digest: EarlyDigest) {
+  constructor(size: PackedSize, parts: readonly PackedPart[], digest: ElementDigest) {
     super([], size, parts);
     this.digest = digest;
   }

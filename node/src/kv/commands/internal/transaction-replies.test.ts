@@ -19,6 +19,8 @@ const READS = Array.from({ length: 20 }, () => 'LRANGE list 0 -1');
 /** The memory budget does not count the text of a status. */
 const LONG_STATUS = `EVAL return{ok=string.rep('x',${MIB})} 0`;
 const TOO_LONG = ['INCR n', ...Array.from({ length: 40 }, () => LONG_STATUS), 'INCR n'];
+const STATUS = new Status('x'.repeat(MIB));
+const TOO_LONG_REPLIES = [1, ...Array.from({ length: 40 }, () => STATUS), 2];
 
 function transaction(lines: readonly string[]): QueuedCommand {
   const commands = lines.map((line) => {
@@ -26,6 +28,11 @@ function transaction(lines: readonly string[]): QueuedCommand {
     return { code: commandByName(name)?.code ?? 0, args };
   });
   return { code: INTERNAL.exec, args: encodeTransaction([], 0, commands) };
+}
+
+function once({ code, args }: QueuedCommand): QueuedCommand {
+  const position = { session: SESSION, sequence: 1 };
+  return { code: INTERNAL.once, args: encodeOnce(position, 'fingerprint', code, args) };
 }
 
 function apply({ code, args }: QueuedCommand, hasClient: boolean, version = VERSION) {
@@ -39,9 +46,10 @@ function apply({ code, args }: QueuedCommand, hasClient: boolean, version = VERS
   const before = state.digest.state;
   executor.isRequestLocal = hasClient;
   const reply = executor.begin(code, args, caller) as Reply;
-  const digestWith = (expected: Reply): string => {
+  const digestWith = (expected: Reply, ...newScripts: string[]): string => {
     const digest = new Digest();
     digest.restore(before);
+    for (const script of newScripts) digest.mixString(script);
     digest.mixReply(expected);
     digest.mix(state.revision);
     return digest.text;
@@ -61,11 +69,7 @@ test('replies that no client needs are hashed and discarded (RepliesAreBounded)'
 });
 
 test('the digest does not depend on the client if something else enters it before the replies', () => {
-  const { code, args } = transaction(READS);
-  for (const request of [
-    transaction([...READS, 'EVAL return(1) 0']),
-    { code: INTERNAL.once, args: encodeOnce({ session: SESSION, sequence: 1 }, 'fingerprint', code, args) },
-  ])
+  for (const request of [transaction([...READS, 'EVAL return(1) 0']), once(transaction(READS))])
     assert.equal(apply(request, false).digest, apply(request, true).digest);
 });
 
@@ -95,15 +99,47 @@ test('searches may use the whole memory budget, although they are held in both p
 });
 
 test('at version 6, it takes effect with the usual digest, and only its last long replies are dropped', () => {
-  const status = new Status('x'.repeat(MIB));
   const [local, remote] = [apply(transaction(TOO_LONG), true, 6), apply(transaction(TOO_LONG), false, 6)];
   assert.deepEqual([local.counter, remote.counter], ['2', '2']);
-  assert.equal(local.digest, local.digestWith([1, ...Array.from({ length: 40 }, () => status), 2]));
+  assert.equal(local.digest, local.digestWith(TOO_LONG_REPLIES));
   assert.equal(remote.digest, local.digest);
   const replies = unpacked(local.reply) as Reply[];
-  assert.deepEqual([replies.length, replies[0], replies[35], replies[41]], [42, 1, status, 2]);
+  assert.deepEqual([replies.length, replies[0], replies[35], replies[41]], [42, 1, STATUS, 2]);
   assert.match((replies[36] as ErrorReply).message, /^ERR the transaction was executed, but this reply/);
+});
 
-  const withNewScript = transaction([...TOO_LONG, 'EVAL return(1) 0']);
+test('at version 6, the digest is the usual one if something enters it after the limit was passed', () => {
+  const numbers = [-1, 2 ** 53 - 1, 128, '\u00ff'];
+  const script = "return{-1,2^53-1,128,'\\255'}";
+  const request = transaction([...TOO_LONG, ...READS, `EVAL ${script} 0`]);
+  const expected = [...TOO_LONG_REPLIES, ...READS.map(() => ELEMENTS), numbers];
+  for (const hasClient of [true, false]) {
+    const plain = apply(request, hasClient, 6);
+    assert.equal(plain.digest, plain.digestWith(expected, script));
+  }
+  const wrapped = apply(once(request), false, 6);
+  assert.equal(wrapped.digest, wrapped.digestWith([0, expected], script));
+});
+
+test('at version 6, replies that are too many to record are hashed early (RepliesAreBounded)', () => {
+  // Each is recorded in about 17 KB, and 2 MiB are available.
+  const reads = Array.from({ length: 200 }, () => 'LRANGE list 0 -1');
+  const expected = [...TOO_LONG_REPLIES, ...reads.map(() => ELEMENTS)];
+  const wrapped = apply(once(transaction([...TOO_LONG, ...reads])), false, 6);
+  assert.equal(wrapped.digest, wrapped.digestWith([0, expected]));
+
+  const withNewScript = transaction([...TOO_LONG, ...reads, 'EVAL return(1) 0']);
   assert.equal(apply(withNewScript, false, 6).digest, apply(withNewScript, true, 6).digest);
+});
+
+test('a text that a reply repeats counts once against the limit', () => {
+  const script = "local s, t = string.rep('x', 4000), {} for i = 1, 2000 do t[i] = {{ok=s}, {err=s}} end";
+  const source = `${script} return t`.replaceAll(' ', '\t');
+  const text = 'x'.repeat(4000);
+  const pairs = Array.from({ length: 2000 }, () => [new Status(text), new ErrorReply(text)]);
+  const request = transaction(['INCR n', ...Array.from({ length: 3 }, () => `EVAL ${source} 0`)]);
+  const [local, remote] = [apply(request, true), apply(request, false)];
+  assert.deepEqual(unpacked(local.reply), [1, pairs, pairs, pairs]);
+  assert.equal(local.digest, local.digestWith([1, pairs, pairs, pairs], source));
+  assert.equal(remote.digest, local.digest);
 });

@@ -3,14 +3,21 @@
  * the digest needs them. The rest is hashed and discarded (invariant RepliesAreBounded).
  */
 import { type Aggregate, eachMember, type PackedReply, type Reply } from '../../../../lib/redis/reply.ts';
-import { heldRepliesBytesMax, isWorthDropping, REPLY_DROPPED } from '../../replies/held-limit.ts';
+import {
+  heldRepliesBytesMax,
+  isWorthDropping,
+  recordedBytesMax,
+  REPLY_DROPPED,
+} from '../../replies/held-limit.ts';
+import { withSharedTexts } from '../../replies/repeated-texts.ts';
 import { heapBytes } from '../../replies/reply-bytes.ts';
 import { ReplyPacker, UNPACKED_PART_BYTES } from '../../replies/reply-packer.ts';
 import { headerLength, replyTextLength } from '../../replies/reply-text.ts';
 import type { StoreScope } from '../../scope/store-scope.ts';
-import { EarlyDigest, HashedReply } from '../../state/digest.ts';
+import { Digest, EarlyDigest, type ElementDigest, HashedReply } from '../../state/digest.ts';
 import { runsScript } from '../../wrappers/internal-codes.ts';
 import type { Commands } from '../../wrappers/multi-exec.ts';
+import { DeferredDigest } from './deferred-digest.ts';
 
 export class TransactionReplies {
   length = 0;
@@ -53,31 +60,39 @@ class LongReplies {
   readonly #store: StoreScope;
   readonly #count: number;
   readonly #limitBytes: number;
-  /** The serialized length up to which all replies are held. */
-  readonly #wholeBytesMax: number;
+  /** Whether the digest that precedes the replies is known only when the request ends. */
+  readonly #isDigestOpen: boolean;
+  /** The serialized length up to which this replica needs the replies. */
+  readonly #neededBytes: number;
   #serializedLength: number;
+  /** The memory that all replies take where they are held. */
+  #heldBytes: number;
   /** It is undefined once nobody needs any of the replies. */
   #packer: ReplyPacker | undefined = new ReplyPacker([]);
   /** It is set once the replies are no longer held whole. */
-  #digest: EarlyDigest | undefined;
+  #digest: ElementDigest | undefined;
 
   constructor(store: StoreScope, commands: Commands) {
-    const { neededReplyBytes } = store.executor;
-    const isNeededByDigest = neededReplyBytes === 0 && mayChangeDigest(store, commands);
+    const { neededReplyBytes, isOnce } = store.executor;
     this.#store = store;
     this.#count = commands.length;
-    this.#serializedLength = headerLength(commands.length);
+    this.#serializedLength = this.#heldBytes = headerLength(commands.length);
     this.#limitBytes = heldRepliesBytesMax(store.units.memoryBudgetBytes);
-    this.#wholeBytesMax = Math.min(this.#limitBytes, isNeededByDigest ? Infinity : neededReplyBytes);
+    this.#isDigestOpen = isOnce || mayChangeDigest(store, commands);
+    this.#neededBytes = neededReplyBytes === 0 && this.#isDigestOpen ? Infinity : neededReplyBytes;
   }
 
   get areTooLong(): boolean {
-    return this.#serializedLength > this.#limitBytes;
+    return this.#heldBytes > this.#limitBytes;
   }
 
   add(reply: Reply): void {
-    this.#serializedLength += replyTextLength(reply);
-    if (this.#serializedLength <= this.#wholeBytesMax) return this.#packer?.add(reply);
+    const length = replyTextLength(reply);
+    const sharing = withSharedTexts(reply);
+    this.#serializedLength += length;
+    this.#heldBytes += sharing?.bytes ?? length;
+    if (!this.areTooLong && this.#serializedLength <= this.#neededBytes)
+      return this.#packer?.add(sharing?.reply ?? reply);
     this.#digest ??= this.#beginHashing();
     this.#digest.add(reply);
     this.#packer?.add(isWorthDropping(reply) ? REPLY_DROPPED : reply);
@@ -89,13 +104,34 @@ class LongReplies {
     return new HashedReply(size, this.#packer?.packAll() ?? [], this.#digest);
   }
 
-  #beginHashing(): EarlyDigest {
-    const { state, executor } = this.#store;
-    const digest = new EarlyDigest(state.digest, this.#count);
-    for (const reply of eachMember(this.#packer?.finish() ?? [])) digest.add(reply);
+  #beginHashing(): ElementDigest {
+    const { executor, units } = this.#store;
+    // Later replies are added to the packer, but not to the parts that it has returned.
+    this.#packer?.packAll();
+    const held = eachMember(this.#packer?.finish() ?? []);
     if (executor.neededReplyBytes < Infinity) this.#packer = undefined;
+    // A resumable session replaces these replies with an error, so they never reach the digest.
+    if (this.#isDigestOpen && this.#neededBytes === Infinity) {
+      const bytesMax = recordedBytesMax(units.memoryBudgetBytes);
+      return new DeferredDigest(this.#count, held, bytesMax, earlyDigestOf(this.#store, this.#count));
+    }
+    const digest = new EarlyDigest(this.#store.state.digest, this.#count);
+    for (const reply of held) digest.add(reply);
     return digest;
   }
+}
+
+/** The function expects that nothing but the wrapper of `kv.once` enters the digest after its call. */
+function earlyDigestOf({ state, executor }: StoreScope, count: number): () => EarlyDigest {
+  return () => {
+    const expected = new Digest();
+    expected.restore(state.digest.state);
+    if (executor.isOnce) {
+      expected.beginArray(2);
+      expected.mixReply(0);
+    }
+    return new EarlyDigest(expected, count);
+  };
 }
 
 /**

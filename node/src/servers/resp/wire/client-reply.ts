@@ -13,6 +13,7 @@ import { Failure, type Outcome } from '../../../replica/replica-api.ts';
 import { STREAMED_BYTES_MAX } from '../limits.ts';
 import { heapBytes } from '../../../kv/replies/reply-bytes.ts';
 import { detachedReply, detachedText } from '../../../kv/replies/detached-reply.ts';
+import { withSharedTexts } from '../../../kv/replies/repeated-texts.ts';
 import { packed } from '../../../kv/replies/reply-packer.ts';
 
 /** Sends nothing, as after `CLIENT REPLY OFF`. */
@@ -100,7 +101,7 @@ export function memoryOf(reply: ClientReply): number {
 /** Returns the reply in the form in which it waits for a client. See `packed` for `overheadBytesMax`. */
 export function compacted(reply: ClientReply, protocol: Protocol, overheadBytesMax: number): ClientReply {
   const shown = reply instanceof ProtocolReply ? reply.in(protocol) : reply;
-  return isAggregate(shown) ? packed(shown, overheadBytesMax) : shown;
+  return isAggregate(shown) ? (withSharedTexts(shown)?.reply ?? packed(shown, overheadBytesMax)) : shown;
 }
 
 /** See `detachedReply`. */
