@@ -8,6 +8,7 @@ import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
 import { compacted, detachedForClient, memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
 import type { ClientReply, CommandResult, Protocol } from '../wire/client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
+import { ARGUMENT_BYTES } from '../wire/parser.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
 import { GrowingStream } from './growing-stream.ts';
 import type { GrowingRead } from '../../../flow/memory/growing-reads.ts';
@@ -332,7 +333,9 @@ export class ReplyQueue {
     request.value = this.isClosed ? NO_REPLY : value;
     // A read in steps holds its arguments until it ends.
     request.valueBytes =
-      request.stream === undefined ? memoryOf(request.value) : STREAM_BYTES + request.requestBytes;
+      request.stream === undefined
+        ? memoryOf(request.value)
+        : STREAM_BYTES + request.requestBytes + ARGUMENT_BYTES * request.args.length;
     request.done = true;
     if (request.stream instanceof GrowingStream) request.valueBytes += request.stream.initialBytes;
     this.#heldBytes += request.valueBytes;

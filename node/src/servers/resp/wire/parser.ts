@@ -42,7 +42,7 @@ const EMPTY = Buffer.alloc(0);
 const NO_ARGUMENTS: string[] = [];
 
 /** V8's memory overhead for a short string and its array slot. */
-const ARGUMENT_BYTES = 32;
+export const ARGUMENT_BYTES = 32;
 
 /** The error for a request that is over a limit names the command, if its name is no longer than this. */
 const NAME_BYTES_MAX = 64;
