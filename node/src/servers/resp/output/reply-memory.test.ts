@@ -89,7 +89,15 @@ function samplesOf(usage: Usage): Sample[] {
     const sample = sampleOf(example);
     if (sample !== undefined) samples.push(sample);
   }
-  return THOROUGH ? samples : mostTelling(samples);
+  return THOROUGH ? withOneOfLongValues(samples) : mostTelling(samples);
+}
+
+/** A reply of a few long values takes a whole batch, and the longest one of a command shows its faults. */
+function withOneOfLongValues(samples: readonly Sample[]): Sample[] {
+  const hasLongValues = ({ replyBytes, replyLines }: Sample): boolean =>
+    replyBytes > 256 * KIB && replyBytes > KIB * replyLines;
+  const [longest] = samples.filter(hasLongValues).toSorted((a, b) => b.replyBytes - a.replyBytes);
+  return samples.filter((sample) => sample === longest || !hasLongValues(sample));
 }
 
 /** The reply with the most elements, and the short replies, which may be cut from much longer strings. */
@@ -128,8 +136,10 @@ function inScript(requests: readonly Words[]): Words {
   return ['EVAL', CALLER, '0', ...requests.flatMap((words) => [String(words.length), ...words])];
 }
 
-/** The input of each client. */
-const WAYS: Readonly<Record<string, (sample: Sample) => Words[][]>> = {
+/** Returns the input of each client. */
+type Way = (sample: Sample) => Words[][];
+
+const WAYS: Readonly<Record<string, Way>> = {
   alone: (sample) => [once(sample)],
   pipelined: (sample) => [repeated(sample)],
   'in a transaction': (sample) => [[['MULTI'], ...repeated(sample), EXEC]],
@@ -150,18 +160,33 @@ function difference(more: Memory, less: Memory): Memory {
 
 type Measurements = [way: string, Memory][];
 
-/** Returns, for each way, the memory that is released when its clients read their replies. */
+/**
+ * Measures all ways together unless their replies could fill client memory. Requests would then wait, and
+ * run when the clients of another way read, so their memory would be attributed to that way.
+ */
 function measureUnread(batch: readonly Sample[]): Measurements {
-  const clients = Object.values(WAYS).map((inputsOf) =>
+  const ways = Object.entries(WAYS);
+  if (!batch.some(isHuge)) return measureWays(batch, ways);
+  return ways.flatMap((way) => measureWays(batch, [way]));
+}
+
+function isHuge({ replyBytes }: Sample): boolean {
+  return replyBytes > 2 * BATCH_BYTES;
+}
+
+/** Returns, for each way, the memory that is released when its clients read their replies. */
+function measureWays(batch: readonly Sample[], ways: readonly [string, Way][]): Measurements {
+  const clients = ways.map(([, inputsOf]) =>
     batch.flatMap((sample) => inputsOf(sample).map((input) => port.connect(encoded(input), sample.mode))),
   );
   port.settle();
   // Some of the streamed replies are then in progress, and the others have not begun.
-  for (const [index, client] of (clients.at(-1) ?? []).entries()) if (index % 4 < 2) client.readOneWrite();
+  const many = clients[ways.findIndex(([way]) => way === 'from many clients')] ?? [];
+  for (const [index, client] of many.entries()) if (index % 4 < 2) client.readOneWrite();
   port.settle();
   const released: Measurements = [];
   let before = port.measureTwice();
-  for (const [index, way] of Object.keys(WAYS).entries()) {
+  for (const [index, [way]] of ways.entries()) {
     for (const client of clients[index] ?? []) client.readAll();
     port.settle();
     const after = port.measure();
