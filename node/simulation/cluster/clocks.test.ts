@@ -5,7 +5,8 @@ import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 
-const SEEDS = 12;
+/** Only the seeds whose cluster starts at the newest version count. */
+const STORIES = 4;
 const HOUR_MS = 3_600_000;
 const LIFETIME_MS = 10_000;
 /** Allows for clock rates that differ by a tenth, plus a round trip or two. */
@@ -20,14 +21,13 @@ function assertLeft(story: SmallStory, lifetimeMs: number): void {
 
 function stories(tell: (story: SmallStory, random: Random) => void): void {
   let told = 0;
-  for (let seed = 1; seed <= SEEDS; seed += 1) {
+  for (let seed = 1; told < STORIES; seed += 1) {
     const random = new Random(seed);
     const story = new SmallStory(random);
     if (story.cluster.options.version < VERSION) continue;
     tell(story, random);
     told += 1;
   }
-  assert.ok(told >= 3, `${told} stories`);
 }
 
 test('when all clocks are set back, keys keep their TTLs through restarts and changes of leader', () => {
