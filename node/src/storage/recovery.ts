@@ -117,7 +117,7 @@ class Recoverer {
   readonly #spares: Segment[] = [];
   /** The segment in which the log ends even though it has room. Later segments must be unwritten. */
   #last: string | undefined;
-  #torn: { readonly file: File; readonly from: number; readonly to: number } | undefined;
+  #torn: { readonly file: File; readonly from: number; readonly remains: Uint8Array } | undefined;
   #bytes = 0;
   #firstNumber = 1;
   #lastNumber = 0;
@@ -204,7 +204,10 @@ class Recoverer {
       return this.#fail(error);
     }
     this.#bytes += segment.bytes;
-    if (scan.remainsEnd > 0) this.#torn = { file: segment.file, from: scan.end, to: scan.remainsEnd };
+    if (scan.remainsEnd > 0) {
+      const remains = Buffer.from(image.subarray(scan.end, scan.remainsEnd));
+      this.#torn = { file: segment.file, from: scan.end, remains };
+    }
     if (scan.end === 0) {
       this.#spares.push(segment);
       return this.#read(segment.number + 1);
@@ -359,15 +362,18 @@ class Recoverer {
 
   #cut(): void {
     if (this.#torn === undefined) return this.#syncSpares(0);
-    const { file, from, to } = this.#torn;
+    const { file, from, remains } = this.#torn;
+    const to = from + remains.length;
     fillWithZeros(
       file,
       from,
       to,
       () => to,
       (error) => {
-        if (error !== undefined) return this.#fail(error);
-        this.#syncSpares(0);
+        if (error === undefined) return this.#syncSpares(0);
+        // The zeros may exist only in the page cache, where they would hide the torn tail from the next start
+        // until a power failure. Restoring the tail makes that start cut it again. The first error is the cause.
+        file.write(from, [remains], () => this.#fail(error));
       },
     );
   }
