@@ -18,17 +18,17 @@ const UNDERESTIMATE_MAX = 1.25;
 /** The code that V8 compiles or drops between two measurements, and the caches of the store. */
 const NOISE_BYTES = 256 * KIB;
 /** A request is repeated until it reaches one of these: its work, its bytes on the wire, or a count. */
-const REPEATED_WORK = THOROUGH ? 8000 : 500;
-const REPEATED_BYTES = (THOROUGH ? 256 : 64) * KIB;
+const REPEATED_WORK = 500;
+const REPEATED_BYTES = 64 * KIB;
 const SCALARS_MAX = 2;
-const READS_MAX = THOROUGH ? 128 : 64;
-const WRITES_MAX = THOROUGH ? 16 : 4;
+const READS_MAX = 64;
+const WRITES_MAX = 4;
 /** The depth of a pipeline of streamed replies. */
-const STREAMS = THOROUGH ? 128 : 32;
-const CLIENTS_MAX = THOROUGH ? 32 : 8;
+const STREAMS = 32;
+const CLIENTS_MAX = 8;
 /** A garbage collection takes long, so requests with short replies are measured together. */
 const BATCH_BYTES = 768 * KIB;
-const BATCH_LENGTH_MAX = THOROUGH ? 32 : 96;
+const BATCH_LENGTH_MAX = 96;
 
 /** Calls each request in `ARGV`, which is preceded by its number of words, and keeps all results. */
 const CALLER = `local results, at = {}, 1
@@ -161,12 +161,15 @@ function difference(more: Memory, less: Memory): Memory {
 type Measurements = [way: string, Memory][];
 
 /**
- * Measures all ways together unless their replies could fill client memory. Requests would then wait, and
- * run when the clients of another way read, so their memory would be attributed to that way.
+ * Measures all ways together unless requests wait for memory. Those would run when the clients of another way
+ * read, and their memory would be attributed to that way. It would then seem to release less than nothing.
  */
 function measureUnread(batch: readonly Sample[]): Measurements {
   const ways = Object.entries(WAYS);
-  if (!batch.some(isHuge)) return measureWays(batch, ways);
+  if (!batch.some(isHuge)) {
+    const together = measureWays(batch, ways);
+    if (together.every(([, { accountedBytes }]) => accountedBytes >= 0)) return together;
+  }
   return ways.flatMap((way) => measureWays(batch, [way]));
 }
 

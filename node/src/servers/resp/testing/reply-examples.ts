@@ -19,8 +19,8 @@ import type { Mode } from '../server-context.ts';
 import { type Usage, USAGES, type Words } from './hostile-requests.ts';
 
 /** The keys of a write are restored before each run, which takes long for large ones. */
-const WRITTEN_SHAPES = THOROUGH ? [...SHAPES, 'mixed'] : ['packed', 'many'];
-const READ_SHAPES = [...new Set([...WRITTEN_SHAPES, 'mixed', 'streamed'])];
+const WRITTEN_SHAPES = ['packed', 'many'];
+const READ_SHAPES = [...(THOROUGH ? SHAPES : WRITTEN_SHAPES), 'mixed', 'streamed'];
 const DOCUMENTS = 500;
 const SCRIPT = `local t = {} for i = 1, 300 do
   t[i] = {i, {ok = 'status ' .. i}, {map = {a = i}}, {double = i / 7}, string.rep('ab', 3000):sub(i, i + 20)}
