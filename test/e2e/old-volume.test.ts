@@ -15,7 +15,7 @@ story('an old copy waits for the pods that were added later, and no write is los
   await run('demo-0', `fs.cpSync('/data/replica', '/data/old', { recursive: true })`);
   await cluster.patch({ replicas: 3 });
   await cluster.healthy(HEALTHY_MS);
-  await inPod(cluster, 'paxosctl set key acknowledged');
+  await inPod(cluster, 'paxosctl put key acknowledged');
 
   await run('demo-0', `fs.renameSync('/data/old', '/data/next')`);
   // This mark keeps the added replicas from opening their peer ports.
