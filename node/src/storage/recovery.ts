@@ -411,7 +411,7 @@ class Recoverer {
       segments: this.#lastNumber - this.#firstNumber + 1,
       lastNumber: this.#lastNumber,
       trimmed: this.#trimmed,
-      cutBytes: this.#torn === undefined ? 0 : this.#torn.to - this.#torn.from,
+      cutBytes: this.#torn?.remains.length ?? 0,
       index: this.#index,
       skips: this.#chosenHere < this.#covered,
       markWarning: this.#markWarning,
