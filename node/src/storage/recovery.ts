@@ -372,7 +372,8 @@ class Recoverer {
       (error) => {
         if (error === undefined) return this.#syncSpares(0);
         // The zeros may exist only in the page cache, where they would hide the torn tail from the next start
-        // until a power failure. Restoring the tail makes that start cut it again. The first error is the cause.
+        // until a power failure. Restoring the tail makes that start cut it again. The first error is
+        // reported even if this write fails too, because it is the cause.
         file.write(from, [remains], () => this.#fail(error));
       },
     );
