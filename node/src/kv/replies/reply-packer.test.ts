@@ -69,6 +69,12 @@ test('a packed reply takes about the memory of its text, at any depth', () => {
   assert.ok(heapBytes(packed(NESTED)) < 1.1 * (replyText(NESTED, Infinity) ?? '').length);
 });
 
+test('long elements are not copied, because that would briefly double their memory and save little', () => {
+  const values = Array.from({ length: 40_000 }).fill('v'.repeat(4_000)) as string[];
+  assert.ok(Array.isArray(packed(values)));
+  assert.ok(packed(values.map((value) => value.slice(0, 100))) instanceof PackedReply);
+});
+
 test('a packed reply releases the parts that its last reader has passed', () => {
   const reply = packed(names(50_000));
   assert.ok(reply instanceof PackedReply);

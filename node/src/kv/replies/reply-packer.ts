@@ -22,6 +22,8 @@ import { headerLength, replyOfText, replyText, replyTextLength } from './reply-t
 export const UNPACKED_PART_BYTES = 64 * 1024;
 /** A reply that is about to be sent or converted is packed only if that saves this much, as it takes time. */
 export const TRANSIENT_OVERHEAD_BYTES_MAX = 1024 * 1024;
+/** Packing copies the texts, which briefly doubles them. That does not pay if it saves less than this share. */
+const SAVED_SHARE_MIN = 1 / 8;
 
 /** Collects the members of one aggregate. */
 export class ReplyPacker {
@@ -36,7 +38,7 @@ export class ReplyPacker {
   #textBytes = 0;
   #membersTextLength = 0;
 
-  /** Packing begins when the members take `overheadBytesMax` more memory than their bulk strings. */
+  /** Packing begins only after the members take `overheadBytesMax` more memory than their bulk strings. */
   constructor(type: Aggregate, overheadBytesMax = UNPACKED_PART_BYTES) {
     this.#type = type;
     this.#overheadBytesMax = overheadBytesMax;
@@ -47,14 +49,17 @@ export class ReplyPacker {
     this.#textBytes += textBytes(member);
     if (this.#parts !== undefined) return this.#pack(member);
     this.#addLoose(member, heapBytes(member));
-    if (this.#looseBytes - this.#textBytes > this.#overheadBytesMax) this.packAll();
+    const overheadBytes = this.#looseBytes - this.#textBytes;
+    if (overheadBytes > Math.max(this.#overheadBytesMax, SAVED_SHARE_MIN * this.#textBytes)) this.packAll();
   }
 
   /** Returns the members so far as parts. */
   packAll(): readonly PackedPart[] {
     if (this.#parts === undefined) {
       this.#parts = [];
-      for (const member of this.#takeLoose()) this.#pack(member);
+      // Each member is released as soon as it has been copied.
+      const members = this.#takeLoose().toReversed();
+      while (members.length > 0) this.#pack(members.pop() as Reply);
     }
     this.#endPart();
     return this.#parts;
@@ -133,7 +138,7 @@ export class LargeMember implements PackedPart {
   }
 }
 
-/** Returns an equal reply, which is packed if that saves more than `overheadBytesMax`. */
+/** Returns an equal reply, which is packed if that saves enough. See `ReplyPacker`. */
 export function packed(reply: Reply, overheadBytesMax = 0): Reply {
   if (reply instanceof ProtocolReply)
     return new ProtocolReply(packed(reply.resp2, overheadBytesMax), packed(reply.resp3, overheadBytesMax));

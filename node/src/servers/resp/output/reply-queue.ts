@@ -467,7 +467,7 @@ export class ReplyQueue {
 
   /** Whether an unsent reply says that the replica could not execute its request. */
   get hasRefusal(): boolean {
-    return this.#allUnsent().some(isRefusal);
+    return this.#ring.some((request) => request !== undefined && isRefusal(request));
   }
 
   /**
