@@ -3,27 +3,13 @@
  * same on any thread. Results are reported in seed order, and the reported failure is that of the lowest
  * seed, as if one thread had run them all.
  */
-import { once } from 'node:events';
-import { Worker } from 'node:worker_threads';
+import { SeedThread, type SeedThreadOptions } from './seed-thread.ts';
 import type { ResultOf, Subject } from './subjects.ts';
-import type { SeedOutcome } from './seed-worker.ts';
 
-/**
- * The CPU time limit of a run, a hundred times the typical figure. Exceeding it indicates an infinite loop.
- * A limit on elapsed time would fail correct runs on a busy machine.
- */
-const SEED_CPU_MS_MAX = 120_000;
-const CPU_CHECK_MS = 250;
-
-export interface SeedRange<Of extends Subject = Subject> {
-  /** The default is `replicas`. */
-  readonly subject?: Of;
+export interface SeedRange<Of extends Subject = Subject> extends SeedThreadOptions<Of> {
   readonly first: number;
   readonly count: number;
   readonly threads: number;
-  /** The worker's file: `seed-worker.ts` of this checkout or of a changed copy, or its bundle. */
-  readonly worker?: URL;
-  readonly cpuMsMax?: number;
 }
 
 export interface SeedFailure {
@@ -43,16 +29,16 @@ export async function runSeeds<Of extends Subject = 'replicas'>(
   return run.failure;
 }
 
-class SeedRun<Result extends { readonly seed: number }> {
-  readonly #range: SeedRange;
-  readonly #onResult: (result: Result) => void;
+class SeedRun<Of extends Subject> {
+  readonly #range: SeedRange<Of>;
+  readonly #onResult: (result: ResultOf<Of>) => void;
   /** Results that finished while a lower seed was still running. */
-  readonly #early = new Map<number, Result>();
+  readonly #early = new Map<number, ResultOf<Of>>();
   #next: number;
   #reported: number;
   failure: SeedFailure | undefined;
 
-  constructor(range: SeedRange, onResult: (result: Result) => void) {
+  constructor(range: SeedRange<Of>, onResult: (result: ResultOf<Of>) => void) {
     this.#range = range;
     this.#onResult = onResult;
     this.#next = range.first;
@@ -61,25 +47,21 @@ class SeedRun<Result extends { readonly seed: number }> {
 
   /** The loop of one thread, which takes seeds until none is left or one has failed. */
   async work(): Promise<void> {
-    const worker = await loaded(
-      this.#range.worker ?? new URL('seed-worker.ts', import.meta.url),
-      this.#range.subject ?? 'replicas',
-    );
+    await using thread = await SeedThread.start(this.#range);
     while (this.failure === undefined && this.#next < this.#range.first + this.#range.count) {
       const seed = this.#next;
       this.#next += 1;
-      const outcome = await outcomeOf<Result>(worker, seed, this.#range.cpuMsMax ?? SEED_CPU_MS_MAX);
+      const outcome = await thread.run(seed);
       if (outcome.failure === undefined) this.#note(outcome.result);
       else this.#noteFailure({ seed, text: outcome.failure });
     }
-    await worker.terminate();
   }
 
   #noteFailure(failure: SeedFailure): void {
     if (this.failure === undefined || failure.seed < this.failure.seed) this.failure = failure;
   }
 
-  #note(result: Result): void {
+  #note(result: ResultOf<Of>): void {
     this.#early.set(result.seed, result);
     for (;;) {
       const next = this.#early.get(this.#reported);
@@ -89,38 +71,4 @@ class SeedRun<Result extends { readonly seed: number }> {
       this.#onResult(next);
     }
   }
-}
-
-/** Rejects if the worker's code fails to load. */
-async function loaded(file: URL, subject: Subject): Promise<Worker> {
-  const worker = new Worker(file, { workerData: subject });
-  // Its first message says that it is ready; an error before that rejects.
-  await once(worker, 'message');
-  return worker;
-}
-
-/** A crash or timeout of the thread also counts as a failure of the seed. */
-async function outcomeOf<Result>(
-  worker: Worker,
-  seed: number,
-  cpuMsMax: number,
-): Promise<SeedOutcome<Result>> {
-  const start = await worker.cpuUsage();
-  return await new Promise((resolve) => {
-    const finish = (outcome: SeedOutcome<Result>): void => {
-      clearInterval(timer);
-      worker.off('message', finish);
-      worker.off('error', fail);
-      resolve(outcome);
-    };
-    const fail = (error: Error): void => finish({ seed, failure: error.stack ?? error.message });
-    const check = ({ user, system }: NodeJS.CpuUsage): void => {
-      if ((user + system) / 1_000 > cpuMsMax)
-        finish({ seed, failure: `Endless: the run took more than ${cpuMsMax / 1_000} s of CPU time` });
-    };
-    const timer = setInterval(() => void worker.cpuUsage(start).then(check, fail), CPU_CHECK_MS);
-    worker.once('message', finish);
-    worker.once('error', fail);
-    worker.postMessage(seed, []);
-  });
 }

@@ -1,5 +1,6 @@
-/** A worker thread that runs each seed that `seed-pool.ts` sends to it. */
+/** A worker thread that runs each seed that `seed-thread.ts` sends to it. */
 import assert from 'node:assert/strict';
+import { flushCompileCache } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
 import { withSourcePositions } from '../lib/source-positions.ts';
 import { type Subject, SUBJECTS } from './subjects.ts';
@@ -12,6 +13,8 @@ export type SeedOutcome<Result> =
 const port = parentPort;
 assert(port !== null, 'this file is a worker thread');
 
+// A thread that is terminated would not write the cache.
+flushCompileCache();
 port.postMessage('ready');
 port.on('message', (seed: number) => {
   port.postMessage(outcomeOf(seed));

@@ -79,18 +79,14 @@ export async function catchMutants(mutants: readonly Mutant[], options: TraceOpt
 }
 
 async function witnessOf(mutant: Mutant, options: TraceOptions): Promise<string | undefined> {
-  const copy = new Checkout();
-  try {
-    copy.apply(mutant);
-    await using thread = new RecordingThread(copy.recorder);
-    for await (const runs of suspectRuns(thread, options)) {
-      const rejection = await firstRejection(options.jar, tracesOf(runs));
-      if (rejection !== undefined) return `${rejection.action} in ${rejection.name}`;
-    }
-    return undefined;
-  } finally {
-    copy.remove();
+  using copy = new Checkout();
+  copy.apply(mutant);
+  await using thread = new RecordingThread(copy.recorder);
+  for await (const runs of suspectRuns(thread, options)) {
+    const rejection = await firstRejection(options.jar, tracesOf(runs));
+    if (rejection !== undefined) return `${rejection.action} in ${rejection.name}`;
   }
+  return undefined;
 }
 
 /**

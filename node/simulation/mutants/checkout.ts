@@ -9,14 +9,13 @@ const NODE_FOLDER = path.join(import.meta.dirname, '..', '..');
 /** The parts of `node/` that a simulation or a unit test needs. */
 const COPIED = ['package.json', 'src', 'lib', 'gateway', 'ctl/offline', 'simulation'];
 
-export class Checkout {
+export class Checkout implements Disposable {
   /** The root of the copy. It holds `node/` and a link to the installed packages. */
   readonly #root = mkdtempSync(path.join(tmpdir(), 'paxoskv-mutant-'));
 
-  /** Copies the sources at `from`, by default the current ones. */
-  constructor(from = NODE_FOLDER) {
+  constructor() {
     for (const name of COPIED) {
-      cpSync(path.join(from, name), path.join(this.folder, name), { recursive: true });
+      cpSync(path.join(NODE_FOLDER, name), path.join(this.folder, name), { recursive: true });
     }
     symlinkSync(path.join(NODE_FOLDER, '..', 'node_modules'), path.join(this.#root, 'node_modules'));
   }
@@ -36,13 +35,20 @@ export class Checkout {
     return pathToFileURL(path.join(this.folder, 'simulation', 'spec-trace', 'worker.ts'));
   }
 
-  /** Throws unless the mutant's text occurs exactly once in its file. */
-  apply(mutant: Mutant): void {
-    const file = path.join(this.folder, mutant.file);
-    writeFileSync(file, mutate(readFileSync(file, 'utf8'), mutant));
+  /** With these variables, Node.js compiles only the files of this copy that have changed. */
+  get environment(): NodeJS.ProcessEnv {
+    return { ...process.env, NODE_COMPILE_CACHE: path.join(this.#root, 'compile-cache') };
   }
 
-  remove(): void {
+  /** Disposing of the result removes the mutant. Throws unless its text occurs exactly once in its file. */
+  apply(mutant: Mutant): Disposable {
+    const file = path.join(this.folder, mutant.file);
+    const original = readFileSync(file, 'utf8');
+    writeFileSync(file, mutate(original, mutant));
+    return { [Symbol.dispose]: () => writeFileSync(file, original) };
+  }
+
+  [Symbol.dispose](): void {
     rmSync(this.#root, { recursive: true });
   }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import path from 'node:path';
 import { test } from 'node:test';
 import { mutate, type Mutant } from './mutant.ts';
@@ -11,6 +12,13 @@ test('every mutant still applies: its text stands in its file exactly once', () 
   for (const mutant of MUTANTS) {
     const text = readFileSync(path.join(nodeFolder, mutant.file), 'utf8');
     assert.notEqual(mutate(text, mutant), text, mutant.name);
+  }
+});
+
+test('no mutant is a syntax error, which would make it fail for the wrong reason', () => {
+  for (const mutant of MUTANTS) {
+    const text = mutate(readFileSync(path.join(nodeFolder, mutant.file), 'utf8'), mutant);
+    assert.doesNotThrow(() => stripTypeScriptTypes(text), mutant.name);
   }
 });
 

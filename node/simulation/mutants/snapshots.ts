@@ -109,7 +109,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     name: 'frame of a piece used again before it has left',
     file: 'src/storage/snapshot/server.ts',
     replace: 'if (!outbox.sendPiece(reader.peer, whole, slot, offset, free)) free();',
-    by: 'outbox.sendPiece(reader.peer, whole, slot, offset, () => {});\n        free();',
+    by: 'const isSent = outbox.sendPiece(reader.peer, whole, slot, offset, () => {});\n        free();\n        if (!isSent) return;',
     why: 'the next piece overwrites a frame in flight, so no replica can catch up from this one',
     seenBy: {
       file: 'src/storage/snapshot/transfer.test.ts',
