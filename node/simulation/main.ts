@@ -12,7 +12,7 @@ import { refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import { bundleWorker } from './bundled-worker.ts';
 import { runSeeds, type SeedRange } from './seed-pool.ts';
-import { type ResultOf, type Subject, SUBJECTS } from './subjects.ts';
+import { replayCommand, type ResultOf, type Subject, SUBJECTS } from './subjects.ts';
 import { Totals } from './totals.ts';
 
 const SPECS: readonly OptionSpec[] = [
@@ -26,6 +26,7 @@ const SPECS: readonly OptionSpec[] = [
   { name: 'standby', help: 'run the simulation of standby clusters instead' },
   { name: 'shards', help: 'run the simulation of shards instead' },
   { name: 'sharded-gateways', help: 'run the simulation of shards, with gateways in every seed' },
+  { name: 'links', help: 'run the simulation of the links between replicas instead' },
   { name: 'threads', value: 'N', help: 'parallel runs (default: one per processor)' },
   { name: 'quiet', help: 'print only the totals' },
   ...HELP_OPTIONS,
@@ -43,6 +44,7 @@ const LABELS: Readonly<Record<Subject, string>> = {
   standby: ' with standbys',
   shards: ' with shards',
   'sharded-gateways': ' with shards and gateways',
+  links: ' of links',
 };
 
 interface Options extends SeedRange {
@@ -62,7 +64,7 @@ function parse(argv: readonly string[]): Options | string {
   );
   if (answer !== undefined) return answer;
   const [subject = 'replicas', other] = (
-    ['gateways', 'standby', 'shards', 'sharded-gateways'] as const
+    ['gateways', 'standby', 'shards', 'sharded-gateways', 'links'] as const
   ).filter((name) => line.has(name));
   if (other !== undefined) throw new InvalidInput(`--${other}`, true, `cannot be combined with --${subject}`);
   const one = line.has('seed');
@@ -137,9 +139,8 @@ async function runAll(options: Options): Promise<number> {
 }
 
 function fail(subject: Subject, seed: number, text: string): number {
-  const flag = subject === 'replicas' ? '' : `--${subject} `;
   console.log(text);
-  console.log(`failed: seed ${seed}. To replay it: npm run simulate -- ${flag}--seed ${seed}`);
+  console.log(`failed: seed ${seed}. To replay it: ${replayCommand(subject, seed)}`);
   return 1;
 }
 

@@ -1,4 +1,4 @@
-/** What the runs of all four simulations have: virtual time, a trace, and counts of events. */
+/** What the runs of all simulations have: virtual time, a trace, and counts of events. */
 import { clearCompiledLibraries } from '../src/kv/scripts/libraries.ts';
 import { clearCompiledScripts } from '../src/kv/scripts/stored-scripts.ts';
 import { Violation } from './violation.ts';
@@ -12,7 +12,7 @@ export interface RunContext {
   readonly count: (kind: string) => void;
 }
 
-/** The result of a run with gateways, standbys or shards. */
+/** The result of a run with gateways, standbys, shards or links. */
 export interface CountedResult {
   readonly seed: number;
   readonly hash: string;
@@ -34,7 +34,11 @@ export function beginRun(readable?: (line: string) => void): RunContext & Pick<C
 /** Advances time until `fault` reports nothing, and fails if that takes longer than `limitMs`. */
 export function within(time: Time, limitMs: number, stepMs: number, fault: () => string | undefined): void {
   const untilMs = time.now + limitMs;
-  while (time.now < untilMs && fault() !== undefined) time.runUntil(time.now + stepMs);
-  const remaining = fault();
+  // A check may draw random numbers, so one that has passed could fail if it were repeated.
+  let remaining = fault();
+  while (time.now < untilMs && remaining !== undefined) {
+    time.runUntil(time.now + stepMs);
+    remaining = fault();
+  }
   if (remaining !== undefined) throw new Violation(remaining);
 }

@@ -7,6 +7,7 @@ import { DISK_MUTANTS } from './disks.ts';
 import { DRIVER_MUTANTS } from './driver.ts';
 import { EVICTION_MUTANTS } from './eviction.ts';
 import { GATEWAY_MUTANTS } from './gateways.ts';
+import { LINK_MUTANTS } from './links.ts';
 import { LIVENESS_MUTANTS } from './liveness.ts';
 import { MEMBERSHIP_MUTANTS } from './membership.ts';
 import { MESSAGE_MUTANTS } from './messages.ts';
@@ -35,6 +36,7 @@ export const MUTANTS_OF_CONSENSUS: readonly Mutant[] = [
 
 export const MUTANTS: readonly Mutant[] = [
   ...MUTANTS_OF_CONSENSUS,
+  ...LINK_MUTANTS,
   ...LIVENESS_MUTANTS,
   ...DISK_MUTANTS,
   ...DRIVER_MUTANTS,

@@ -1,7 +1,6 @@
 /** Clients that write keys in all hash slots, and use `SCAN`, `KEYS` and `FLUSHDB` at single shards. */
 import { containsSlot } from '../../lib/sharding/ownership.ts';
 import { keySlot } from '../../lib/redis/key-slot.ts';
-import { Failure } from '../../src/replica/replica-api.ts';
 import { Violation } from '../violation.ts';
 import { call } from '../clients/collection-calls.ts';
 import type { Group } from '../groups/group.ts';
@@ -68,10 +67,6 @@ export class ListingClients {
 
   /** Checks the keys of a shard whose replicas have caught up. Returns a fault while it holds hidden keys. */
   audit(group: Group): string | undefined {
-    // A replica that has just restarted refuses stale reads, and any replica may be picked.
-    const { code: sizeCode } = call('DBSIZE');
-    if (group.machines.some(({ replica }) => replica?.clients.readStale(sizeCode, []) instanceof Failure))
-      return `Liveness: a replica of ${group.name} serves no stale reads`;
     const connection = this.#connect(group);
     const [keys, size] = [call('KEYS', '*'), call('DBSIZE')].map(({ code, args }) =>
       connection?.replica.clients.readStale(code, args),

@@ -2,22 +2,16 @@
  * One WebSocket between two replicas, after the handshake: frames in order, a bounded queue, and pings.
  */
 import assert from 'node:assert/strict';
-import type { Socket } from 'node:net';
-
-import { WebSocket } from 'ws';
-import type { RawData } from 'ws';
 
 import type { Secret } from '../auth/secret.ts';
 import { bytesOf } from '../codec/bytes.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
-import { unmappedAddress } from '../../lib/addresses.ts';
 import { NodeError } from '../../lib/errors.ts';
-import { FrameReceiver } from './frame-receiver.ts';
-import { FrameSender } from './frame-sender.ts';
 import { parseFirstFrame } from './hello.ts';
 import type { Purpose, Refusal } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
 import { encodeLocation, type Location, parseLocation } from './location.ts';
+import type { Channel, FrameOutput, LinkClock, Transport } from './transport.ts';
 import { FRAME_BYTES_MAX } from './web-socket-options.ts';
 
 /**
@@ -36,8 +30,6 @@ export function queueBytesFor(logBytes: number): number {
 const PING_BYTES = 8;
 /** A pong of this length answers no ping, and carries a ticket: see `PulseLink`. */
 export const TICKET_BYTES = 16;
-/** The close code of RFC 6455 for data of a type that this end cannot accept. */
-const CLOSE_UNSUPPORTED = 1003;
 
 /**
  * Receives the events of a connection. One owner serves several connections, so that they need no closures.
@@ -66,12 +58,18 @@ export interface ConnectionFacts {
   readonly secrets: readonly Secret[];
 }
 
+interface ConnectionSettings {
+  readonly timing: LinkTiming;
+  readonly queueBytesMax: number;
+  readonly transport: Pick<Transport, 'clock'>;
+}
+
 export class Connection {
   readonly facts: ConnectionFacts;
-  readonly sinceMs = performance.now();
-  readonly #webSocket: WebSocket;
-  readonly #socket: Socket;
-  readonly #sender: FrameSender;
+  readonly sinceMs: number;
+  readonly #channel: Channel;
+  readonly #sender: FrameOutput;
+  readonly #clock: LinkClock;
   readonly #owner: ConnectionOwner;
   readonly #timing: LinkTiming;
   readonly #queueBytesMax: number;
@@ -87,50 +85,34 @@ export class Connection {
 
   constructor(
     facts: ConnectionFacts,
-    webSocket: WebSocket,
-    socket: Socket,
+    channel: Channel,
     owner: ConnectionOwner,
-    { timing, queueBytesMax }: { readonly timing: LinkTiming; readonly queueBytesMax: number },
+    { timing, queueBytesMax, transport }: ConnectionSettings,
   ) {
     this.facts = facts;
-    this.#webSocket = webSocket;
-    this.#socket = socket;
-    this.#sender = new FrameSender(webSocket, socket, facts.dialledHere);
+    this.#channel = channel;
     this.#owner = owner;
     this.#timing = timing;
     this.#queueBytesMax = queueBytesMax;
-    new FrameReceiver(webSocket, socket, facts.dialledHere, (frame) => this.#received(frame, true)).start();
-    webSocket.on('message', (data, isBinary) => {
-      this.#received(data, isBinary);
-    });
-    webSocket.on('pong', (data) => {
-      this.#onPong(data);
-    });
-    webSocket.on('error', (error) => {
-      this.end(error.message);
-    });
-    webSocket.on('close', () => {
-      this.end('the connection was closed');
-    });
-    // A killed process sends FIN or RST at once. `ws` would first finish writing, and delay an election.
-    socket.on('error', (error) => {
-      this.end(error.message);
-    });
-    socket.on('end', () => {
-      this.end('the peer closed the connection');
+    this.#clock = transport.clock;
+    this.sinceMs = this.#clock.nowMs();
+    this.#sender = channel.establish({
+      message: (bytes, isBinary) => this.#received(bytes, isBinary),
+      pong: (data) => this.#onPong(data),
+      ended: (reason) => this.end(reason),
     });
   }
 
   get localIp(): string {
-    return unmappedAddress(this.#socket.localAddress ?? '');
+    return this.#channel.localIp;
   }
 
   get remoteIp(): string {
-    return unmappedAddress(this.#socket.remoteAddress ?? '');
+    return this.#channel.remoteIp;
   }
 
   get open(): boolean {
-    return !this.#ended && this.#webSocket.readyState === WebSocket.OPEN;
+    return !this.#ended && this.#channel.isOpen;
   }
 
   /**
@@ -139,13 +121,13 @@ export class Connection {
    */
   send(parts: readonly Uint8Array[], sent?: () => void): boolean {
     assert.ok(bytesOf(parts) <= FRAME_BYTES_MAX, 'a frame fits FRAME_BYTES_MAX');
-    if (!this.open || this.#webSocket.bufferedAmount > this.#queueBytesMax) return false;
+    if (!this.open || this.#channel.queuedBytes > this.#queueBytesMax) return false;
     this.#sender.send(parts, sent);
     return true;
   }
 
   get queuedBytes(): number {
-    return this.#webSocket.bufferedAmount;
+    return this.#channel.queuedBytes;
   }
 
   flush(): void {
@@ -159,7 +141,7 @@ export class Connection {
    */
   ping(): void {
     if (!this.open) return;
-    const bytesRead = this.#socket.bytesRead;
+    const bytesRead = this.#channel.bytesRead;
     this.#silentPings = bytesRead === this.#bytesRead ? this.#silentPings + 1 : 0;
     if (this.#silentPings === 0) this.#silentPingsWhileBlocked = 0;
     this.#bytesRead = bytesRead;
@@ -168,16 +150,16 @@ export class Connection {
       return;
     }
     const sentMs = Buffer.allocUnsafe(PING_BYTES);
-    sentMs.writeDoubleLE(performance.now());
-    this.#webSocket.ping(sentMs);
+    sentMs.writeDoubleLE(this.#clock.nowMs());
+    this.#channel.ping(sentMs);
   }
 
   sendLocation(location: Location): void {
-    if (this.open) this.#webSocket.pong(encodeLocation(location));
+    if (this.open) this.#channel.pong(encodeLocation(location));
   }
 
   sendTicket(ticket: Buffer): void {
-    if (this.open) this.#webSocket.pong(ticket);
+    if (this.open) this.#channel.pong(ticket);
   }
 
   /**
@@ -195,14 +177,12 @@ export class Connection {
   end(reason: string): void {
     if (this.#ended) return;
     this.#ended = true;
-    this.#webSocket.terminate();
+    this.#channel.discard();
     this.#owner.ended(this, reason);
   }
 
-  #received(data: RawData, isBinary: boolean): void {
+  #received(bytes: Buffer, isBinary: boolean): void {
     if (this.#ended) return;
-    // With the default `binaryType`, `ws` always passes a Buffer.
-    const bytes = data as Buffer;
     if (isBinary) this.#owner.frame(this, bytes);
     else this.#receivedText(bytes.toString('utf8'));
   }
@@ -214,8 +194,7 @@ export class Connection {
       this.#owner.refused(this, refusal);
       return this.end(`refused by the peer: ${refusal.reason}`);
     }
-    this.#webSocket.close(CLOSE_UNSUPPORTED, 'a text frame after the hello');
-    // The close frame is already in the kernel's buffer, so it is sent before the socket is destroyed.
+    this.#channel.discard('a text frame after the hello');
     this.end('the peer sent a text frame after its hello');
   }
 
@@ -226,7 +205,7 @@ export class Connection {
     if (location !== undefined) return this.#owner.locationReceived(this, location);
     if (data.length !== PING_BYTES) return;
     const sentAtMs = data.readDoubleLE(0);
-    const durationMs = performance.now() - sentAtMs;
+    const durationMs = this.#clock.nowMs() - sentAtMs;
     // The payload comes from the network, so an implausible value is ignored.
     if (durationMs >= 0 && durationMs < Number.MAX_SAFE_INTEGER)
       this.#owner.roundTrip(this, durationMs, sentAtMs);

@@ -2,23 +2,14 @@
  * One attempt to connect to a peer. Name resolution, TCP, TLS, the upgrade, the hello and the proofs share
  * one timeout. So does the second connection of an attempt that falls back to plaintext.
  */
-import assert from 'node:assert/strict';
-import { isIPv6 } from 'node:net';
-import type { Socket } from 'node:net';
-import type { ConnectionOptions } from 'node:tls';
-
-import { type ClientOptions, WebSocket } from 'ws';
-
 import type { Secret } from '../auth/secret.ts';
-import type { Tls } from '../../lib/tls/tls.ts';
 import { receiveFirstFrame, receiveProofs } from './handshake-frames.ts';
 import type { FirstFrameOutcome } from './handshake-frames.ts';
 import { encodeHello, mismatchOf } from './hello.ts';
 import type { Hello } from './hello.ts';
-import { channelOf, encodeProofs, secretsProven } from './secret-challenge.ts';
+import { encodeProofs, secretsProven } from './secret-challenge.ts';
 import type { Transcript } from './secret-challenge.ts';
-import { resolveHost } from '../../lib/net/resolve-host.ts';
-import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS, discard, zeroMask } from './web-socket-options.ts';
+import type { Cancel, Channel, Transport } from './transport.ts';
 
 export interface DialTarget {
   readonly host: string;
@@ -28,8 +19,7 @@ export interface DialTarget {
   /** The number of the attempt. If the name has several addresses, each attempt uses the next one. */
   readonly attempt: number;
   readonly timeoutMs: number;
-  /** Undefined if this replica does not use TLS. */
-  readonly tls: Pick<Tls, 'dialOptions' | 'allowsPlaintext'> | undefined;
+  readonly transport: Transport;
   /** Both ends must prove that they know one of these secrets. If it is empty, no proof is exchanged. */
   readonly secrets: readonly Secret[];
 }
@@ -37,15 +27,11 @@ export interface DialTarget {
 export type Dialled =
   /** The peer did not answer, or not in time. */
   | { readonly kind: 'failed'; readonly reason: string }
-  /**
-   * The peer's first frame. The connection is open and has no listeners, and the callee takes ownership of
-   * it.
-   */
+  /** The peer's first frame. The channel is open, and the callee takes ownership of it. */
   | {
       readonly kind: 'answered';
       readonly answer: Answer;
-      readonly webSocket: WebSocket;
-      readonly socket: Socket;
+      readonly channel: Channel;
       /** The secrets that the peer has proven it knows. */
       readonly secrets: readonly Secret[];
     };
@@ -61,7 +47,7 @@ export type Answer = Exclude<FirstFrameOutcome, { readonly kind: 'failed' }>;
  * Calls `done` once, asynchronously. The returned function cancels the attempt. `hello` is called when the
  * connection is open.
  */
-export function dial(target: DialTarget, hello: () => Hello, done: (dialled: Dialled) => void): () => void {
+export function dial(target: DialTarget, hello: () => Hello, done: (dialled: Dialled) => void): Cancel {
   const attempt = new Attempt(target, hello, done);
   attempt.start();
   return () => {
@@ -73,10 +59,9 @@ class Attempt {
   readonly #target: DialTarget;
   readonly #hello: () => Hello;
   readonly #done: (dialled: Dialled) => void;
-  #timer: NodeJS.Timeout | undefined;
-  #cancelResolving: (() => void) | undefined;
-  #webSocket: WebSocket | undefined;
-  #socket: Socket | undefined;
+  #cancelTimer: Cancel | undefined;
+  /** Cancels the resolution, and later the connection. */
+  #cancelStep: Cancel | undefined;
   #settled = false;
 
   constructor(target: DialTarget, hello: () => Hello, done: (dialled: Dialled) => void) {
@@ -86,129 +71,66 @@ class Attempt {
   }
 
   start(): void {
-    const { host, ip, timeoutMs } = this.#target;
-    this.#timer = setTimeout(() => {
-      this.#fail(`no hello within ${timeoutMs} ms`);
-    }, timeoutMs);
-    this.#cancelResolving = resolveHost(ip ?? host, (error, addresses) => {
+    const { host, ip, port, timeoutMs, transport } = this.#target;
+    this.#cancelTimer = transport.clock.after(timeoutMs, () => this.#fail(`no hello within ${timeoutMs} ms`));
+    this.#cancelStep = transport.resolve(ip ?? host, (error, addresses) => {
       const address = addresses[this.#target.attempt % addresses.length];
-      if (address === undefined) this.#fail(error?.message ?? `${host} has no address`);
-      else this.#connect(address);
+      if (address === undefined) return this.#fail(error?.message ?? `${host} has no address`);
+      this.#cancelStep = transport.dial(
+        { address, port, host },
+        {
+          opened: (channel, explain) => this.#greet(channel, explain),
+          failed: (reason) => this.#fail(reason),
+        },
+      );
     });
   }
 
   abandon(): void {
     this.#settled = true;
-    this.#tearDown();
+    this.#cancelTimer?.();
+    this.#cancelStep?.();
   }
 
-  #connect(address: string): void {
-    const { host, port, tls } = this.#target;
-    const location = `${isIPv6(address) ? `[${address}]` : address}:${port}${PEER_PATH}`;
-    const fail = (reason: string): void => this.#fail(this.#withHint(reason));
-    if (tls === undefined) return this.#open(`ws://${location}`, {}, fail);
-    // A peer port without TLS closes the connection during the handshake. A certificate that this end rejects
-    // causes another error, and a peer that rejects this end's certificate closes after the handshake.
-    let isHandshakeDone = false;
-    let lacksTls = false;
-    const finishRequest: ClientOptions['finishRequest'] = (request) => {
-      request.once('socket', (socket) => socket.once('secureConnect', () => (isHandshakeDone = true)));
-      request.prependOnceListener('error', ({ code }: NodeJS.ErrnoException) => {
-        lacksTls = code === 'ECONNRESET' && !isHandshakeDone;
-      });
-      request.end();
-    };
-    this.#open(`wss://${location}`, { ...tls.dialOptions(host), finishRequest }, (reason) => {
-      if (!lacksTls || !tls.allowsPlaintext) return fail(reason);
-      this.#open(`ws://${location}`, { headers: { [FALLBACK_HEADER]: 'true' } }, (plainReason) =>
-        this.#fail(`${reason}; without TLS: ${plainReason}`),
-      );
-    });
-  }
-
-  /** Calls `onFailed` if the connection ends before the peer's first frame. */
-  #open(url: string, options: ClientOptions | ConnectionOptions, onFailed: (reason: string) => void): void {
-    const webSocket = new WebSocket(url, {
-      ...WEB_SOCKET_OPTIONS,
-      ...options,
-      generateMask: zeroMask,
-    });
-    let hello: Hello;
-    let sent: string;
-    this.#webSocket = webSocket;
-    webSocket.once('upgrade', (response) => {
-      this.#socket = response.socket;
-      response.socket.setNoDelay(true);
-    });
-    webSocket.once('open', () => {
-      hello = this.#hello();
-      sent = encodeHello(hello);
-      webSocket.send(sent);
-    });
-    receiveFirstFrame(webSocket, (outcome) => {
+  #greet(channel: Channel, explain: (reason: string) => string): void {
+    const hello = this.#hello();
+    const sent = encodeHello(hello);
+    channel.sendText(sent);
+    receiveFirstFrame(channel, (outcome) => {
       if (this.#settled) return;
-      if (outcome.kind === 'failed') return onFailed(outcome.reason);
-      if (outcome.kind !== 'hello') return this.#answered(webSocket, outcome, []);
+      if (outcome.kind === 'failed') return this.#fail(explain(outcome.reason));
+      if (outcome.kind !== 'hello') return this.#answered(channel, outcome, []);
       const mismatch = mismatchOf(hello, outcome.hello);
-      if (mismatch !== undefined) {
-        this.#answered(webSocket, { kind: 'invalid', reason: mismatch }, []);
-      } else if (hello.nonce === undefined) {
-        this.#answered(webSocket, outcome, []);
-      } else this.#prove(webSocket, outcome, sent);
+      if (mismatch !== undefined) this.#answered(channel, { kind: 'invalid', reason: mismatch }, []);
+      else if (hello.nonce === undefined) this.#answered(channel, outcome, []);
+      else this.#prove(channel, outcome, sent);
     });
   }
 
   /** The peer sends its proof first, so that an unknown program at that address gets no proof to analyse. */
-  #prove(webSocket: WebSocket, answer: Extract<Answer, { readonly kind: 'hello' }>, sent: string): void {
+  #prove(channel: Channel, answer: Extract<Answer, { readonly kind: 'hello' }>, sent: string): void {
     const { secrets } = this.#target;
-    receiveProofs(webSocket, (outcome) => {
+    receiveProofs(channel, (outcome) => {
       if (this.#settled) return;
       if (outcome.kind === 'failed') return this.#fail(outcome.reason);
-      if (outcome.kind !== 'proofs') return this.#answered(webSocket, outcome, []);
-      const channel = channelOf(this.#openSocket());
-      const transcript: Transcript = { dialler: sent, acceptor: answer.text, channel };
+      if (outcome.kind !== 'proofs') return this.#answered(channel, outcome, []);
+      const transcript: Transcript = { dialler: sent, acceptor: answer.text, channel: channel.binding() };
       const proven = secretsProven(secrets, 'acceptor', transcript, outcome.proofs);
-      if (proven.length === 0) return this.#answered(webSocket, WRONG_SECRET, []);
-      webSocket.send(encodeProofs(secrets, 'dialler', transcript));
-      this.#answered(webSocket, answer, proven);
+      if (proven.length === 0) return this.#answered(channel, WRONG_SECRET, []);
+      channel.sendText(encodeProofs(secrets, 'dialler', transcript));
+      this.#answered(channel, answer, proven);
     });
   }
 
-  #answered(webSocket: WebSocket, answer: Answer, secrets: readonly Secret[]): void {
-    this.#settle({ kind: 'answered', answer, webSocket, socket: this.#openSocket(), secrets });
-  }
-
-  #openSocket(): Socket {
-    assert.ok(this.#socket !== undefined, 'a frame comes after the upgrade');
-    return this.#socket;
-  }
-
-  /** Adds the likely cause when a connection closes before its hello. */
-  #withHint(reason: string): string {
-    if (this.#target.tls?.allowsPlaintext === true)
-      return `${reason} (check that both replicas trust each other's certificates)`;
-    if (this.#target.tls !== undefined)
-      return `${reason} (check that the other replica uses TLS, too, and that both trust each other's certificates)`;
-    return reason.endsWith('400')
-      ? `${reason} (the other replica may require TLS: see --tls-cert-file)`
-      : reason;
+  #answered(channel: Channel, answer: Answer, secrets: readonly Secret[]): void {
+    this.#settled = true;
+    this.#cancelTimer?.();
+    this.#done({ kind: 'answered', answer, channel, secrets });
   }
 
   #fail(reason: string): void {
     if (this.#settled) return;
-    this.#tearDown();
-    this.#settle({ kind: 'failed', reason });
-  }
-
-  #settle(dialled: Dialled): void {
-    this.#settled = true;
-    clearTimeout(this.#timer);
-    this.#done(dialled);
-  }
-
-  #tearDown(): void {
-    clearTimeout(this.#timer);
-    this.#cancelResolving?.();
-    if (this.#webSocket !== undefined) discard(this.#webSocket);
+    this.abandon();
+    this.#done({ kind: 'failed', reason });
   }
 }

@@ -1,10 +1,9 @@
 /** Receives the text frames of the handshake, at either end of a connection. */
-import type { RawData, WebSocket } from 'ws';
-
 import { InvalidInput, NodeError } from '../../lib/errors.ts';
 import { HELLO_BYTES_MAX, parseFirstFrame, parseJson, refusalIn } from './hello.ts';
 import type { FirstFrame, Hello } from './hello.ts';
 import { parseProofs } from './secret-challenge.ts';
+import type { Channel, PeerPortOwner } from './transport.ts';
 
 type NoFrame =
   /** The frame is invalid; the reason is sent to the other side, too. */
@@ -23,43 +22,26 @@ export type ProofsOutcome =
   | Refused
   | NoFrame;
 
-/**
- * Calls `done` once, in the turn in which the frame arrives. Its own listeners are removed first, so the
- * caller must add listeners for further frames and for errors. An error without a listener ends the process.
- */
-export function receiveFirstFrame(webSocket: WebSocket, done: (outcome: FirstFrameOutcome) => void): void {
-  receiveText(webSocket, 'hello', firstFrame, done);
+/** Calls `done` once, in the turn in which the frame arrives. */
+export function receiveFirstFrame(channel: Channel, done: (outcome: FirstFrameOutcome) => void): void {
+  receiveText(channel, 'hello', firstFrame, done);
 }
 
 /** Like `receiveFirstFrame`, for the frame after a hello that announces proofs. */
-export function receiveProofs(webSocket: WebSocket, done: (outcome: ProofsOutcome) => void): void {
-  receiveText(webSocket, 'proofs', proofsFrame, done);
+export function receiveProofs(channel: Channel, done: (outcome: ProofsOutcome) => void): void {
+  receiveText(channel, 'proofs', proofsFrame, done);
 }
 
 function receiveText<Frame>(
-  webSocket: WebSocket,
+  channel: Channel,
   what: string,
   parse: (text: string) => Frame,
   done: (outcome: Frame | NoFrame) => void,
 ): void {
-  const settle = (outcome: Frame | NoFrame) => {
-    webSocket.off('message', onMessage);
-    webSocket.off('error', onError);
-    webSocket.off('close', onClose);
-    done(outcome);
-  };
-  const onMessage = (data: RawData, isBinary: boolean) => {
-    settle(read(what, parse, data as Buffer, isBinary));
-  };
-  const onError = (error: Error) => {
-    settle({ kind: 'failed', reason: textOf(error) });
-  };
-  const onClose = () => {
-    settle({ kind: 'failed', reason: `the connection was closed before the ${what}` });
-  };
-  webSocket.on('message', onMessage);
-  webSocket.on('error', onError);
-  webSocket.on('close', onClose);
+  channel.receiveNext((input) => {
+    if (input.kind === 'message') done(read(what, parse, input.bytes, input.isBinary));
+    else done({ kind: 'failed', reason: input.error ?? `the connection was closed before the ${what}` });
+  });
 }
 
 function read<Frame>(
@@ -92,7 +74,12 @@ function proofsFrame(text: string): Exclude<ProofsOutcome, NoFrame> {
   return { kind: 'proofs', proofs: parseProofs(value) };
 }
 
-/** OpenSSL's messages mostly name its own source files, so only their `reason` is useful. */
-function textOf(error: Error): string {
-  return 'reason' in error && typeof error.reason === 'string' ? `TLS: ${error.reason}` : error.message;
+/** Passes a valid hello on an accepted connection to the owner of the port, and closes any other one. */
+export function receiveHello(channel: Channel, owner: PeerPortOwner, from: string, admit: () => void): void {
+  receiveFirstFrame(channel, (outcome) => {
+    if (outcome.kind === 'hello') return owner.helloReceived(outcome, channel, admit);
+    if (outcome.kind !== 'invalid') return channel.discard();
+    owner.refused(from, outcome.reason);
+    channel.refuse({ reason: outcome.reason });
+  });
 }

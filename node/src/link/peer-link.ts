@@ -8,10 +8,6 @@
  * The bulk connection exists only while the consensus connection does, and is dialled by the same end. The
  * pulse connections (`PulseLink`) end with the consensus connection, too.
  */
-import type { Socket } from 'node:net';
-
-import type { WebSocket } from 'ws';
-
 import type { Secret } from '../auth/secret.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { samePeer } from '../../lib/net/peer-address.ts';
@@ -29,7 +25,7 @@ import type { LinkListener } from './links.ts';
 import { isDirect, type Location, nextRoute } from './location.ts';
 import { type PulseDialler, PulseLink } from './pulse-link.ts';
 import { Redial } from './redial.ts';
-import { discard, refuse } from './web-socket-options.ts';
+import type { Channel, Transport } from './transport.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
 
 /** The pings of a minute. Even under load, some of them wait in no queue. */
@@ -55,7 +51,7 @@ export interface PeerListener extends LinkListener {
 
 /** The process at the other end of a consensus connection. */
 export interface LinkedProcess extends Pick<Hello, 'process' | 'addresses'> {
-  /** When the last ping that the process has answered was sent, on the clock of `performance.now`. */
+  /** When the last ping that the process has answered was sent, on the monotonic clock. */
   aliveAtMs: number;
   /** The address that the process has reported, unless it is behind NAT. */
   ip?: string;
@@ -74,6 +70,7 @@ export interface PeerLinkOwner {
   /** The bytes that may be queued on each connection. */
   readonly queueBytesMax: number;
   readonly random: () => number;
+  readonly transport: Transport;
   /** Undefined if links are not encrypted. */
   readonly tls: Tls | undefined;
   /** Undefined if this replica neither sends nor receives pulses. */
@@ -116,8 +113,8 @@ export class PeerLink implements ConnectionOwner {
     this.id = id;
     this.#self = self;
     this.#owner = owner;
-    this.#redial = new Redial((failures) => this.#attempt('consensus', failures), owner.timing, owner.random);
-    this.#bulkRedial = new Redial((failures) => this.#attempt('bulk', failures), owner.timing, owner.random);
+    this.#redial = new Redial((failures) => this.#attempt('consensus', failures), owner);
+    this.#bulkRedial = new Redial((failures) => this.#attempt('bulk', failures), owner);
   }
 
   /** True if there is neither an address to dial nor a connection. */
@@ -189,7 +186,7 @@ export class PeerLink implements ConnectionOwner {
 
   /** Gives up a running attempt, which may be waiting for a timeout at the previous address. */
   suggest(ip: string): void {
-    this.#hintEndsAtMs = performance.now() + HINT_LIFETIME_MS;
+    this.#hintEndsAtMs = this.#owner.transport.clock.nowMs() + HINT_LIFETIME_MS;
     if (ip === this.#hint) return;
     this.#hint = ip;
     if (this.isUp) return;
@@ -220,19 +217,13 @@ export class PeerLink implements ConnectionOwner {
   }
 
   /** Takes an incoming connection whose hello was accepted and answered. The peer has proven `secrets`. */
-  accept(
-    hello: Hello,
-    webSocket: WebSocket,
-    socket: Socket,
-    secrets: readonly Secret[],
-    admit: () => void,
-  ): void {
+  accept(hello: Hello, channel: Channel, secrets: readonly Secret[], admit: () => void): void {
     if (this.declines(hello)) {
-      discard(webSocket);
+      channel.discard();
       return;
     }
     admit();
-    this.#adopt(hello, webSocket, socket, secrets, false);
+    this.#adopt(hello, channel, secrets, false);
   }
 
   /** Closes the connections that were authenticated with a secret that has been removed. */
@@ -274,7 +265,7 @@ export class PeerLink implements ConnectionOwner {
   }
 
   ended(connection: Connection, reason: string): void {
-    const livedMs = performance.now() - connection.sinceMs;
+    const livedMs = this.#owner.transport.clock.nowMs() - connection.sinceMs;
     if (connection === this.#bulk) {
       this.#bulk = undefined;
       this.#bulkRedial.lost(livedMs);
@@ -313,14 +304,14 @@ export class PeerLink implements ConnectionOwner {
     const target = this.#target;
     const redial = purpose === 'bulk' ? this.#bulkRedial : this.#redial;
     if (target === undefined) throw new Error('a peer without an address is never dialled');
-    if (performance.now() >= this.#hintEndsAtMs) this.#hint = undefined;
+    if (this.#owner.transport.clock.nowMs() >= this.#hintEndsAtMs) this.#hint = undefined;
     return dial(
       {
         host: target.host,
         port: target.peerPort,
         ...nextRoute(failures, this.#hint),
         timeoutMs: this.#owner.timing.handshakeMsMax,
-        tls: this.#owner.tls,
+        transport: this.#owner.transport,
         secrets: this.#owner.secrets,
       },
       () => this.#owner.myHello(purpose, this.id),
@@ -343,26 +334,26 @@ export class PeerLink implements ConnectionOwner {
       }
       return false;
     }
-    const { answer, webSocket, socket } = dialled;
+    const { answer, channel } = dialled;
     if (answer.kind === 'refused') {
       // The peer has not proven the cluster secret yet, so it must not stop this replica.
       const { reason } = answer;
       this.#owner.refusedBy(this.id, peer, this.#owner.secrets.length > 0 ? { reason } : answer);
-      discard(webSocket);
+      channel.discard();
       return false;
     }
     const refusal = answer.kind === 'invalid' ? answer : this.#refusalOf(purpose, answer.hello);
     if (refusal !== undefined) {
       this.#owner.reportRefusal(peer, refusal.reason);
-      refuse(webSocket, refusal);
+      channel.refuse(refusal);
       return false;
     }
     if (answer.kind === 'invalid') return false;
     if (purpose === 'bulk' ? !this.#takesBulk(answer.hello) : this.#keepsInstead(answer.hello, true)) {
-      discard(webSocket);
+      channel.discard();
       return false;
     }
-    this.#adopt(answer.hello, webSocket, socket, dialled.secrets, true);
+    this.#adopt(answer.hello, channel, dialled.secrets, true);
     return true;
   }
 
@@ -400,13 +391,7 @@ export class PeerLink implements ConnectionOwner {
     return dialledHere === this.#self < this.id;
   }
 
-  #adopt(
-    hello: Hello,
-    webSocket: WebSocket,
-    socket: Socket,
-    secrets: readonly Secret[],
-    dialledHere: boolean,
-  ): void {
+  #adopt(hello: Hello, channel: Channel, secrets: readonly Secret[], dialledHere: boolean): void {
     const facts = {
       secrets,
       peer: this.id,
@@ -417,10 +402,7 @@ export class PeerLink implements ConnectionOwner {
     };
     const present = hello.purpose === 'bulk' ? this.#bulk : this.#consensus;
     present?.end('replaced by a newer connection');
-    const connection = new Connection(facts, webSocket, socket, this, this.#owner);
-    const isEncrypted = 'encrypted' in socket;
-    // The peer port has counted the connections that it accepted.
-    if (dialledHere && !isEncrypted) this.#owner.tls?.plaintext?.add('peer', socket);
+    const connection = new Connection(facts, channel, this, this.#owner);
     this.#owner.reportReached(this.#nameFor(hello.purpose));
     if (hello.purpose === 'bulk') {
       this.#bulkRedial.postpone();
@@ -431,7 +413,7 @@ export class PeerLink implements ConnectionOwner {
     this.#consensus = connection;
     this.#linked = { process: hello.process, addresses: hello.addresses, aliveAtMs: -Infinity };
     for (const location of this.#owner.locationsFor(connection.localIp)) this.sendLocation(location);
-    this.#openPulses(connection, isEncrypted ? this.#owner.tls : undefined);
+    this.#openPulses(connection, channel.isEncrypted ? this.#owner.tls : undefined);
     this.#owner.observer({ kind: 'linkUp', peer: this.id });
     this.#owner.listener.hello?.(this.id, hello);
     this.#owner.listener.up(this.id);
@@ -439,13 +421,14 @@ export class PeerLink implements ConnectionOwner {
 
   /** Pulses use TLS exactly if the consensus connection does, so they need no fallback of their own. */
   #openPulses(consensus: Connection, tls: Tls | undefined): void {
-    const { pulseDialler: dialler, timing, random, listener } = this.#owner;
+    const { pulseDialler: dialler, timing, random, transport, listener } = this.#owner;
     if (dialler === undefined) return;
     const name = `replica ${replicaText(this.id)} (pulses)`;
     this.#pulses = new PulseLink({
       dialler,
       timing,
       random,
+      transport,
       tls,
       peerIp: () => this.ip,
       onPulse: ({ leader, ticks }) => {

@@ -46,13 +46,10 @@ async function open(context: TestContext, handshakeMsMax: number): Promise<Port>
   const refused: string[] = [];
   const acceptor = new PeerServer(
     {
-      helloReceived: ({ hello }, webSocket, _socket, admit) => {
+      helloReceived: ({ hello }, channel, admit) => {
         admit();
         helloReceived.push(hello);
-        webSocket.on('error', () => {
-          webSocket.terminate();
-        });
-        webSocket.send('welcome');
+        channel.sendText('welcome');
       },
       refused: (from, reason) => refused.push(`${from} ${reason}`),
       acceptPulses: () => false,

@@ -10,15 +10,15 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 
 import { WebSocketServer } from 'ws';
-import type { WebSocket } from 'ws';
 
 import { PULSE_PATH, TICKET_HEADER } from './liveness/pulse-format.ts';
 import type { Tls } from '../../lib/tls/tls.ts';
-import { receiveFirstFrame } from './handshake-frames.ts';
+import { receiveHello } from './handshake-frames.ts';
 import { HELLO_BYTES_MAX } from './hello.ts';
-import type { Hello } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
-import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS, discard, refuse } from './web-socket-options.ts';
+import type { PeerPort, PeerPortOwner } from './transport.ts';
+import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS } from './web-socket-options.ts';
+import { WebSocketChannel } from './websocket-channel.ts';
 import { hostToBind, remoteHostOf } from '../../lib/addresses.ts';
 
 /** The response to a plaintext client on a TLS port. paxosctl recognizes it by the words "speaks TLS". */
@@ -37,32 +37,13 @@ const HTTP_OPTIONS = { maxHeaderSize: HEADER_BYTES_MAX, noDelay: true, keepAlive
  */
 const HANDSHAKE_BYTES_MAX = HEADER_BYTES_MAX + 2 * HELLO_BYTES_MAX;
 
-export interface ReceivedHello {
-  readonly hello: Hello;
-  /** The hello exactly as it was received. */
-  readonly text: string;
-}
-
-export interface PeerServerOwner {
-  /**
-   * Called with a valid hello. `admit` lifts the time and byte limits. Without it the connection is closed
-   * soon.
-   */
-  helloReceived(received: ReceivedHello, webSocket: WebSocket, socket: Socket, admit: () => void): void;
-  /** Takes a pulse connection. Returns false if no open link has issued the ticket. */
-  acceptPulses(ticket: string, socket: Socket, head: Buffer): boolean;
-  /** `from` is the remote address, for the log. */
-  refused(from: string, reason: string): void;
-  failed(error: Error): void;
-}
-
 interface Pending {
   readonly socket: Socket;
   readonly timer: NodeJS.Timeout;
 }
 
-export class PeerServer {
-  readonly #owner: PeerServerOwner;
+export class PeerServer implements PeerPort {
+  readonly #owner: PeerPortOwner;
   readonly #timing: LinkTiming;
   readonly #pendingMax: number;
   readonly #server: Server;
@@ -75,7 +56,7 @@ export class PeerServer {
   readonly #pending = new Map<string, Pending>();
 
   constructor(
-    owner: PeerServerOwner,
+    owner: PeerPortOwner,
     timing: LinkTiming,
     tls: Tls | undefined,
     pendingMax = PENDING_CONNECTIONS_MAX,
@@ -198,13 +179,7 @@ export class PeerServer {
     };
     this.#webSocketServer.handleUpgrade(request, stream, head, (webSocket) => {
       socket.on('data', limitBytes);
-      receiveFirstFrame(webSocket, (outcome) => {
-        if (outcome.kind === 'hello') this.#owner.helloReceived(outcome, webSocket, socket, admit);
-        else if (outcome.kind === 'invalid') {
-          this.#owner.refused(from, outcome.reason);
-          refuse(webSocket, { reason: outcome.reason });
-        } else discard(webSocket);
-      });
+      receiveHello(new WebSocketChannel(webSocket, socket, { isDialled: false }), this.#owner, from, admit);
     });
   }
 }

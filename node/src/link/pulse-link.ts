@@ -11,12 +11,12 @@ import type { Socket } from 'node:net';
 
 import type { LivenessThread } from './liveness/liveness-thread.ts';
 import { type Pulse, PULSE_ACCEPTED, PULSE_KEEP_ALIVE_MS, pulseReader } from './liveness/pulse-format.ts';
-import { resolveHost } from '../../lib/net/resolve-host.ts';
 import type { Tls } from '../../lib/tls/tls.ts';
 import { TICKET_BYTES } from './connection.ts';
 import type { LinkTiming } from './link-timing.ts';
 import { nextRoute } from './location.ts';
 import { Redial } from './redial.ts';
+import type { Transport } from './transport.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
 
 export type PulseDialler = Pick<LivenessThread, 'connect'>;
@@ -25,6 +25,7 @@ export interface PulseLinkOptions {
   readonly dialler: PulseDialler;
   readonly timing: LinkTiming;
   readonly random: () => number;
+  readonly transport: Pick<Transport, 'clock' | 'resolve'>;
   readonly tls: Tls | undefined;
   /** Returns the address that the peer has reported. */
   readonly peerIp?: () => string | undefined;
@@ -54,7 +55,7 @@ export class PulseLink {
 
   constructor(options: PulseLinkOptions) {
     this.#options = options;
-    this.#redial = new Redial((failures) => this.#attempt(failures), options.timing, options.random);
+    this.#redial = new Redial((failures) => this.#attempt(failures), options);
   }
 
   /** An open connection stays open. */
@@ -97,20 +98,20 @@ export class PulseLink {
 
   /** An attempt lasts as long as its connection. */
   #attempt(failures: number): () => void {
-    const { dialler, tls, peerIp, onUnreachable } = this.#options;
+    const { dialler, transport, tls, peerIp, onUnreachable } = this.#options;
     const [target, ticket] = [this.#target, this.#peerTicket];
     if (target === undefined || ticket === undefined)
       throw new Error('a pulse connection is dialled only with an address and a ticket');
     const { host, peerPort: port } = target;
-    const sinceMs = performance.now();
+    const sinceMs = transport.clock.nowMs();
     const ended = (reason: string): void => {
       if (failures >= UNREPORTED_FAILURES) onUnreachable(hostAndPort(host, port), reason);
       this.#redial.succeeded();
-      this.#redial.lost(performance.now() - sinceMs);
+      this.#redial.lost(transport.clock.nowMs() - sinceMs);
       this.#scheduleDial();
     };
     const { ip, attempt } = nextRoute(failures, peerIp?.());
-    let abandon = resolveHost(ip ?? host, (error, addresses) => {
+    let abandon = transport.resolve(ip ?? host, (error, addresses) => {
       const address = addresses[attempt % addresses.length];
       if (address === undefined) ended(error?.message ?? `${host} has no address`);
       else abandon = dialler.connect({ address, port, tls: tls?.dialOptions(host), ticket }, ended);

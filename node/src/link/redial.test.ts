@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { backoffMs } from '../../lib/retry/backoff.ts';
 import { LINK_TIMING } from './link-timing.ts';
 import { Redial } from './redial.ts';
+import { SYSTEM_LINK_CLOCK } from './system-transport.ts';
 
 test('the longest delay between connection attempts doubles from 50 ms to 2 s', () => {
   const ceilings = [0, 1, 2, 3, 4, 5, 6, 1000].map((failures) =>
@@ -23,8 +24,7 @@ test('Redial runs one attempt at a time, counts failures and forgets them after 
         abandoned += 1;
       };
     },
-    LINK_TIMING,
-    () => 0.5,
+    { timing: LINK_TIMING, random: () => 0.5, transport: { clock: SYSTEM_LINK_CLOCK } },
   );
   redial.begin(0);
   redial.begin(0);

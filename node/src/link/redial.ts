@@ -1,24 +1,34 @@
 /** Schedules the connection attempts to one peer, with exponential backoff. */
 import { backoffMs } from '../../lib/retry/backoff.ts';
 import type { LinkTiming } from './link-timing.ts';
+import type { Cancel, LinkClock } from './transport.ts';
 
 /** Starts an attempt; the function that it returns abandons it. */
 export type StartAttempt = (failures: number) => () => void;
 
 type State =
   | { readonly kind: 'idle' }
-  | { readonly kind: 'waiting'; readonly timer: NodeJS.Timeout }
+  | { readonly kind: 'waiting'; readonly cancel: Cancel }
   | { readonly kind: 'trying'; readonly abandon: () => void };
+
+export interface RedialSettings {
+  readonly timing: LinkTiming;
+  /** Returns a random number in [0, 1). */
+  readonly random: () => number;
+  readonly transport: { readonly clock: LinkClock };
+}
 
 /** Runs one attempt at a time. The caller reports each outcome by `failed` or `succeeded`. */
 export class Redial {
   readonly #start: StartAttempt;
   readonly #timing: LinkTiming;
   readonly #random: () => number;
+  readonly #clock: LinkClock;
   #state: State = { kind: 'idle' };
   #failures = 0;
 
-  constructor(start: StartAttempt, timing: LinkTiming, random: () => number) {
+  constructor(start: StartAttempt, { timing, random, transport }: RedialSettings) {
+    this.#clock = transport.clock;
     this.#start = start;
     this.#timing = timing;
     this.#random = random;
@@ -28,10 +38,10 @@ export class Redial {
   begin(delayMs: number): void {
     if (this.#state.kind !== 'idle') return;
     const waitMs = delayMs + backoffMs(this.#failures, this.#timing.backoff, this.#random);
-    const timer = setTimeout(() => {
+    const cancel = this.#clock.after(waitMs, () => {
       this.#state = { kind: 'trying', abandon: this.#start(this.#failures) };
-    }, waitMs);
-    this.#state = { kind: 'waiting', timer };
+    });
+    this.#state = { kind: 'waiting', cancel };
   }
 
   failed(): void {
@@ -51,7 +61,7 @@ export class Redial {
   /** Cancels a planned attempt; one that has begun continues. */
   postpone(): void {
     if (this.#state.kind !== 'waiting') return;
-    clearTimeout(this.#state.timer);
+    this.#state.cancel();
     this.#state = { kind: 'idle' };
   }
 

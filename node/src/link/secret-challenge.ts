@@ -10,8 +10,6 @@
  * time.
  */
 import { randomBytes, timingSafeEqual } from 'node:crypto';
-import type { Socket } from 'node:net';
-import { TLSSocket } from 'node:tls';
 import type { Secret } from '../auth/secret.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { PROTOCOL, VERSION } from './hello.ts';
@@ -21,9 +19,6 @@ const NONCE_BYTES = 32;
 /** One proof for each secret that a replica may have. */
 const PROOFS_MAX = 2;
 const PROOF = /^[0-9a-f]{64}$/;
-/** A channel binding in the style of RFC 9266, with a label specific to this protocol. */
-const CHANNEL_LABEL = 'EXPORTER-paxoskv-peer';
-const CHANNEL_BYTES = 32;
 
 /** What a proof covers. */
 export interface Transcript {
@@ -72,13 +67,6 @@ export function secretsProven(
     const expected = secret.authenticate(message);
     return proofs.filter((proof) => timingSafeEqual(proof, expected)).length > 0;
   });
-}
-
-/** Derives a value that only the two ends of a TLS connection know. It is empty without TLS. */
-export function channelOf(socket: Socket): Uint8Array {
-  return socket instanceof TLSSocket
-    ? socket.exportKeyingMaterial(CHANNEL_BYTES, CHANNEL_LABEL, Buffer.alloc(0))
-    : new Uint8Array(0);
 }
 
 /** Each part is prefixed with its length, so that no two transcripts have the same bytes. */

@@ -1,8 +1,4 @@
 /** The `ws` options that both ends of a peer link use. */
-import type { WebSocket } from 'ws';
-
-import { encodeRefusal } from './hello.ts';
-import type { Refusal } from './hello.ts';
 
 /**
  * The size limit of a frame. It holds a batch of commands or a chunk of a snapshot with a wide margin. Both
@@ -17,9 +13,6 @@ export const PEER_PATH = '/peer';
  * that a connection that merely broke never leads to an unencrypted link.
  */
 export const FALLBACK_HEADER = 'tls-fallback';
-
-/** Time for a refusal to reach the other side before its socket is destroyed. */
-const REFUSAL_MS_MAX = 1_000;
 
 export const WEB_SOCKET_OPTIONS = {
   // Commands are small and often random bytes: deflate would cost more CPU than all the rest.
@@ -39,27 +32,3 @@ export const WEB_SOCKET_OPTIONS = {
 export function zeroMask(mask: Buffer): void {
   mask.fill(0);
 }
-
-/** Sends the reason, then closes the connection. Errors no longer matter. */
-export function refuse(webSocket: WebSocket, refusal: Refusal): void {
-  const timer = setTimeout(() => {
-    webSocket.terminate();
-  }, REFUSAL_MS_MAX);
-  webSocket.once('close', () => {
-    clearTimeout(timer);
-  });
-  webSocket.on('error', ignore);
-  webSocket.send(encodeRefusal(refusal));
-  // 1008 is "policy violation" in RFC 6455. A close reason is limited to 123 bytes, so a text frame carries
-  // it.
-  webSocket.close(1008);
-}
-
-/** Closes a connection without a reason. */
-export function discard(webSocket: WebSocket): void {
-  webSocket.on('error', ignore);
-  webSocket.terminate();
-}
-
-/** The error listener of an abandoned connection. Without a listener, `ws` would throw the error. */
-function ignore(): void {}

@@ -5,8 +5,6 @@
  */
 import { isIP, type Socket } from 'node:net';
 
-import type { WebSocket } from 'ws';
-
 import { isLoopback } from '../../lib/addresses.ts';
 import { LogThrottle } from '../../lib/logging/log-throttle.ts';
 import type { Secret } from '../auth/secret.ts';
@@ -18,8 +16,6 @@ import type { Addresses } from '../paxos/configuration.ts';
 import type { DiskState, HistoryPosition } from '../paxos/rollback-detector.ts';
 import { replicaText } from '../paxos/ballot.ts';
 import type { Tls } from '../../lib/tls/tls.ts';
-import { PeerServer } from './peer-server.ts';
-import type { PeerServerOwner, ReceivedHello } from './peer-server.ts';
 import { dial, WRONG_SECRET } from './dial.ts';
 import type { Dialled } from './dial.ts';
 import { receiveProofs } from './handshake-frames.ts';
@@ -34,8 +30,8 @@ import type { Location } from './location.ts';
 import { PeerLink } from './peer-link.ts';
 import type { PeerLinkOwner, PeerListener, PeerTarget } from './peer-link.ts';
 import type { PulseDialler } from './pulse-link.ts';
-import { channelOf, generateNonce, encodeProofs, secretsProven } from './secret-challenge.ts';
-import { discard, refuse } from './web-socket-options.ts';
+import { generateNonce, encodeProofs, secretsProven } from './secret-challenge.ts';
+import type { Cancel, Channel, PeerPort, PeerPortOwner, ReceivedHello, Transport } from './transport.ts';
 
 /**
  * Twice the maximum size of a configuration, because a new member may connect before the configuration that
@@ -85,13 +81,10 @@ export interface WebSocketLinksOptions {
   /** The share of the memory budget from which the bound of each send queue is derived. */
   readonly logBytes?: number;
   /** The cluster secrets. If undefined, any program that reaches the peer port may connect. */
-  readonly secrets: SecretFile | undefined;
+  readonly secrets: Pick<SecretFile, 'linking' | 'onChange'> | undefined;
+  readonly transport: Transport;
   /** Undefined if links are not encrypted. */
   readonly tls: Tls | undefined;
-  /**
-   * Overrides the limit for connections that have not sent a hello, for when the limit of open files is low.
-   */
-  readonly pendingMax?: number | undefined;
   /** Without it, this replica neither sends nor receives pulses. */
   readonly pulseDialler?: PulseDialler | undefined;
 }
@@ -99,24 +92,25 @@ export interface WebSocketLinksOptions {
 /** Receives an error unless a replica of this protocol version answers. */
 export type Probed = (error: Error | undefined, hello: Hello | undefined) => void;
 
-export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
+export class WebSocketLinks implements Links, PeerLinkOwner, PeerPortOwner {
   readonly listener: PeerListener;
   readonly observer: Observer;
   readonly timing: LinkTiming;
   readonly queueBytesMax: number;
   readonly random: () => number;
+  readonly transport: Transport;
   readonly tls: Tls | undefined;
   readonly pulseDialler: PulseDialler | undefined;
   readonly #options: WebSocketLinksOptions;
-  readonly #acceptor: PeerServer;
+  readonly #acceptor: PeerPort;
   readonly #links = new Map<ReplicaId, PeerLink>();
   readonly #members = new Set<ReplicaId>();
   /** The removed members, each with the time at which this replica learned of the removal. */
   readonly #leaving = new Map<ReplicaId, number>();
   readonly #probes = new Set<() => void>();
   readonly #refusalLog = new LogThrottle();
-  readonly #faults = new FaultTracker({ nowMs: () => performance.now(), clockMs: Date.now });
-  #pingTimer: NodeJS.Timeout | undefined;
+  readonly #faults: FaultTracker;
+  #cancelPing: Cancel | undefined;
   #location: Location | undefined;
   #closed = false;
 
@@ -129,7 +123,9 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     this.tls = options.tls;
     this.pulseDialler = options.pulseDialler;
     this.#options = options;
-    this.#acceptor = new PeerServer(this, this.timing, options.tls, options.pendingMax);
+    this.transport = options.transport;
+    this.#faults = new FaultTracker(this.transport.clock);
+    this.#acceptor = this.transport.makePort(this, this.timing);
     options.secrets?.onChange(() => {
       for (const link of this.#links.values()) link.keepOnly(this.secrets);
     });
@@ -143,11 +139,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   listen(done: (error: Error | undefined, port: number) => void): void {
     const { listenHost, listenPort } = this.#options;
     this.#acceptor.listen(listenHost, listenPort, (error, port) => {
-      if (error === undefined && !this.#closed) {
-        this.#pingTimer = setInterval(() => {
-          this.#pingAll();
-        }, this.timing.pingIntervalMs);
-      }
+      if (error === undefined && !this.#closed) this.#schedulePing();
       done(error, port);
     });
   }
@@ -169,7 +161,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
       this.#linkTo(peer.id).setTarget(peer);
     }
     for (const id of gone) {
-      this.#leaving.set(id, performance.now());
+      this.#leaving.set(id, this.transport.clock.nowMs());
       this.#links.get(id)?.stopDialling();
     }
   }
@@ -189,7 +181,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   }
 
   disconnect(peer: ReplicaId, reason: string): void {
-    process.nextTick(() => this.#links.get(peer)?.disconnect(reason));
+    this.transport.clock.defer(() => this.#links.get(peer)?.disconnect(reason));
   }
 
   /** Dials a member at another address until the members change. */
@@ -249,7 +241,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   /** Asks which replica answers at an address. */
   probe(host: string, port: number, done: Probed): void {
     if (this.#closed) {
-      process.nextTick(done, new Error('the links are closed'), undefined);
+      this.transport.clock.defer(() => done(new Error('the links are closed'), undefined));
       return;
     }
     const cancel = dial(
@@ -258,7 +250,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
         port,
         attempt: 0,
         timeoutMs: this.timing.handshakeMsMax,
-        tls: this.tls,
+        transport: this.transport,
         secrets: this.secrets,
       },
       () => this.myHello('probe', undefined),
@@ -276,10 +268,10 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
    */
   close(done: () => void): void {
     this.#closed = true;
-    clearInterval(this.#pingTimer);
+    this.#cancelPing?.();
     for (const cancel of this.#probes) cancel();
     this.#probes.clear();
-    process.nextTick(() => {
+    this.transport.clock.defer(() => {
       for (const link of this.#links.values()) link.retire('this replica is closing its peer connections');
       this.#acceptor.close(done);
     });
@@ -307,20 +299,20 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     };
   }
 
-  helloReceived(received: ReceivedHello, webSocket: WebSocket, socket: Socket, admit: () => void): void {
-    if (this.#closed) return discard(webSocket);
+  helloReceived(received: ReceivedHello, channel: Channel, admit: () => void): void {
+    if (this.#closed) return channel.discard();
     const { hello } = received;
     const mine = this.myHello(hello.purpose, hello.sender);
     const mismatch = mismatchOf(mine, hello);
     const refusal = mismatch === undefined ? this.#refusalUnproven(mine, hello) : { reason: mismatch };
-    if (refusal !== undefined) return this.#refuse(hello, refusal, webSocket);
+    if (refusal !== undefined) return this.#refuse(hello, refusal, channel);
     // Check this before answering, because a link that ends at once looks like a failure to the peer.
-    if (hello.purpose !== 'probe' && this.#declines(hello)) return discard(webSocket);
+    if (hello.purpose !== 'probe' && this.#declines(hello)) return channel.discard();
     const answer = encodeHello({ ...mine, objection: this.#objectionToProbe(mine, hello) });
-    webSocket.send(answer);
-    if (mine.nonce !== undefined) this.#prove(received, answer, webSocket, socket, admit);
-    else if (hello.purpose === 'probe') this.#probed(hello, webSocket);
-    else this.#linkTo(hello.sender).accept(hello, webSocket, socket, [], admit);
+    channel.sendText(answer);
+    if (mine.nonce !== undefined) this.#prove(received, answer, channel, admit);
+    else if (hello.purpose === 'probe') this.#probed(hello);
+    else this.#linkTo(hello.sender).accept(hello, channel, [], admit);
   }
 
   acceptPulses(ticket: string, socket: Socket, head: Buffer): boolean {
@@ -330,31 +322,25 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   }
 
   /** Nothing in the hello is trusted until its sender has proven the secret. */
-  #prove(
-    { hello, text }: ReceivedHello,
-    answer: string,
-    webSocket: WebSocket,
-    socket: Socket,
-    admit: () => void,
-  ): void {
-    const transcript = { dialler: text, acceptor: answer, channel: channelOf(socket) };
-    webSocket.send(encodeProofs(this.secrets, 'acceptor', transcript));
-    receiveProofs(webSocket, (outcome) => {
-      if (this.#closed) return discard(webSocket);
-      if (outcome.kind === 'failed') return discard(webSocket);
+  #prove({ hello, text }: ReceivedHello, answer: string, channel: Channel, admit: () => void): void {
+    const transcript = { dialler: text, acceptor: answer, channel: channel.binding() };
+    channel.sendText(encodeProofs(this.secrets, 'acceptor', transcript));
+    receiveProofs(channel, (outcome) => {
+      if (this.#closed) return channel.discard();
+      if (outcome.kind === 'failed') return channel.discard();
       if (outcome.kind === 'refused') {
         this.reportRefusal(`replica ${replicaText(hello.sender)}`, `refused by the peer: ${outcome.reason}`);
-        return discard(webSocket);
+        return channel.discard();
       }
-      if (outcome.kind === 'invalid') return this.#refuse(hello, outcome, webSocket);
+      if (outcome.kind === 'invalid') return this.#refuse(hello, outcome, channel);
       const proven = secretsProven(this.secrets, 'dialler', transcript, outcome.proofs);
-      if (proven.length === 0) return this.#refuse(hello, WRONG_SECRET, webSocket);
-      if (hello.purpose === 'probe') return this.#probed(hello, webSocket);
+      if (proven.length === 0) return this.#refuse(hello, WRONG_SECRET, channel);
+      if (hello.purpose === 'probe') return this.#probed(hello);
       // The state of this replica may have changed since the hello arrived.
       const mine = this.myHello(hello.purpose, hello.sender);
       const refusal = this.refusalOf(mine, hello) ?? this.#refusalOverLimit(hello);
-      if (refusal !== undefined) return this.#refuse(hello, refusal, webSocket);
-      this.#linkTo(hello.sender).accept(hello, webSocket, socket, proven, admit);
+      if (refusal !== undefined) return this.#refuse(hello, refusal, channel);
+      this.#linkTo(hello.sender).accept(hello, channel, proven, admit);
     });
   }
 
@@ -365,9 +351,9 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     return this.listener.previewDisk?.(theirs.sender, theirs);
   }
 
-  #probed(hello: Hello, webSocket: WebSocket): void {
+  /** The probing replica closes the connection. If it does not, the handshake timeout closes it. */
+  #probed(hello: Hello): void {
     this.listener.probed?.(hello);
-    awaitEnd(webSocket);
   }
 
   #declines(hello: Hello): boolean {
@@ -386,9 +372,9 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     return (counts ? this.refusalOf(mine, hello) : undefined) ?? this.#refusalOverLimit(hello);
   }
 
-  #refuse(hello: Hello, refusal: Refusal, webSocket: WebSocket): void {
+  #refuse(hello: Hello, refusal: Refusal, channel: Channel): void {
     this.reportRefusal(`replica ${replicaText(hello.sender)}`, refusal.reason);
-    refuse(webSocket, refusal);
+    channel.refuse(refusal);
   }
 
   refusalOf(mine: Hello, theirs: Hello): Refusal | undefined {
@@ -445,6 +431,13 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     });
   }
 
+  #schedulePing(): void {
+    this.#cancelPing = this.transport.clock.after(this.timing.pingIntervalMs, () => {
+      this.#schedulePing();
+      this.#pingAll();
+    });
+  }
+
   #pingAll(): void {
     this.#retireLeaving();
     for (const [id, link] of this.#links) {
@@ -454,7 +447,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   }
 
   #retireLeaving(): void {
-    const beforeMs = performance.now() - this.timing.removalGraceMs;
+    const beforeMs = this.transport.clock.nowMs() - this.timing.removalGraceMs;
     for (const [id, sinceMs] of this.#leaving) {
       if (sinceMs > beforeMs) continue;
       this.#leaving.delete(id);
@@ -478,17 +471,10 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   }
 }
 
-/** The probing replica closes the connection. If it does not, the handshake timeout closes it. */
-function awaitEnd(webSocket: WebSocket): void {
-  webSocket.on('error', () => {
-    webSocket.terminate();
-  });
-}
-
 /** The error's message completes a sentence about the address. */
 function answerProbe(dialled: Dialled, done: Probed): void {
   if (dialled.kind === 'failed') return done(new Error(dialled.reason), undefined);
-  discard(dialled.webSocket);
+  dialled.channel.discard();
   const { answer } = dialled;
   if (answer.kind === 'hello') return done(undefined, answer.hello);
   done(

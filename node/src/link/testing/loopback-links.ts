@@ -13,6 +13,7 @@ import { encodeHello } from '../hello.ts';
 import type { Hello, Refusal } from '../hello.ts';
 import type { LinkTiming } from '../link-timing.ts';
 import type { PulseDialler } from '../pulse-link.ts';
+import { systemTransport } from '../system-transport.ts';
 import { WebSocketLinks } from '../websocket-links.ts';
 import type { Identity, Peer } from '../websocket-links.ts';
 
@@ -90,6 +91,7 @@ export async function start(context: TestContext, given: Given): Promise<Replica
       timing: given.timing ?? QUICK,
       secrets: given.secrets,
       tls: given.tls,
+      transport: systemTransport(given.tls),
       pulseDialler: given.pulseDialler,
     },
     {

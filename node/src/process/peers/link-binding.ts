@@ -3,6 +3,7 @@
  * the links come first, and the receivers are attached before the peer port opens.
  */
 import type { PeerListener } from '../../link/peer-link.ts';
+import { systemTransport } from '../../link/system-transport.ts';
 import { WebSocketLinks, type WebSocketLinksOptions } from '../../link/websocket-links.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import { VERSION } from '../../paxos/cluster-version.ts';
@@ -44,7 +45,7 @@ export class LinkBinding {
         random: Math.random,
         secrets: access.clusterSecrets,
         tls: access.tls,
-        pendingMax: access.descriptors.unauthenticated,
+        transport: systemTransport(access.tls, access.descriptors.unauthenticated),
         logBytes: memory.budget.shares.logBytes,
         pulseDialler: liveness,
       },
