@@ -1,33 +1,17 @@
 /**
- * Lets the tests of pure code share a process. Most of them take less time than loading and compiling the
+ * Lets the quick tests of a folder share a process. Most of them take less time than loading and compiling the
  * sources, which a process for each file would repeat.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { startsClusters } from './test-files.ts';
 import { SLOW_FILES } from './test-order.ts';
 
-/** A test file belongs to the first of these folders that contains it. */
-const FOLDERS: readonly string[] = [
-  'node/src/codec/',
-  'node/src/flow/',
-  'node/src/kv/collections/',
-  'node/src/kv/commands/',
-  'node/src/kv/database/',
-  'node/src/kv/pages/',
-  'node/src/kv/work/',
-  'node/src/kv/lua/',
-  'node/src/kv/',
-  'node/src/paxos/',
-  'node/src/pubsub/',
-  'node/lib/redis/',
-  'node/src/replica/',
-  'node/src/storage/snapshot/',
-  'node/src/watch/',
-  'operator/src/desired/',
-  'operator/src/plan/',
-  'operator/src/resource/',
-];
+/** A group has the files below one folder of at most this depth, such as `node/src/paxos`. */
+const DEPTH_MAX = 3;
+/** These folders have so many tests that each of their subfolders is a group. */
+const LARGE_FOLDERS = /^node\/src\/(?:kv|servers)\//;
 
 /** Top-level hooks and mocks would affect other files, and other files would affect measurements. */
 const NEEDS_OWN_PROCESS = /^(?:before|after)(?:Each)?\(|\bmock\.|\bprocess\.\w|node:v8|\bgc\b|[gG]arbage/m;
@@ -48,12 +32,14 @@ export function grouped(files: readonly string[]): string[] {
 }
 
 function sharedFolderOf(file: string): string | undefined {
-  if (SLOW_FILES.includes(file) || NEEDS_OWN_PROCESS.test(readFileSync(file, 'utf8'))) return undefined;
-  return FOLDERS.find((folder) => file.startsWith(folder));
+  if (startsClusters(file) || SLOW_FILES.includes(file) || NEEDS_OWN_PROCESS.test(readFileSync(file, 'utf8')))
+    return undefined;
+  const folders = file.split('/').slice(0, -1);
+  return folders.slice(0, LARGE_FOLDERS.test(file) ? DEPTH_MAX + 1 : DEPTH_MAX).join('/');
 }
 
 function writeGroup(folder: string, members: readonly string[]): string {
-  const group = path.join(GROUPS_FOLDER, `${folder.replaceAll('/', '-')}tests.mjs`);
+  const group = path.join(GROUPS_FOLDER, `${folder.replaceAll('/', '-')}-tests.mjs`);
   mkdirSync(GROUPS_FOLDER, { recursive: true });
   writeFileSync(group, members.map((file) => `import ${JSON.stringify(pathToFileURL(file))};\n`).join(''));
   return group;

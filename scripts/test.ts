@@ -2,6 +2,7 @@
  * Runs the tests that need no Kubernetes, with the runner of Node.js.
  *
  *     npm test                                  units, properties, documents and some simulator seeds
+ *     npm test -- --heavy                       the unit tests that are too slow for that run
  *     npm run test:cluster                      tests that start clusters, browsers and other programs
  *     npm test -- test/durability               the tests of one area
  *     npm test -- test/programs/scale           a long suite, which only its path selects
@@ -16,7 +17,7 @@ import { run } from 'node:test';
 import { dot, junit, spec, tap } from 'node:test/reporters';
 import { bundledFile } from '../node/bin/program-file.mjs';
 import { shareCompileCache } from './compile-cache.ts';
-import { startsClusters, testFiles } from './test-files.ts';
+import { isHeavy, startsClusters, testFiles } from './test-files.ts';
 import { grouped } from './test-groups.ts';
 import { slowestFirst } from './test-order.ts';
 import summaryReporter from './test-reporter.ts';
@@ -24,7 +25,7 @@ import { defaultRunOf, selects, settingsFor, whyUnmatched } from './test-suites.
 
 const REPORTERS = { summary: summaryReporter, spec: new spec(), tap, dot, junit };
 /** The options that concern the whole run rather than the process of a file. */
-const RUNNER_OPTION = /^--(?:test-reporter|test-concurrency)=|^--fail-on-skip$/;
+const RUNNER_OPTION = /^--(?:test-reporter|test-concurrency)=|^--(?:fail-on-skip|heavy)$/;
 
 const root = path.join(import.meta.dirname, '..');
 const wantsClusters = process.argv[2] === '--clusters';
@@ -38,11 +39,11 @@ if (unmatched !== undefined) {
   console.error(whyUnmatched(unmatched, allFiles));
   process.exit(1);
 }
-const files = allFiles.filter((file) =>
-  filters.length === 0
-    ? defaultRunOf(file) === (wantsClusters ? 'clusters' : 'quick')
-    : filters.some((filter) => selects(filter, file)),
-);
+const files = allFiles.filter((file) => {
+  if (filters.length > 0) return filters.some((filter) => selects(filter, file));
+  if (options.includes('--heavy')) return isHeavy(file);
+  return defaultRunOf(file) === (wantsClusters ? 'clusters' : 'quick');
+});
 const settings = settingsFor(files);
 
 function optionValue(name: string): string | undefined {

@@ -38,9 +38,10 @@ export const GATE: readonly Stage[] = [
       'npm run simulate -- --standby --seeds 100 --quiet',
       'npm run simulate -- --shards --seeds 50 --quiet',
       'npm run simulate -- --sharded-gateways --seeds 15 --quiet',
-      'npm test -- node/simulation/cluster/',
+      'npm run simulate -- --links --seeds 200 --quiet',
     ],
   },
+  { name: 'heavy', commands: ['npm test -- --heavy'] },
   { name: 'spec-traces', commands: ['npm run spec:traces -- --seeds 2'], needs: ['tlc'] },
   {
     name: 'redis',
@@ -63,11 +64,12 @@ export const GATE: readonly Stage[] = [
     needs: ['git history'],
   },
   { name: 'quick', commands: ['npm test'], needs: ['git history', 'openssl', 'redis', 'zsh'] },
+  { name: 'api-server', commands: ['npm run test:api-servers'], needs: ['micromamba'] },
   {
     name: 'kubernetes',
     commands: [
       `npm test -- --fail-on-skip ${tests('kubernetes', ['charts', 'images', 'manifests'])}`,
-      `${SAME_IMAGES} npm run test:e2e -- --story readme`,
+      `${SAME_IMAGES} npm run test:e2e -- --story readme --story leader-killed`,
     ],
     needs: ['helm', 'kubectl', 'kubernetes'],
     images: ['defaults'],

@@ -1,6 +1,4 @@
 /** `npm run gate` and `npm run check`. The first argument says which of them runs. */
-import { spawnSync } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import path from 'node:path';
 import {
   CommandLine,
@@ -13,28 +11,32 @@ import { InvalidInput } from '../../node/lib/errors.ts';
 import { suggestion } from '../../node/lib/logging/suggestion.ts';
 import { shareCompileCache } from '../compile-cache.ts';
 import { GATE } from './gate.ts';
-import { hasPassed, loadProgress, type Progress, summaryOf } from './progress.ts';
+import { LONG_STAGES } from './long-stages.ts';
+import { lastSelection, Progress, saveSelection, type Selection } from './progress.ts';
 import { RELEASE_CHECK } from './release-check.ts';
+import { currentRevision } from './revision.ts';
 import { runStages } from './run-stages.ts';
 import { interruptionSignal } from '../stages/shell.ts';
 
 /** Tests derive further seeds from this one by multiplication, and the products must stay exact. */
 const SEED_MAX = 1_000_000_000;
-const GATE_SEED = 1;
+const DEFAULT_SEED = 1;
 
 const [script = '', ...argv] = process.argv.slice(2);
 const isGate = script === 'gate';
 const title = isGate ? 'gate' : 'release check';
-const stages = isGate ? GATE : RELEASE_CHECK;
+/** The stages that decide the result. The long ones run only on request. */
+const required = (isGate ? GATE : RELEASE_CHECK).map(({ name }) => name);
+const stages = isGate ? GATE : [...RELEASE_CHECK, ...LONG_STAGES];
 const names = stages.map(({ name }) => name);
 const root = path.join(import.meta.dirname, '../..');
 // This is outside of `node_modules`, which a change of the dependencies would delete.
-const progressFile = path.join(root, `.check/${script}.json`);
+const recordFolder = path.join(root, '.check', script);
 
-/** The gate has neither option, because it must judge one state of the code with fixed seeds. */
 const RELEASE_CHECK_SPECS: readonly OptionSpec[] = [
-  { name: 'continue', help: 'run the stages of the last run that have not passed, with the same seed' },
-  { name: 'seed', value: 'N', help: 'the seed of random tests (default: a new one)' },
+  { name: 'all', help: 'also run the long stages, which take many hours' },
+  { name: 'continue', help: 'run the stages of the last run that have not passed at the present commit' },
+  { name: 'seed', value: 'N', help: 'the seed of random tests', fallback: String(DEFAULT_SEED) },
 ];
 const SPECS: readonly OptionSpec[] = [
   { name: 'without', value: 'STAGE', help: 'leave out this stage; can be repeated', repeatable: true },
@@ -44,7 +46,7 @@ const SPECS: readonly OptionSpec[] = [
 ];
 
 /** Throws `InvalidInput`. Returns a string if the caller only asked for information. */
-function parse(): Progress | string {
+function parse(): Selection | string {
   refuseOptionsOfNpm(script, SPECS, process.env);
   const line = new CommandLine(SPECS, argv, Infinity);
   const answer = line.helpOrVersion(
@@ -58,65 +60,63 @@ function parse(): Progress | string {
   const unknown = [...line.operands, ...without].find((name) => !names.includes(name));
   if (unknown !== undefined)
     throw new InvalidInput('stage', unknown, `must be one that --list shows${suggestion(unknown, names)}`);
-  const wanted = line.operands.length === 0 ? names : line.operands;
+  if (line.has('all') && line.operands.length > 0)
+    throw new InvalidInput('--all', line.operands.join(' '), 'cannot be combined with the names of stages');
+  const wanted = line.has('all') ? names : line.operands.length === 0 ? required : line.operands;
   const selected = names.filter((name) => wanted.includes(name) && !without.includes(name));
   if (selected.length === 0) throw new InvalidInput('--without', without, 'must leave at least one stage');
-  const defaultSeed = isGate ? GATE_SEED : randomInt(SEED_MAX);
-  return {
-    seed: line.has('seed') ? line.integer('seed', 0, SEED_MAX) : defaultSeed,
-    stages: selected,
-    results: {},
-  };
+  return { seed: line.has('seed') ? line.integer('seed', 0, SEED_MAX) : DEFAULT_SEED, stages: selected };
 }
 
-function lastRun(): Progress {
+function lastRun(): Selection {
   if (argv.length > 1) throw new InvalidInput('--continue', argv.join(' '), 'must be the only argument');
-  const progress = loadProgress(progressFile);
-  if (progress === undefined)
-    throw new InvalidInput('the record of the last run', progressFile, 'must exist for --continue');
-  return progress;
+  const selection = lastSelection(recordFolder);
+  if (selection === undefined)
+    throw new InvalidInput('the record of the last run', recordFolder, 'must exist for --continue');
+  return selection;
 }
 
 function stageList(): string {
   return stages
     .flatMap(({ name, commands, needs = [] }) => [
-      needs.length === 0 ? name : `${name} (needs ${needs.join(', ')})`,
+      name +
+        (required.includes(name) ? '' : ' (long)') +
+        (needs.length === 0 ? '' : ` (needs ${needs.join(', ')})`),
       ...commands.map((command) => `    ${command}`),
     ])
     .join('\n');
 }
 
-const start = optionsOrExit(parse);
+const selection = optionsOrExit(parse);
 process.chdir(root);
 shareCompileCache();
-const described = spawnSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' });
-const revision = described.status === 0 ? described.stdout.trim() : 'an unknown commit';
-const settings = { PAXOSKV_TEST_SEED: String(start.seed), PAXOSKV_TEST_THOROUGH: isGate ? '0' : '1' };
+const revision = currentRevision(root);
+const settings = { PAXOSKV_TEST_SEED: String(selection.seed), PAXOSKV_TEST_THOROUGH: isGate ? '0' : '1' };
 const settingsText = Object.entries(settings)
   .map((pair) => pair.join('='))
   .join(' ');
 console.log(`Running the ${title} at ${revision} with ${settingsText}.`);
 
-const end = await runStages(
-  {
-    stages,
-    stopsAtFailure: isGate,
-    environment: settings,
-    revision,
-    progressFile,
-    interruption: interruptionSignal(),
-  },
-  start,
-);
+saveSelection(recordFolder, selection);
+const progress = new Progress(recordFolder, revision, selection.seed);
+const isDone = (name: string): boolean => argv.includes('--continue') && progress.hasPassed(name);
+const hasPassed = await runStages({
+  stages: stages.filter(({ name }) => selection.stages.includes(name) && !isDone(name)),
+  stopsAtFailure: isGate,
+  environment: settings,
+  progress,
+  revisionNow: () => currentRevision(root),
+  interruption: interruptionSignal(),
+});
 
-console.log(`\n${summaryOf(end, revision)}\n`);
-const omitted = names.filter((name) => !end.stages.includes(name));
-if (!end.stages.every((name) => hasPassed(end, name))) {
+console.log(`\n${progress.summaryOf(selection.stages)}\n`);
+const missing = required.filter((name) => !progress.hasPassed(name));
+if (!hasPassed) {
   const next = isGate
     ? 'repeat one stage, run "npm run gate -- STAGE"'
     : 'continue it, run "npm run check -- --continue"';
-  console.log(`The ${title} failed with ${settingsText}. To ${next}.`);
+  console.log(`The ${title} failed at ${revision} with ${settingsText}. To ${next}.`);
   process.exitCode = 1;
-} else if (omitted.length > 0)
-  console.log(`The selected stages passed. These were left out: ${omitted.join(', ')}.`);
-else console.log(`The ${title} passed.`);
+} else if (missing.length > 0)
+  console.log(`The selected stages passed. These have not passed at ${revision}: ${missing.join(', ')}.`);
+else console.log(`The ${title} passed at ${revision}.`);

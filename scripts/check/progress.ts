@@ -1,55 +1,71 @@
-/** The state of a run, which is saved after each stage so that the run can continue later. */
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+/** The results and durations of stages, which are kept for each revision and seed. */
 import path from 'node:path';
+import { readRecord, writeRecord } from '../../node/simulation/explore/record-file.ts';
 
 export interface StageResult {
   readonly seconds: number;
-  /** The commit that was tested. */
-  readonly revision: string;
   /** Absent if the stage passed. */
   readonly failure?: string;
 }
 
-export interface Progress {
+export interface Selection {
   readonly seed: number;
   /** The names of the selected stages, in order. */
   readonly stages: readonly string[];
-  readonly results: Readonly<Record<string, StageResult>>;
 }
 
-export function hasPassed({ results }: Progress, stage: string): boolean {
-  return results[stage] !== undefined && results[stage].failure === undefined;
+/** Every attempt at each stage, oldest first. */
+type Attempts = Readonly<Record<string, readonly StageResult[]>>;
+
+export function lastSelection(folder: string): Selection | undefined {
+  return readRecord(path.join(folder, 'last-run.json')) as Selection | undefined;
 }
 
-export function loadProgress(file: string): Progress | undefined {
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Progress) : undefined;
+export function saveSelection(folder: string, selection: Selection): void {
+  writeRecord(path.join(folder, 'last-run.json'), selection);
 }
 
-export function saveProgress(file: string, progress: Progress): void {
-  mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(`${file}.new`, JSON.stringify(progress));
-  renameSync(`${file}.new`, file);
-}
+/** It knows nothing of other revisions, so a pass cannot be put together from several of them. */
+export class Progress {
+  readonly revision: string;
+  readonly #file: string;
+  #attempts: Attempts;
 
-/** One line for each stage. A stage that ran on another commit than `revision` says so. */
-export function summaryOf({ stages, results }: Progress, revision: string): string {
-  const lines = stages.map((name) => {
-    const result = results[name];
-    if (result === undefined) return row('-', name, 'not run');
-    const notes = [
-      result.revision === revision ? [] : `(at ${result.revision})`,
-      result.failure ?? [],
-    ].flat();
-    return [row(result.failure === undefined ? '✔' : '✖', name, duration(result.seconds)), ...notes].join(
-      '  ',
-    );
-  });
-  const seconds = Object.values(results).reduce((sum, result) => sum + result.seconds, 0);
-  return [...lines, row(' ', 'total', duration(seconds))].join('\n');
+  constructor(folder: string, revision: string, seed: number) {
+    this.revision = revision;
+    this.#file = path.join(folder, `${revision}-seed-${seed}.json`);
+    this.#attempts = (readRecord(this.#file) as Attempts | undefined) ?? {};
+  }
+
+  hasPassed(stage: string): boolean {
+    const last = this.#attempts[stage]?.at(-1);
+    return last !== undefined && last.failure === undefined;
+  }
+
+  add(stage: string, result: StageResult): void {
+    this.#attempts = { ...this.#attempts, [stage]: [...(this.#attempts[stage] ?? []), result] };
+    writeRecord(this.#file, this.#attempts);
+  }
+
+  /** One line for each stage. A stage that passed only when it was repeated says so. */
+  summaryOf(stages: readonly string[]): string {
+    const seconds = stages.reduce((sum, name) => sum + (this.#attempts[name]?.at(-1)?.seconds ?? 0), 0);
+    return [...stages.map((name) => this.#lineOf(name)), row(' ', 'total', duration(seconds))].join('\n');
+  }
+
+  #lineOf(stage: string): string {
+    const attempts = this.#attempts[stage] ?? [];
+    const last = attempts.at(-1);
+    if (last === undefined) return row('-', stage, 'not run');
+    if (last.failure !== undefined) return `${row('✖', stage, duration(last.seconds))}  ${last.failure}`;
+    const failures = attempts.filter(({ failure }) => failure !== undefined).length;
+    const note = failures === 0 ? '' : `  (it failed in ${failures} of ${attempts.length} attempts)`;
+    return row('✔', stage, duration(last.seconds)) + note;
+  }
 }
 
 function row(mark: string, name: string, time: string): string {
-  return `${mark} ${name.padEnd(14)}${time.padStart(13)}`;
+  return `${mark} ${name.padEnd(22)}${time.padStart(13)}`;
 }
 
 function duration(seconds: number): string {

@@ -1,15 +1,17 @@
-/** No test is forgotten: what the gate leaves out, the release check runs. */
+/** No test is forgotten: the release check and the long stages together run every one. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
-import { testFiles } from '../test-files.ts';
+import { isHeavy, testFiles } from '../test-files.ts';
 import { defaultRunOf, ownScriptOf, selects } from '../test-suites.ts';
 import { GATE } from './gate.ts';
+import { LONG_STAGES } from './long-stages.ts';
 import { RELEASE_CHECK } from './release-check.ts';
 import type { Stage } from '../stages/stage.ts';
 
+const ALL_STAGES = [...RELEASE_CHECK, ...LONG_STAGES];
 const files = testFiles();
 const commandsOf = (stages: readonly Stage[]) => stages.flatMap(({ commands }) => commands);
 const filtersOf = (stages: readonly Stage[]) =>
@@ -18,18 +20,25 @@ const filtersOf = (stages: readonly Stage[]) =>
     .filter((word) => !word.startsWith('-'));
 const testScripts = Object.keys(manifest.scripts).filter((name) => /^test:(?!cluster$)/.test(name));
 
-test('the release check runs the quick tests, every cluster test and every long suite', () => {
+test('no two stages have one name', () => {
+  assert.equal(new Set(ALL_STAGES.map(({ name }) => name)).size, ALL_STAGES.length);
+});
+
+test('the stages run the quick tests, the heavy ones, every cluster test and every long suite', () => {
+  assert.ok(commandsOf(RELEASE_CHECK).includes('npm test -- --fail-on-skip --heavy'));
   assert.ok(commandsOf(RELEASE_CHECK).includes('npm test -- --fail-on-skip'));
-  const filters = filtersOf(RELEASE_CHECK);
-  const others = files.filter((file) => defaultRunOf(file) !== 'quick' && ownScriptOf(file) === undefined);
+  const filters = filtersOf(ALL_STAGES);
+  const others = files.filter(
+    (file) => defaultRunOf(file) !== 'quick' && !isHeavy(file) && ownScriptOf(file) === undefined,
+  );
   assert.deepEqual(
     others.filter((file) => !filters.some((filter) => selects(filter, file))),
     [],
   );
 });
 
-test('the release check runs every test script', () => {
-  const words = commandsOf(RELEASE_CHECK).flatMap((command) => command.split(' '));
+test('the stages run every test script', () => {
+  const words = commandsOf(ALL_STAGES).flatMap((command) => command.split(' '));
   assert.deepEqual(
     testScripts.filter((name) => !words.includes(name)),
     [],
@@ -49,7 +58,7 @@ test('each test that npm test cannot run is run by its own script', () => {
 });
 
 test('each path in a stage matches a test', () => {
-  const filters = filtersOf([...GATE, ...RELEASE_CHECK]);
+  const filters = filtersOf([...GATE, ...ALL_STAGES]);
   assert.deepEqual(
     filters.filter((filter) => !files.some((file) => selects(filter, file))),
     [],

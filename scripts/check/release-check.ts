@@ -1,188 +1,99 @@
-/** The stages of the release check. A test verifies that they run every test file and every test script. */
-import { STATIC_STAGES } from './gate.ts';
+/**
+ * The stages that judge a commit, with fixed seeds. Together they must take less than two hours on two cores.
+ * After the static checks, those that fail most often come first, so that a fix outdates few results.
+ */
 import type { Requirement } from '../stages/requirements.ts';
 import type { Stage } from '../stages/stage.ts';
+import { STATIC_STAGES } from './gate.ts';
+import { KUBERNETES, long, programs, simulate, TEST } from './stage-parts.ts';
 
-const TEST = 'npm test -- --fail-on-skip';
-const LANGUAGES: readonly Requirement[] = ['go', 'java', 'python', 'sidekiq'];
-const KUBERNETES: readonly Requirement[] = ['helm', 'kubectl', 'kubernetes'];
-const IMPORTS = 'test/paxosctl/migration test/paxosctl/redis-files';
+const STORIES = ['smoke', 'gateways', 'backups', 'operator-upgraded', 'leader-kills'];
 
-/** Runs the folder of `test/` that has the name of the stage. */
-function area(name: string, ...needs: readonly Requirement[]): Stage {
-  return { name, commands: [`${TEST} test/${name}/`], needs };
-}
-
-/** Runs long suites or parts of them. They may skip tests on purpose, as the suite of Lua does. */
-function long(...paths: readonly string[]): string {
-  return `npm test -- ${paths.map((each) => `test/${each}`).join(' ')}`;
-}
-
-/** Runs the long suite in the folder of `test/` that has the name of the stage. */
-function suite(name: string, ...needs: readonly Requirement[]): Stage {
-  return { name, commands: [long(`${name}/`)], needs };
-}
-
-/** Runs some files of `test/programs`. */
-function programs(...names: readonly string[]): string {
-  return long(...names.map((name) => `programs/${name}.test.ts`));
+/** Runs folders of `test/` at their ordinary sizes. The long stage of each folder uses the large ones. */
+function areas(name: string, folders: readonly string[], needs: readonly Requirement[]): Stage {
+  const paths = folders.map((folder) => `test/${folder}/`).join(' ');
+  return { name, commands: [`PAXOSKV_TEST_THOROUGH=0 npm test -- ${paths}`], needs };
 }
 
 export const RELEASE_CHECK: readonly Stage[] = [
   ...STATIC_STAGES,
-  { name: 'quick', commands: [TEST], needs: ['git history', 'openssl', 'redis', 'zsh'] },
-  area('local'),
-  area('http'),
-  area('security', 'openssl', 'redis'),
-  area('gateway', 'cgroups', 'git history', 'network namespaces', 'openssl'),
-  area('released'),
-  area('upgrade', 'git history', 'redis'),
-  area('redis', 'older servers', 'redis', 'redis 8', 'valkey'),
-  area('modules', 'redis with modules'),
-  area('durability', 'btrfs', 'git history', 'root'),
-  area('paxosctl', 'older servers', 'openssl', 'redis', 'seaweedfs'),
-  area('standby', 'git history', 'openssl'),
-  area('sharding', 'git history', 'openssl', 'redis'),
-  area('monitoring', 'chromium', 'openssl', 'prometheus', 'redis', 'redis_exporter'),
   {
-    name: 'load',
-    commands: [`PAXOSKV_TEST_LARGEST=1 PAXOSKV_TEST_LOAD_SECONDS=10 REPLY_MIB=1024 ${TEST} test/load/`],
-    needs: ['redis'],
-  },
-  {
-    name: 'random-input',
+    name: 'seeds',
     commands: [
-      `PAXOSKV_TEST_RUNS=5000 ${TEST} test/redis/differential test/redis/mock-differential`,
-      `PAXOSKV_TEST_RUNS=50 ${TEST} hostile-values`,
-      `PAXOSKV_TEST_OPERATIONS=1000000 ${TEST} kv/pages/pages`,
+      simulate(2_000, '--links'),
+      simulate(2_000, '--shards'),
+      simulate(200, '--sharded-gateways'),
+      simulate(2_000, '--standby'),
+      simulate(2_000),
+      'npm run spec:traces -- --first-seed $PAXOSKV_TEST_SEED --seeds 10',
     ],
-    needs: ['redis'],
+    needs: ['tlc'],
   },
   {
-    name: 'newer-imports',
+    name: 'quick',
+    commands: [TEST, `${TEST} --heavy`],
+    needs: ['git history', 'openssl', 'redis', 'zsh'],
+  },
+  areas('stored-data', ['durability', 'released', 'upgrade'], ['btrfs', 'git history', 'redis', 'root']),
+  areas(
+    'protocols',
+    ['gateway', 'http', 'redis', 'security'],
+    [
+      'cgroups',
+      'git history',
+      'network namespaces',
+      'older servers',
+      'openssl',
+      'redis',
+      'redis 8',
+      'valkey',
+    ],
+  ),
+  areas(
+    'operations',
+    ['local', 'monitoring', 'paxosctl', 'sharding', 'standby'],
+    [
+      'chromium',
+      'git history',
+      'older servers',
+      'openssl',
+      'prometheus',
+      'redis',
+      'redis_exporter',
+      'seaweedfs',
+    ],
+  ),
+  {
+    name: 'stories',
     commands: [
-      `PAXOSKV_TEST_REDIS=$PAXOSKV_TEST_REDIS_8 ${TEST} ${IMPORTS}`,
-      `PAXOSKV_TEST_REDIS=$PAXOSKV_TEST_VALKEY ${TEST} ${IMPORTS}`,
+      `E2E_LEADER_KILLS=4 npm run test:e2e -- ${STORIES.map((name) => `--story ${name}`).join(' ')}`,
     ],
-    needs: ['openssl', 'redis', 'redis 8', 'valkey'],
+    needs: [...KUBERNETES, 'git history', 'seaweedfs'],
+    images: ['current', 'defaults', 'update', 'earlier releases'],
+    workers: 3,
   },
-  suite('package'),
-  { name: 'lua', commands: [long('lua-suite/')], needs: ['go'] },
-  suite('ecosystem', 'go', 'helm'),
-  { name: 'redis-suite', commands: ['npm run test:redis'], needs: ['redis', 'tcl'] },
-  {
-    name: 'client-suites',
-    commands: ['redis-py', 'go-redis', 'redis-py-modules', 'go-redis-modules'].map(
-      (name) => `npm run test:clients -- ${name}`,
-    ),
-    needs: ['go', 'python', 'redis'],
-  },
-  {
-    name: 'gateway-redis-suite',
-    commands: ['npm run test:redis -- --gateway --no-baseline'],
-    needs: ['tcl'],
-  },
-  {
-    name: 'gateway-client-suites',
-    commands: ['npm run test:clients -- redis-py --gateway', 'npm run test:clients -- go-redis --gateway'],
-    needs: ['go', 'python', 'redis'],
-  },
-  {
-    name: 'programs',
-    commands: [
-      `PAXOSKV_TEST_UNBROKEN=1 ${programs('programs', 'cluster-clients')}`,
-      programs('programs', 'cluster-clients', 'moved-channels', 'cluster-databases'),
-    ],
-    needs: LANGUAGES,
-  },
-  {
-    name: 'sharded-programs',
-    commands: [programs('sharded-gateway'), programs('cluster-subscribers', 'without-shards')],
-    needs: ['go', 'java', 'python'],
-  },
-  {
-    name: 'search-programs',
-    commands: [programs('search', 'search-crashes', 'search-upgrade')],
-    needs: ['git history', 'python'],
-  },
-  { name: 'restarts', commands: [programs('restarts')], needs: ['python', 'sidekiq', 'valkey'] },
-  {
-    name: 'exactly-once',
-    commands: [programs('gateway', 'quorum-loss')],
-    needs: ['go', 'python', 'sidekiq'],
-  },
-  {
-    name: 'sentinel',
-    commands: [programs('sentinel', 'read-from-replicas', 'topology', 'timeouts')],
-    needs: [...LANGUAGES, 'nchan'],
-  },
-  { name: 'scale', commands: [programs('scale')], needs: LANGUAGES },
-  { name: 'superset', commands: [programs('superset')], needs: ['python'] },
-  {
-    name: 'alerts',
-    commands: [`${TEST} monitoring/alerts/`, long('alerts/')],
-    needs: ['git history', 'openssl', 'prometheus', 'root'],
-  },
-  suite('memory', 'cgroups'),
-  suite('containers', 'docker'),
-  suite('demo', 'chromium', 'docker'),
   {
     name: 'api-servers',
     commands: ['npm run test:api-servers -- --all'],
     needs: ['git history', 'micromamba'],
   },
   {
-    name: 'kubernetes',
-    commands: [`${TEST} test/kubernetes/`, long('crd/'), 'npm run test:api-servers -- --all --test-cluster'],
-    needs: [...KUBERNETES, 'git history', 'kubectl 1.35', 'micromamba'],
-    images: [],
-  },
-  {
-    name: 'e2e',
-    commands: ['npm run test:e2e'],
-    needs: [...KUBERNETES, 'bounded volumes', 'chromium', 'git history', 'prometheus', 'seaweedfs'],
-    images: ['current', 'defaults', 'update', 'earlier releases'],
-    workers: 3,
-  },
-  {
-    name: 'soak',
-    commands: ['npm run test:e2e -- --story leader-kills --story soak'],
-    needs: KUBERNETES,
-    images: ['current'],
-  },
-  {
-    name: 'endurance',
-    commands: ['npm run test:e2e -- --story endurance'],
-    needs: [...KUBERNETES, 'bounded volumes'],
-    images: ['current', 'update', 'jobs'],
-    workers: 3,
-  },
-  { name: 'simulation', commands: [`${TEST} node/simulation/cluster/`, long('simulation/')] },
-  {
-    name: 'standby-seeds',
-    commands: ['npm run simulate -- --standby --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 20000'],
-  },
-  {
-    name: 'shard-seeds',
+    name: 'limits',
     commands: [
-      'npm run simulate -- --shards --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 20000',
-      'npm run simulate -- --sharded-gateways --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 2000',
+      'PAXOSKV_TEST_THOROUGH=0 npm test -- test/load/',
+      `PAXOSKV_TEST_LIMITS_MIB=256 PAXOSKV_TEST_LOAD_SECONDS=5 ${long('memory/')}`,
     ],
+    needs: ['cgroups', 'redis'],
   },
-  { name: 'spec', commands: ['npm run spec -- --seed $PAXOSKV_TEST_SEED'], needs: ['tlc'] },
   {
-    name: 'spec-traces',
+    name: 'applications',
     commands: [
-      'npm run spec:traces -- --first-seed $PAXOSKV_TEST_SEED --seeds 200',
-      'npm run spec:traces -- --mutants',
+      'npm run test:redis -- --no-baseline expire keyspace list multi pubsub scripting stream-cgroups',
+      `PAXOSKV_TEST_FAULTS=5 ${programs('gateway')}`,
+      programs('search-crashes'),
     ],
-    needs: ['tlc'],
+    needs: ['go', 'python', 'sidekiq', 'tcl'],
   },
+  { name: 'package', commands: [long('package/')] },
   { name: 'mutants', commands: ['npm run mutants'] },
-  {
-    name: 'new-seeds',
-    commands: [
-      'npm run simulate -- --quiet --first-seed $PAXOSKV_TEST_SEED --seeds ${PAXOSKV_TEST_NEW_SEEDS:-20000}',
-    ],
-  },
 ];

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../../node/lib/testing/eventually.ts';
-import { loadProgress, summaryOf } from './progress.ts';
+import { Progress } from './progress.ts';
 import { type Run, runStages } from './run-stages.ts';
 import type { Stage } from '../stages/stage.ts';
 
@@ -18,13 +18,12 @@ function setUp(t: TestContext, stages: readonly Stage[]) {
     stages,
     stopsAtFailure: true,
     environment: { LOG: log },
-    revision: 'first',
-    progressFile: path.join(folder, 'progress.json'),
+    progress: new Progress(folder, 'first', 7),
+    revisionNow: () => (existsSync(`${log}.changed`) ? 'second' : 'first'),
     interruption: controller.signal,
   };
-  const start = { seed: 7, stages: stages.map(({ name }) => name), results: {} };
   const logged = () => (existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : []);
-  return { run, start, log, logged, controller };
+  return { run, folder, log, logged, controller };
 }
 
 const note = (word: string): string => `echo ${word} >>"$LOG"`;
@@ -34,49 +33,59 @@ const STAGES: readonly Stage[] = [
   { name: 'c', commands: [note('c')] },
 ];
 
+const NAMES = ['a', 'b', 'c'];
+
 test('the gate stops at the first failure, and names the command', async (t) => {
-  const { run, start, logged } = setUp(t, STAGES);
-  const end = await runStages(run, start);
+  const { run, logged } = setUp(t, STAGES);
+  assert.equal(await runStages(run), false);
   assert.deepEqual(logged(), ['a']);
-  assert.match(summaryOf(end, 'first'), /^✔ a .* s\n✖ b .*"test -e .* exit code 1\.\n- c +not run\n/);
+  assert.match(run.progress.summaryOf(NAMES), /^✔ a .* s\n✖ b .*"test -e .* exit code 1\.\n- c +not run\n/);
 });
 
-test('a continued run repeats only what has not passed, and says which commit passed the rest', async (t) => {
-  const { run, start, log, logged } = setUp(t, STAGES);
-  await runStages({ ...run, stopsAtFailure: false }, start);
+test('repeating one stage keeps the other results, and does not hide that it has failed', async (t) => {
+  const { run, folder, log } = setUp(t, STAGES);
+  assert.equal(await runStages({ ...run, stopsAtFailure: false }), false);
   writeFileSync(`${log}.fixed`, '');
-  const saved = loadProgress(run.progressFile);
-  assert.equal(saved?.seed, 7);
-  const end = await runStages({ ...run, revision: 'second' }, saved);
-  assert.deepEqual(logged(), ['a', 'c', 'b']);
-  assert.match(summaryOf(end, 'second'), /^✔ a .*\(at first\)\n✔ b .* s\n✔ c .*\(at first\)\n/);
+  const progress = new Progress(folder, 'first', 7);
+  assert.equal(await runStages({ ...run, stages: STAGES.slice(1, 2), progress }), true);
+  assert.match(progress.summaryOf(NAMES), /^✔ a .* s\n✔ b .*failed in 1 of 2 attempts\)\n✔ c .* s\n/);
 });
 
-test('only the selected stages run', async (t) => {
-  const { run, start, logged } = setUp(t, STAGES);
-  await runStages(run, { ...start, stages: ['c'] });
-  assert.deepEqual(logged(), ['c']);
+test('a result counts only for its revision and its seed', async (t) => {
+  const { run, folder } = setUp(t, STAGES.slice(0, 1));
+  await runStages(run);
+  assert.equal(new Progress(folder, 'second', 7).hasPassed('a'), false);
+  assert.equal(new Progress(folder, 'first', 8).hasPassed('a'), false);
+  assert.equal(new Progress(folder, 'first', 7).hasPassed('a'), true);
+});
+
+test('a stage during which the sources change has no result, and ends the run', async (t) => {
+  const { run, logged } = setUp(t, [{ name: 'edit', commands: ['touch "$LOG.changed"'] }, ...STAGES]);
+  assert.equal(await runStages({ ...run, stopsAtFailure: false }), false);
+  assert.equal(run.progress.hasPassed('edit'), false);
+  assert.deepEqual(logged(), []);
 });
 
 test('a missing tool fails its stage, and the failure says what to do', async (t) => {
   delete process.env['PAXOSKV_TEST_VALKEY'];
-  const { run, start, logged } = setUp(t, [{ name: 'a', commands: [note('a')], needs: ['valkey'] }]);
-  const { results } = await runStages(run, start);
-  assert.match(results['a']?.failure ?? '', /"valkey" is missing: set PAXOSKV_TEST_VALKEY/);
+  const { run, logged } = setUp(t, [{ name: 'a', commands: [note('a')], needs: ['valkey'] }]);
+  await runStages(run);
+  assert.match(run.progress.summaryOf(['a']), /"valkey" is missing: set PAXOSKV_TEST_VALKEY/);
   assert.deepEqual(logged(), []);
 });
 
 test('an interruption ends the run and removes the Kubernetes cluster', async (t) => {
   const waiting: Stage = { name: 'k', commands: [`${note('$KUBECONFIG')}; sleep 600`], images: [] };
-  const { run, start, log, logged, controller } = setUp(t, [waiting, ...STAGES]);
+  const { run, log, logged, controller } = setUp(t, [waiting, ...STAGES]);
   const provider = `#!/bin/sh
     case $1 in status) exit 1 ;; env) echo export KUBECONFIG=config ;; *) echo $1 >>'${log}' ;; esac`;
   writeFileSync(`${log}.sh`, provider, { mode: 0o755 });
   delete process.env['E2E_KUBECONFIG'];
   process.env['PAXOSKV_TEST_KUBERNETES'] = `${log}.sh`;
-  const running = runStages({ ...run, stopsAtFailure: false }, start);
+  const running = runStages({ ...run, stopsAtFailure: false });
   await eventually('the stage runs', () => logged().includes('config'));
   controller.abort();
-  assert.match((await running).results['k']?.failure ?? '', /SIGTERM/);
+  assert.equal(await running, false);
+  assert.match(run.progress.summaryOf(['k']), /SIGTERM/);
   assert.deepEqual(logged(), ['up', 'config', 'down']);
 });

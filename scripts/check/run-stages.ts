@@ -2,7 +2,7 @@
  * Runs stages one after the other. Stages never overlap, because tests miss their deadlines on busy cores.
  */
 import { withKubernetes } from '../kubernetes/test-cluster.ts';
-import { hasPassed, type Progress, saveProgress } from './progress.ts';
+import type { Progress } from './progress.ts';
 import { unmetRequirements } from '../stages/requirements.ts';
 import { runCommand, StageFailure } from '../stages/shell.ts';
 import type { Environment, Stage } from '../stages/stage.ts';
@@ -11,30 +11,32 @@ export interface Run {
   readonly stages: readonly Stage[];
   readonly stopsAtFailure: boolean;
   readonly environment: Environment;
-  readonly revision: string;
-  readonly progressFile: string;
+  readonly progress: Progress;
+  /** Returns the present state of the sources. See `currentRevision`. */
+  readonly revisionNow: () => string;
   readonly interruption: AbortSignal;
 }
 
-/** Runs the stages that `start` selects, except those that have already passed. */
-export async function runStages(run: Run, start: Progress): Promise<Progress> {
-  let progress = start;
-  saveProgress(run.progressFile, progress);
-  const pending = run.stages.filter(({ name }) => start.stages.includes(name) && !hasPassed(start, name));
+/** Returns true if all stages have passed. The run ends as soon as the sources have changed. */
+export async function runStages(run: Run): Promise<boolean> {
+  const { stages, progress } = run;
   // A person should learn of missing programs now, not hours later.
-  const needs = new Set(pending.flatMap((stage) => stage.needs ?? []));
+  const needs = new Set(stages.flatMap((stage) => stage.needs ?? []));
   for (const problem of unmetRequirements([...needs])) console.log(problem);
-  for (const stage of pending) {
+  let hasPassed = true;
+  for (const stage of stages) {
+    if (run.interruption.aborted || (run.stopsAtFailure && !hasPassed)) return false;
     console.log(`\n=== ${stage.name}`);
     const startMs = performance.now();
     const outcome = await outcomeOf(stage, run);
-    const seconds = Math.round((performance.now() - startMs) / 1_000);
-    const results = { ...progress.results, [stage.name]: { seconds, revision: run.revision, ...outcome } };
-    progress = { ...progress, results };
-    saveProgress(run.progressFile, progress);
-    if (run.interruption.aborted || (run.stopsAtFailure && outcome.failure !== undefined)) break;
+    if (run.revisionNow() !== progress.revision) {
+      console.log(`The sources changed during the stage "${stage.name}", so its result was discarded.`);
+      return false;
+    }
+    progress.add(stage.name, { seconds: Math.round((performance.now() - startMs) / 1_000), ...outcome });
+    hasPassed &&= outcome.failure === undefined;
   }
-  return progress;
+  return hasPassed;
 }
 
 async function outcomeOf(stage: Stage, { environment, interruption }: Run): Promise<{ failure?: string }> {

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { story } from './testing/story.ts';
 
-const KILLS = 20;
+const KILLS = Number(process.env['E2E_LEADER_KILLS'] ?? '20');
 const BACK_MS = 120_000;
 /** After more crashes of one pod, the kubelet waits for minutes before it restarts it. */
 const CRASHES_MAX = 2;
 /** The documented limit. */
 const GAP_MS_MAX = 3_000;
 
-story('after each of twenty killed leaders, writes continue within three seconds', async (world) => {
+story(`after each of ${KILLS} killed leaders, writes continue within three seconds`, async (world) => {
   const cluster = await world.createCluster(3);
   const load = await world.load(cluster);
   const gaps: number[] = [];
