@@ -150,7 +150,8 @@ test('describeFolderCycle() ignores tests and the files of the parent folder', (
   assert.equal(describeFolderCycle(imports), undefined);
 });
 
-test('no source file of the repository is part of an import cycle', () => {
+// oxlint's `import/no-cycle` follows neither `import()` nor the `@import` tags of JavaScript files.
+test('no source file is part of an import cycle, even through a dynamic import or a JSDoc tag', () => {
   assert.deepEqual(findCycle(importsOfRepository()), []);
 });
 

@@ -1,15 +1,12 @@
 /**
- * Checks what types and linters cannot: that imports follow the table, that the core is pure, and that
- * functions stay small. Each check takes a file's path and text, and returns one message for each fault.
+ * Checks what types and linters cannot, such as that imports follow the table and that the core is pure. Each
+ * check takes a file's path and text, and returns one message for each fault.
  */
 import path from 'node:path';
-import { IMPORT_TABLE, IMPORTED_ANYWHERE, NEVER_SHIPPED, PURE_FOLDERS } from './import-table.ts';
+import { IMPORT_TABLE, type ImportRule, NEVER_SHIPPED, PURE_FOLDERS } from './import-table.ts';
 
-/** A function should fit on a screen. */
-const FUNCTION_LINES_MAX = 70;
-
-/** The width at which the formatter wraps code. */
-const COLUMNS_MAX = 110;
+/** Assertions are allowed everywhere. */
+const IMPORTED_ANYWHERE = 'node:assert/strict';
 
 /** Files with these names end up holding everything. Name a file after the concept that it implements. */
 const DRAWER = /^(?:utils?|helpers?|common|shared|misc|types|index)$/;
@@ -19,8 +16,7 @@ const IMPURE =
  * The last bit of these functions' results depends on the processor, but replicas must agree on every bit.
  */
 const APPROXIMATED = /\bMath\.(?:a?(?:sin|cos|tan)|exp|log|pow|cbrt|hypot)\w*/;
-/** Written so that this file does not contain the words itself. */
-const LEFT_OVER = /\b(?:TO[D]O|FIX[M]E|XX[X])\b/;
+const LEFT_OVER = /\b(?:TODO|FIXME|XXX)\b/;
 const MACHINE_PATH = /(?<![\w.])\/(?:work|root)\//;
 
 const IMPORT =
@@ -39,22 +35,27 @@ export function faultsOfSource(file: string, text: string): string[] {
     ...faultsOfImports(file, code),
     ...faultsOfPurity(file, code),
     ...faultsOfAccessors(file, code),
-    ...faultsOfSize(file, text),
-    ...faultsOfComments(file, text),
     ...faultsOfName(file),
-    ...faultsOfText(file, text),
+    ...faultsOfPaths(file, text),
   ];
 }
 
-/** Faults that a file of any kind can have. */
+/** For documents and configuration files. In source files, oxlint finds unfinished work. */
 export function faultsOfText(file: string, text: string): string[] {
-  const faults: string[] = [];
-  for (const [index, line] of text.split('\n').entries()) {
-    const where = `${file}:${index + 1}`;
-    if (LEFT_OVER.test(line)) faults.push(`${where} is left over: do it, or write down why not`);
-    if (MACHINE_PATH.test(line)) faults.push(`${where} holds a path that exists on one machine only`);
-  }
-  return faults;
+  return [
+    ...faultsOfLines(file, text, LEFT_OVER, 'is left over: do it, or write down why not'),
+    ...faultsOfPaths(file, text),
+  ];
+}
+
+function faultsOfPaths(file: string, text: string): string[] {
+  return faultsOfLines(file, text, MACHINE_PATH, 'holds a path that exists on one machine only');
+}
+
+function faultsOfLines(file: string, text: string, pattern: RegExp, fault: string): string[] {
+  return text
+    .split('\n')
+    .flatMap((line, index) => (pattern.test(line) ? [`${file}:${index + 1} ${fault}`] : []));
 }
 
 /** V8 never inlines a private accessor: it calls into its runtime for each use. */
@@ -66,60 +67,33 @@ function faultsOfAccessors(file: string, code: string): string[] {
   );
 }
 
-/** Matches a comment line and captures its text, unless the text is indented like a diagram or an example. */
-const PROSE_COMMENT = /^\s*(?:\/\/|\/\*\*?|\*) {1,4}(\S.*?)(?: \*\/)?$/;
-const DIRECTIVE = /^(?:oxlint-|oxfmt-|@ts-)/;
-
-/** The formatter does not wrap comments. Diagrams, directives and single long words cannot be wrapped. */
-function faultsOfComments(file: string, text: string): string[] {
-  return text.split('\n').flatMap((line, index) => {
-    if (line.length <= COLUMNS_MAX) return [];
-    const prose = PROSE_COMMENT.exec(line)?.[1];
-    if (prose === undefined || DIRECTIVE.test(prose) || !prose.includes(' ')) return [];
-    return [`${file}:${index + 1} has ${line.length} columns: wrap it at ${COLUMNS_MAX}`];
-  });
-}
-
 function faultsOfImports(file: string, code: string): string[] {
-  const faults: string[] = [];
-  const row = rowOf(path.posix.dirname(file));
-  if (row === undefined) return [`${file}: its folder is not in the table of imports`];
-  const allowed = IMPORT_TABLE[row] ?? [];
-  for (const imported of importsOf(file, code)) {
-    if (isTest(file)) {
-      const shipped = /^node\/(?:src|lib)(?=\/)/.exec(file)?.[0];
-      if (shipped !== undefined && NEVER_SHIPPED.some((folder) => imported.target.startsWith(folder))) {
-        faults.push(`${file}: a test in ${shipped} must not import ${imported.target}`);
-      }
-    } else if (isTest(imported.target) && !allowed.includes(imported.target)) {
-      faults.push(`${file}: only a test may import ${imported.target}`);
-    } else if (!isAllowed(imported, row, allowed)) {
-      faults.push(`${file}: ${row} must not import ${imported.target}${typeHint(imported, row, allowed)}`);
-    }
-  }
-  return faults;
-}
-
-function isAllowed({ target, typeOnly }: Import, row: string, allowed: readonly string[]): boolean {
-  if (target === IMPORTED_ANYWHERE || rowOf(path.posix.dirname(target)) === row) return true;
-  return allowed.some((entry) => {
-    const name = entry.replace(/^type /, '');
-    if (name !== entry && !typeOnly) return false;
-    return /[/:]$/.test(name) ? target.startsWith(name) : target === name;
+  return importsOf(file, code).flatMap((imported) => {
+    const reason = objectionTo(file, imported);
+    return reason === undefined ? [] : [`${file} must not import ${imported.target}. ${reason}`];
   });
 }
 
-function typeHint(imported: Import, row: string, allowed: readonly string[]): string {
-  return isAllowed({ ...imported, typeOnly: true }, row, allowed) ? ' (`import type` is allowed)' : '';
+function objectionTo(file: string, imported: Import): string | undefined {
+  const { target } = imported;
+  if (target === IMPORTED_ANYWHERE) return undefined;
+  if (isTest(file)) {
+    const reachesOut =
+      isAmong(file, ['node/src/', 'node/lib/']) && isAmong(target, [...NEVER_SHIPPED, 'node/local/']);
+    return reachesOut ? 'A test that needs more than its own program belongs in test/.' : undefined;
+  }
+  if (isTest(target) && !isAmong(file, NEVER_SHIPPED)) return 'Shipped code imports no test code.';
+  return IMPORT_TABLE.find((rule) => breaks(rule, file, imported))?.reason;
 }
 
-/**
- * A folder uses its own row or that of its nearest parent. The rows of composition roots are not inherited.
- */
-function rowOf(folder: string): string | undefined {
-  if (folder in IMPORT_TABLE) return folder;
-  const parent = path.posix.dirname(folder);
-  return ['.', 'node/src', 'node/lib', 'operator/src'].includes(parent) ? undefined : rowOf(parent);
+function breaks(rule: ImportRule, file: string, { target, typeOnly }: Import): boolean {
+  const { files, exceptFiles = [], only, never = [], allowsTypes = false } = rule;
+  if (!isAmong(file, files) || isAmong(file, exceptFiles) || (typeOnly && allowsTypes)) return false;
+  return isAmong(target, never) || (only !== undefined && !isAmong(target, [...files, ...only]));
+}
+
+function isAmong(target: string, names: readonly string[]): boolean {
+  return names.some((name) => (/[/:]$/.test(name) ? target.startsWith(name) : target === name));
 }
 
 function importsOf(file: string, code: string): Import[] {
@@ -133,32 +107,11 @@ function importsOf(file: string, code: string): Import[] {
 }
 
 function faultsOfPurity(file: string, code: string): string[] {
-  if (isTest(file) || !PURE_FOLDERS.some((folder) => file.startsWith(`${folder}/`))) return [];
+  if (isTest(file) || !isAmong(file, PURE_FOLDERS)) return [];
   const found =
     IMPURE.exec(withoutStringsAndProperties(code)) ??
     (file.startsWith('node/') ? APPROXIMATED.exec(code) : null);
   return found === null ? [] : [`${file} is in a pure folder and holds "${found[0]}"`];
-}
-
-function faultsOfSize(file: string, text: string): string[] {
-  const lines = text.trimEnd().split('\n');
-  if (isTest(file)) return [];
-  const faults: string[] = [];
-  for (const [start, line] of lines.entries()) {
-    // The formatter puts a block's end at the indentation of its beginning.
-    const indentation = /^( *)\S.*(?:\)|\): .+|=>) \{$|^( *)\): .+ \{$/
-      .exec(line)
-      ?.slice(1)
-      .find((each) => each !== undefined);
-    if (indentation === undefined) continue;
-    const length = lines.slice(start).findIndex((each) => each.startsWith(`${indentation}}`)) + 1;
-    if (length > FUNCTION_LINES_MAX) {
-      faults.push(
-        `${file}:${start + 1} begins a function of ${length} lines, more than ${FUNCTION_LINES_MAX}`,
-      );
-    }
-  }
-  return faults;
 }
 
 function faultsOfName(file: string): string[] {

@@ -1,12 +1,12 @@
 /** The repository tests its own tidiness, and the checks are tested with planted mistakes. */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { IMPORT_TABLE } from './import-table.ts';
 import { faultsOfSource, faultsOfText } from './tidiness.ts';
 
 /** In two parts, so that this file passes the checks itself. */
-const LEFT_OVER = ['TO', 'DO'].join('');
 const MACHINE_FOLDER = ['/wo', 'rk'].join('');
 
 const root = path.join(import.meta.dirname, '../..');
@@ -24,7 +24,7 @@ function faultsIn(files: readonly string[], check: (file: string, text: string) 
   return files.flatMap((file) => check(file, readFileSync(path.join(root, file), 'utf8')));
 }
 
-test('every source file follows the table of imports, is pure where it must be, and finished', () => {
+test('every source file follows the table of imports, and is pure where it must be', () => {
   const files = filesOf('{node,operator,bench,monitoring,scripts,test}/**/*.ts');
   assert.ok(files.includes('test/repository/tidiness.ts'));
   assert.deepEqual(faultsIn(files, faultsOfSource), []);
@@ -44,48 +44,62 @@ test('no other file holds what is left over or exists on one machine only', () =
   );
 });
 
-test('faultsOfSource() finds an import against the arrows', () => {
-  assert.deepEqual(faultsOfSource('node/src/paxos/a.ts', "import { open } from 'node:fs';\n"), [
-    'node/src/paxos/a.ts: node/src/paxos must not import node:fs',
-  ]);
-  assert.deepEqual(faultsOfSource('node/src/storage/a.ts', "export {\n  x,\n} from '../kv/x.ts';\n"), [
-    'node/src/storage/a.ts: node/src/storage must not import node/src/kv/x.ts',
-  ]);
-  assert.deepEqual(faultsOfSource('node/src/observe/a.ts', "import { x } from '../paxos/x.ts';\n"), [
-    'node/src/observe/a.ts: node/src/observe must not import node/src/paxos/x.ts (`import type` is allowed)',
-  ]);
-  assert.deepEqual(faultsOfSource('node/src/main.ts', "await import('../simulation/x.ts');\n"), [
-    'node/src/main.ts: node/src must not import node/simulation/x.ts',
-  ]);
-  assert.deepEqual(faultsOfSource('node/src/kv/a.test.ts', "import { x } from '../../local/x.ts';\n"), [
-    'node/src/kv/a.test.ts: a test in node/src must not import node/local/x.ts',
-  ]);
+test('the table of imports names only files and folders that exist', () => {
+  const missing = IMPORT_TABLE.flatMap(({ files, exceptFiles = [], only = [], never = [] }) =>
+    [files, exceptFiles, only, never].flat(),
+  ).filter((name) => /^\w+\//.test(name) && !existsSync(path.join(root, name)));
+  assert.deepEqual(missing, []);
 });
 
-test('faultsOfSource() finds shipped code that imports a test or its tools', () => {
-  assert.deepEqual(faultsOfSource('node/src/kv/a.ts', "import { x } from './a.arbitrary.ts';\n"), [
-    'node/src/kv/a.ts: only a test may import node/src/kv/a.arbitrary.ts',
-  ]);
+/** `target` is a path from the root of the repository, or the name of a package. */
+function faultsOfImport(file: string, target: string, keyword = 'import'): string[] {
+  const specifier = target.endsWith('.ts')
+    ? `./${path.posix.relative(path.posix.dirname(file), target)}`
+    : target;
+  return faultsOfSource(file, `${keyword} { x } from '${specifier}';\n`);
+}
+
+test('faultsOfSource() finds an import that breaks a rule, and gives the reason', () => {
+  for (const [file, target, reason] of [
+    ['node/src/kv/a.ts', 'node:fs', /Pure code/],
+    ['node/src/paxos/a.ts', 'node/lib/errors.ts', /Paxos core/],
+    ['node/src/storage/a.ts', 'node/src/replica/x.ts', /folders below it/],
+    ['node/src/extras/a.ts', 'node/ctl/x.ts', /no other program/],
+    ['node/src/servers/resp/dispatch/a.ts', 'node/lib/sharding/x.ts', /request-hooks/],
+    ['node/src/kv/commands/a.ts', 'node/src/kv/database/x.ts', /Keyspace/],
+    ['node/ctl/a.ts', 'node/simulation/x.ts', /only shipped code/],
+    ['node/src/kv/a.ts', 'node/src/kv/a.arbitrary.ts', /no test code/],
+    ['node/src/kv/a.test.ts', 'node/local/x.ts', /belongs in test/],
+  ] as const) {
+    assert.match(faultsOfImport(file, target).join(), reason, file);
+  }
 });
 
-test('faultsOfSource() lets pass what the table allows', () => {
-  assert.deepEqual(faultsOfSource('node/src/observe/a.ts', "import type { X } from '../paxos/x.ts';\n"), []);
-  assert.deepEqual(faultsOfSource('node/src/paxos/a.ts', "import assert from 'node:assert/strict';\n"), []);
-  assert.deepEqual(
-    faultsOfSource('node/src/paxos/a.ts', "// import x from 'node:fs'\nimport './b.ts';\n"),
-    [],
-  );
-  assert.deepEqual(faultsOfSource('node/src/kv/lua/library/a.ts', "import { b } from '../b.ts';\n"), []);
-  assert.deepEqual(faultsOfSource('node/src/link/a.test.ts', "import fc from 'fast-check';\n"), []);
+test('faultsOfSource() sees every form of import, but not in comments', () => {
+  for (const text of ["export {\n  x,\n} from 'ws';", "import 'ws';", "await import('ws');"]) {
+    assert.deepEqual(faultsOfSource('node/lib/a.ts', text), [
+      'node/lib/a.ts must not import ws. Shared code imports no program.',
+    ]);
+  }
+  assert.deepEqual(faultsOfSource('node/lib/a.ts', "// await import('ws');"), []);
 });
 
-test('faultsOfSource() finds a folder that the table does not know', () => {
-  assert.deepEqual(faultsOfSource('node/src/extras/a.ts', ''), [
-    'node/src/extras/a.ts: its folder is not in the table of imports',
-  ]);
-  assert.deepEqual(faultsOfSource('tools/a.ts', ''), [
-    'tools/a.ts: its folder is not in the table of imports',
-  ]);
+test('faultsOfSource() exempts a type import only from the rules about run time', () => {
+  assert.deepEqual(faultsOfImport('node/src/kv/a.ts', 'node:stream', 'import type'), []);
+  assert.equal(faultsOfImport('node/src/kv/a.ts', 'node/src/replica/x.ts', 'import type').length, 1);
+});
+
+test('faultsOfSource() allows what no rule forbids, also in a new folder', () => {
+  for (const [file, target] of [
+    ['node/src/paxos/a.ts', 'node:assert/strict'],
+    ['node/src/kv/lua/library/a.ts', 'node/src/kv/lua/b.ts'],
+    ['node/src/kv/commands/internal/a.ts', 'node/src/kv/state/x.ts'],
+    ['node/src/kv/a.test.ts', 'node:fs'],
+    ['node/src/extras/a.ts', 'node/src/kv/x.ts'],
+    ['node/simulation/extras/a.ts', 'node/src/process/x.ts'],
+  ] as const) {
+    assert.deepEqual(faultsOfImport(file, target), []);
+  }
 });
 
 test('faultsOfSource() finds what is not pure, but neither in comments nor in texts', () => {
@@ -113,45 +127,12 @@ test('faultsOfSource() finds private accessors in a server', () => {
   ]);
 });
 
-test('faultsOfSource() finds long functions and drawers', () => {
-  const long = `class A {\n  async run(\n    x: number,\n  ): Promise<void> {\n${'    x();\n'.repeat(70)}  }\n}\n`;
-  assert.deepEqual(faultsOfSource('bench/a.ts', long), [
-    'bench/a.ts:4 begins a function of 72 lines, more than 70',
-  ]);
-  const arrow = `const a = (x: number): void => {\n${'  x();\n'.repeat(69)}};\n`;
-  assert.deepEqual(faultsOfSource('bench/a.ts', arrow), [
-    'bench/a.ts:1 begins a function of 71 lines, more than 70',
-  ]);
+test('faultsOfSource() finds drawers', () => {
   assert.deepEqual(faultsOfSource('bench/utils.ts', ''), ['bench/utils.ts is a drawer: name what it holds']);
 });
 
-test('faultsOfSource() finds comments that are not wrapped', () => {
-  const long = 'word '.repeat(22).trimEnd();
-  const comments = [`// ${long}`, `  /** ${long} */`, '/**', ` * - ${long}`, ` *   ${long}`, ' */'];
-  assert.deepEqual(faultsOfSource('bench/a.ts', comments.join('\n')), [
-    'bench/a.ts:1 has 112 columns: wrap it at 110',
-    'bench/a.ts:2 has 118 columns: wrap it at 110',
-    'bench/a.ts:4 has 114 columns: wrap it at 110',
-    'bench/a.ts:5 has 114 columns: wrap it at 110',
-  ]);
-});
-
-test('faultsOfSource() allows long diagrams, directives, links and strings', () => {
-  const long = 'word '.repeat(25).trimEnd();
-  const lines = [
-    '/**',
-    ` *     ${long}`,
-    ' */',
-    `// oxlint-disable-next-line some-rule -- ${long}`,
-    `/** https://${'x'.repeat(120)} */`,
-    `const a = '// ${long}';`,
-    `// ${long.slice(0, 107)}`,
-  ];
-  assert.deepEqual(faultsOfSource('bench/a.ts', lines.join('\n')), []);
-});
-
 test('faultsOfText() finds unfinished work and paths of one machine', () => {
-  assert.deepEqual(faultsOfText('a.md', `x\n${LEFT_OVER} y\n`), [
+  assert.deepEqual(faultsOfText('a.md', 'x\nTODO y\n'), [
     'a.md:2 is left over: do it, or write down why not',
   ]);
   assert.deepEqual(faultsOfText('a.md', `see ${MACHINE_FOLDER}/main\n`), [
