@@ -1,9 +1,9 @@
 /** Connects the core of the gateway to sockets and timers, and starts and stops them in order. */
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import type { Server } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import { hostAndPort, hostToBind } from '../lib/addresses.ts';
+import { hostAndPort } from '../lib/addresses.ts';
+import { listeningAt } from '../lib/net/listen.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import type { Logger } from '../lib/logging/logger.ts';
 import { memoryLimitBytes } from '../lib/memory-limit.ts';
@@ -203,7 +203,7 @@ export class GatewayProcess implements AdminPages {
 
   async #listen(server: Server, option: string, { host, port }: Endpoint): Promise<void> {
     try {
-      await once(server.listen({ host: hostToBind(host), port, backlog: BACKLOG }), 'listening');
+      await listeningAt(server, { host, port, backlog: BACKLOG });
     } catch (cause) {
       throw new InvalidInput(option, port, `must be a free port of ${host} (${(cause as Error).message})`, {
         cause,

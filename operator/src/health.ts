@@ -3,7 +3,7 @@ import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Registry } from 'prom-client';
 import type { Informer } from './kube/informer.ts';
-import { hostToBind } from '../../node/lib/addresses.ts';
+import { listenAt } from '../../node/lib/net/listen.ts';
 
 /** Returns an error message, or undefined if the check passes. */
 export type Check = () => string | undefined;
@@ -41,7 +41,7 @@ export class HealthServer {
     const { host, port } = this.#options;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.#server.once('error', reject);
-    this.#server.listen(port, hostToBind(host), resolve);
+    listenAt(this.#server, { host, port }, resolve);
     await promise;
     return (this.#server.address() as AddressInfo).port;
   }

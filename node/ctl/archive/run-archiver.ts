@@ -1,5 +1,4 @@
 /** Starts and stops the archiver and its server. */
-import { once } from 'node:events';
 import { SecretFile } from '../../src/auth/secret-file.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
@@ -12,7 +11,7 @@ import { renewed } from '../client/renewed-connections.ts';
 import { Archiver } from './archiver.ts';
 import { destinationOf } from './destination-options.ts';
 import { statusServer } from './status-server.ts';
-import { hostToBind } from '../../lib/addresses.ts';
+import { listeningAt } from '../../lib/net/listen.ts';
 
 /** The time allowed for writing the final log file. Docker kills a container 10 s after asking it to stop. */
 const STOP_MS = 8_000;
@@ -47,8 +46,7 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
   const tokens = tokensOf(line.text('token-file'), logger);
   const server = statusServer(archiver, host, tokens);
   try {
-    if (line.has('port'))
-      await once(server.listen(line.integer('port', 1, 65_535), hostToBind(host)), 'listening');
+    if (line.has('port')) await listeningAt(server, { host, port: line.integer('port', 1, 65_535) });
     await archiver.run();
   } finally {
     server.close().closeAllConnections();

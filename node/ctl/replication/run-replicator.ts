@@ -1,7 +1,7 @@
 /** Starts and stops the replicator and the server for its probes. */
-import { once, setMaxListeners } from 'node:events';
+import { setMaxListeners } from 'node:events';
 import { createServer, type Server } from 'node:http';
-import { hostToBind } from '../../lib/addresses.ts';
+import { listeningAt } from '../../lib/net/listen.ts';
 import { loggingOptions } from '../../lib/logging/logging-options.ts';
 import { processLogger } from '../../lib/logging/process-logger.ts';
 import type { Invocation } from '../cli/command.ts';
@@ -36,8 +36,8 @@ export async function runReplicator({ line, connections, signal: interrupted }: 
     : undefined;
   try {
     if (line.has('status-port')) {
-      const host = hostToBind(line.text('listen-host') ?? '');
-      await once(server.listen(line.integer('status-port', 1, 65_535), host), 'listening');
+      const host = line.text('listen-host') ?? '';
+      await listeningAt(server, { host, port: line.integer('status-port', 1, 65_535) });
     }
     await replicator.run();
   } finally {

@@ -1,7 +1,6 @@
 /** Shows the progress of a seed: as a bar on a terminal, as lines in a log, and to the operator over HTTP. */
-import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
-import { hostToBind } from '../../lib/addresses.ts';
+import { listeningAt } from '../../lib/net/listen.ts';
 import type { Output } from '../../lib/cli/output.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 
@@ -26,7 +25,7 @@ export class SeedProgress {
       response.writeHead(200, { 'Content-Type': 'application/json' });
       response.end(JSON.stringify({ percent: this.#percent }));
     });
-    await once(this.#server.listen(port, hostToBind(host)), 'listening');
+    await listeningAt(this.#server, { host, port });
   }
 
   /** `fraction` is between 0 and 1, or undefined until the copy has begun. */

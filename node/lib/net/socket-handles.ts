@@ -29,6 +29,7 @@ export interface CloseControl {
 interface Handle extends AcceptControl, CloseControl, Partial<ReadBufferControl> {
   readonly fd?: number;
   readonly reading?: boolean;
+  onconnection?: (status: number, client: unknown) => void;
 }
 
 /** Returns undefined if the socket or server is not open, and on Windows. */
@@ -85,6 +86,16 @@ export function interceptClose(
       closing(handle, how === 'reset', done);
     };
   }
+}
+
+/**
+ * Makes `target` own the connections that `source` accepts. An emitted 'connection' would bypass the socket
+ * options of `target`, and its count of connections, for which `close` waits.
+ */
+export function forwardAccepted(source: Server, target: Server): void {
+  const handle = handleOf(source);
+  if (handle === undefined) return;
+  handle.onconnection = (status, client) => handleOf(target)?.onconnection?.(status, client);
 }
 
 function handleOf(owner: Socket | Server): Handle | undefined {

@@ -19,7 +19,8 @@ import type { LinkTiming } from './link-timing.ts';
 import type { PeerPort, PeerPortOwner } from './transport.ts';
 import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS } from './web-socket-options.ts';
 import { WebSocketChannel } from './websocket-channel.ts';
-import { hostToBind, remoteHostOf } from '../../lib/addresses.ts';
+import { remoteHostOf } from '../../lib/addresses.ts';
+import { listenAt } from '../../lib/net/listen.ts';
 
 /** The response to a plaintext client on a TLS port. paxosctl recognizes it by the words "speaks TLS". */
 const PLAIN_ANSWER =
@@ -94,7 +95,7 @@ export class PeerServer implements PeerPort {
       done(error, port);
     };
     this.#server.once('error', failed);
-    this.#server.listen(port, hostToBind(host), () => {
+    listenAt(this.#server, { host, port }, () => {
       this.#server.off('error', failed);
       this.#server.on('error', (error) => {
         this.#owner.failed(error);

@@ -22,7 +22,7 @@ import { headerLength, replyOfText, replyText, replyTextLength } from './reply-t
 export const UNPACKED_PART_BYTES = 64 * 1024;
 /** A reply that is about to be sent or converted is packed only if that saves this much, as it takes time. */
 export const TRANSIENT_OVERHEAD_BYTES_MAX = 1024 * 1024;
-/** Packing copies the texts, which briefly doubles them. That does not pay if it saves less than this share. */
+/** Packing briefly doubles the texts, which does not pay if it saves less than this share of them. */
 const SAVED_SHARE_MIN = 1 / 8;
 
 /** Collects the members of one aggregate. */

@@ -1,7 +1,7 @@
 /** The server for Redis clients: the sockets of one port, from listening to shutting down. */
 import type { AddressInfo, Server } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { hostToBind } from '../../../lib/addresses.ts';
+import { listenAt } from '../../../lib/net/listen.ts';
 import { REAL_LOOP } from '../../flow/event-loop.ts';
 import { UNSENT_BYTES_MIN } from '../../flow/memory/limits.ts';
 import { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
@@ -85,7 +85,7 @@ export class RespServer extends RespPort {
     const { listenHost, listenPort } = this.#options;
     const failed = (error: Error): void => done(error, 0);
     this.#server.once('error', failed);
-    this.#server.listen({ host: hostToBind(listenHost), port: listenPort, backlog: BACKLOG }, () => {
+    listenAt(this.#server, { host: listenHost, port: listenPort, backlog: BACKLOG }, () => {
       this.port = (this.#server.address() as AddressInfo).port;
       this.#server.off('error', failed);
       // Later errors concern single connections, for example when file descriptors run out. The server keeps

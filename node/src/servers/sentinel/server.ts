@@ -15,7 +15,7 @@ import type { MasterAgreement } from './master-agreement.ts';
 import { type Endpoint, eventsBetween, replicaEventsBetween, replicasBesides } from './named-master.ts';
 import type { SentinelState } from './sentinel-command.ts';
 import { Session } from './session.ts';
-import { hostToBind } from '../../../lib/addresses.ts';
+import { listenAt } from '../../../lib/net/listen.ts';
 
 export interface SentinelServerOptions {
   readonly replica: Pick<ReplicaApi, 'status'>;
@@ -63,7 +63,7 @@ export class SentinelServer {
   listen(done: (error: Error | undefined) => void): void {
     const { listenHost, listenPort, observer } = this.#options;
     this.#server.once('error', done);
-    this.#server.listen({ host: hostToBind(listenHost), port: listenPort }, () => {
+    listenAt(this.#server, { host: listenHost, port: listenPort }, () => {
       this.#server.off('error', done);
       this.#server.on('error', ({ message }) => {
         const text = `cannot accept the connection of a Sentinel client: ${message}`;

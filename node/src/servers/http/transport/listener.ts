@@ -16,7 +16,7 @@ import { problemBody } from './problem.ts';
 import { splitTarget } from './query.ts';
 import { type InputGate, type RequestHandler, RequestScheduler } from './request-scheduler.ts';
 import { ResponseMemory } from './response-memory.ts';
-import { hostToBind } from '../../../../lib/addresses.ts';
+import { listenAt } from '../../../../lib/net/listen.ts';
 
 /** A key of 64 KiB, with each byte written as `%XX`, and 16 KiB for the rest, which is Node.js's default. */
 export const HEADER_BYTES_MAX = 3 * 64 * 1024 + 16 * 1024;
@@ -179,7 +179,7 @@ export class HttpListener {
   listen(host: string, port: number, done: Listened): void {
     const failed = (error: Error) => done(error, 0);
     this.#server.once('error', failed);
-    this.#server.listen(port, hostToBind(host), () => {
+    listenAt(this.#server, { host, port }, () => {
       this.#server.off('error', failed);
       // Later errors concern single connections, as when file descriptors run out. The server keeps running.
       this.#server.on('error', (error) => {
