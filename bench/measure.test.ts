@@ -15,17 +15,25 @@ test('ticksOf() adds user and system time behind a name with spaces and parenthe
   assert.equal(ticksOf('42 (a (b) c) S 1 42 42 0 -1 4194304 100 0 0 0 250 50 7 2 20 0 11 0'), 309);
 });
 
-test('cpuSeconds() sees the work of a process', { skip: process.platform !== 'linux' }, () => {
-  const before = cpuSeconds([process.pid]) ?? 0;
-  while ((cpuSeconds([process.pid]) ?? 0) === before);
-  assert.ok((cpuSeconds([process.pid]) ?? 0) > before);
-});
+test(
+  'cpuSeconds() sees the work of a process',
+  { skip: process.platform !== 'linux' && 'this system has no /proc' },
+  () => {
+    const before = cpuSeconds([process.pid]) ?? 0;
+    while ((cpuSeconds([process.pid]) ?? 0) === before);
+    assert.ok((cpuSeconds([process.pid]) ?? 0) > before);
+  },
+);
 
-test('threadTimes() sees the work of a process', { skip: process.platform !== 'linux' }, () => {
-  const before = threadTimes(process.pid);
-  assert.ok(before.size > 1);
-  while (nanosecondsBetween(before, threadTimes(process.pid)) <= 0);
-});
+test(
+  'threadTimes() sees the work of a process',
+  { skip: process.platform !== 'linux' && 'this system has no /proc' },
+  () => {
+    const before = threadTimes(process.pid);
+    assert.ok(before.size > 1);
+    while (nanosecondsBetween(before, threadTimes(process.pid)) <= 0);
+  },
+);
 
 test('nanosecondsBetween() counts new threads, and is not reduced by those that have ended', () => {
   const before = new Map(Object.entries({ 1: 100, 2: 5_000 }));

@@ -7,7 +7,7 @@ import type { System } from './system.ts';
 import { redis } from './systems/redis.ts';
 import { runInSlices } from './time-slices.ts';
 
-const skip = process.platform !== 'linux';
+const skip = process.platform !== 'linux' && 'this system has no /proc';
 
 function idleSystem(t: TestContext): System {
   const server = new ServerProcess('sleep', ['600']);

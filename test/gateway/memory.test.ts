@@ -12,6 +12,8 @@ import { RealCluster, SMALL_REPLICAS } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 
+const ON_LINUX = { skip: process.platform !== 'linux' && 'this system has no /proc' };
+
 const MIB = 1024 * 1024;
 const MEBIBYTE = 'x'.repeat(MIB);
 
@@ -49,7 +51,7 @@ function setRequest(mebibytes: number): string[] {
   ];
 }
 
-test('malformed and oversized input gets the errors of the replica', async (t) => {
+test('malformed and oversized input gets the errors of the replica', ON_LINUX, async (t) => {
   const cluster = await RealCluster.start(t, 1, SMALL_REPLICAS);
   const gateway = await startSmall(t, cluster);
   for (const input of [
@@ -68,25 +70,29 @@ test('malformed and oversized input gets the errors of the replica', async (t) =
   assertWithinLimit(t, gateway);
 });
 
-test('a long pipeline that is written before it is read runs once, although the leader dies', async (t) => {
-  const cluster = await RealCluster.start(t);
-  const gateway = await startSmall(t, cluster);
-  const leader = await cluster.leader();
-  const count = THOROUGH ? 1_000_000 : 100_000;
-  const half = '*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n'.repeat(count / 2);
-  const output = exchange(gateway.port, [half, 'RPUSH half done\r\n', half]);
-  await (await RespConnection.open(gateway.port)).ask('BLPOP', 'half', '0');
-  await cluster.kill(leader);
-  const expected = Array.from({ length: count }, (_, index) => `:${index + 1}\r\n`).toSpliced(
-    count / 2,
-    0,
-    ':1\r\n',
-  );
-  assert.ok((await output) === expected.join(''), `the output ends with ${(await output).slice(-200)}`);
-  assertWithinLimit(t, gateway);
-});
+test(
+  'a long pipeline that is written before it is read runs once, although the leader dies',
+  ON_LINUX,
+  async (t) => {
+    const cluster = await RealCluster.start(t);
+    const gateway = await startSmall(t, cluster);
+    const leader = await cluster.leader();
+    const count = THOROUGH ? 1_000_000 : 100_000;
+    const half = '*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n'.repeat(count / 2);
+    const output = exchange(gateway.port, [half, 'RPUSH half done\r\n', half]);
+    await (await RespConnection.open(gateway.port)).ask('BLPOP', 'half', '0');
+    await cluster.kill(leader);
+    const expected = Array.from({ length: count }, (_, index) => `:${index + 1}\r\n`).toSpliced(
+      count / 2,
+      0,
+      ':1\r\n',
+    );
+    assert.ok((await output) === expected.join(''), `the output ends with ${(await output).slice(-200)}`);
+    assertWithinLimit(t, gateway);
+  },
+);
 
-test('values that exceed the buffers, alone or together, pass through', async (t) => {
+test('values that exceed the buffers, alone or together, pass through', ON_LINUX, async (t) => {
   const gateway = await startSmall(t, await RealCluster.start(t, 1));
   for (const [clients, mebibytes] of [
     [1, 48],
@@ -104,7 +110,7 @@ test('values that exceed the buffers, alone or together, pass through', async (t
   }
 });
 
-test('a blocked request does not keep the answered input that arrived with it', async (t) => {
+test('a blocked request does not keep the answered input that arrived with it', ON_LINUX, async (t) => {
   const gateway = await startSmall(t, await RealCluster.start(t, 1));
   const input = `PING${' '.repeat(60_000)}\r\nBLPOP empty-list 0\r\n`;
   for (let count = 0; count < 1_500; count += 1) {
@@ -115,18 +121,22 @@ test('a blocked request does not keep the answered input that arrived with it', 
   assertWithinLimit(t, gateway);
 });
 
-test('1,000 busy connections fit in 128 MiB, and all survive the death of the leader', async (t) => {
-  const cluster = await RealCluster.start(t);
-  const gateway = await startSmall(t, cluster);
-  const leader = await cluster.leader();
-  const clients = await Promise.all(Array.from({ length: 1_000 }, () => RespConnection.open(gateway.port)));
-  const count = async (client: RespConnection, index: number): Promise<void> => {
-    for (let round = 1; round <= 20; round += 1) {
-      assert.equal(await client.ask('INCR', `n${index}`), `:${round}\r\n`);
-      if (index === 0 && round === 10) await cluster.kill(leader);
-    }
-  };
-  await inTime('all connections have counted', Promise.all(clients.map(count)));
-  assert.equal(await gateway.metric('connections'), 1_000);
-  assertWithinLimit(t, gateway);
-});
+test(
+  '1,000 busy connections fit in 128 MiB, and all survive the death of the leader',
+  ON_LINUX,
+  async (t) => {
+    const cluster = await RealCluster.start(t);
+    const gateway = await startSmall(t, cluster);
+    const leader = await cluster.leader();
+    const clients = await Promise.all(Array.from({ length: 1_000 }, () => RespConnection.open(gateway.port)));
+    const count = async (client: RespConnection, index: number): Promise<void> => {
+      for (let round = 1; round <= 20; round += 1) {
+        assert.equal(await client.ask('INCR', `n${index}`), `:${round}\r\n`);
+        if (index === 0 && round === 10) await cluster.kill(leader);
+      }
+    };
+    await inTime('all connections have counted', Promise.all(clients.map(count)));
+    assert.equal(await gateway.metric('connections'), 1_000);
+    assertWithinLimit(t, gateway);
+  },
+);

@@ -19,7 +19,7 @@ const ELEMENT_BYTES = 32 * 1024;
 const COUNT = (REPLY_MIB * MIB) / ELEMENT_BYTES;
 /** What a streamed reply may add to the replica's memory, mostly as garbage. */
 const GROWTH_BYTES_MAX = 64 * MIB;
-const ON_LINUX = { skip: process.platform !== 'linux' };
+const ON_LINUX = { skip: process.platform !== 'linux' && 'this system has no /proc' };
 
 const element = (index: number): string => String(index).padStart(8, '0').padEnd(ELEMENT_BYTES, 'x');
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;

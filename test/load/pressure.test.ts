@@ -13,6 +13,8 @@ import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 
+const ON_LINUX = { skip: process.platform !== 'linux' && 'this system has no /proc' };
+
 const MIB = 1024 * 1024;
 /** Twice the sum of the limits, to allow for garbage that has not been collected yet. */
 const RESIDENT_BYTES_MAX = 2_500 * MIB;
@@ -80,7 +82,7 @@ async function servedDuring(good: RespConnection, others: Promise<unknown>): Pro
   await finished;
 }
 
-test('clients that ask for large values and read none cost no more than the limit', async (t) => {
+test('clients that ask for large values and read none cost no more than the limit', ON_LINUX, async (t) => {
   const { cluster, good } = await oneReplica(t);
   const { redisPort } = cluster.address(0);
   assert.equal(await good.ask('SET', 'large', 'v'.repeat(8 * MIB)), '+OK\r\n');
@@ -103,7 +105,7 @@ test('clients that ask for large values and read none cost no more than the limi
   assert.ok(residentBytesMax(cluster.pid(0)) < RESIDENT_BYTES_MAX, String(residentBytesMax(cluster.pid(0))));
 });
 
-test('pipelines of writes with unread replies cost no more than the limit', async (t) => {
+test('pipelines of writes with unread replies cost no more than the limit', ON_LINUX, async (t) => {
   const { cluster, good } = await oneReplica(t);
   const flood = await Promise.all(Array.from({ length: 20 }, () => deaf(t, cluster.address(0).redisPort)));
   const megabyte = request('SET', 'flood', 'x'.repeat(100)).repeat(8_000);
@@ -113,21 +115,28 @@ test('pipelines of writes with unread replies cost no more than the limit', asyn
   assert.ok(residentBytesMax(cluster.pid(0)) < RESIDENT_BYTES_MAX, String(residentBytesMax(cluster.pid(0))));
 });
 
-test('values of the maximum size from many clients at once are all taken, some at a time', async (t) => {
-  const { cluster, good } = await oneReplica(t);
-  const { redisPort } = cluster.address(0);
-  const clients = await Promise.all(Array.from({ length: 32 }, () => RespConnection.open(redisPort)));
-  const value = 'v'.repeat(8 * MIB);
-  // Few keys are used, so that little is stored: the test is about the incoming data.
-  await servedDuring(
-    good,
-    Promise.all(
-      clients.map((client, index) => answered('OK', () => client.ask('SET', `large ${index % 3}`, value))),
-    ),
-  );
-  for (const client of clients) client.close();
-  assert.ok(residentBytesMax(cluster.pid(0)) < RESIDENT_BYTES_MAX, String(residentBytesMax(cluster.pid(0))));
-});
+test(
+  'values of the maximum size from many clients at once are all taken, some at a time',
+  ON_LINUX,
+  async (t) => {
+    const { cluster, good } = await oneReplica(t);
+    const { redisPort } = cluster.address(0);
+    const clients = await Promise.all(Array.from({ length: 32 }, () => RespConnection.open(redisPort)));
+    const value = 'v'.repeat(8 * MIB);
+    // Few keys are used, so that little is stored: the test is about the incoming data.
+    await servedDuring(
+      good,
+      Promise.all(
+        clients.map((client, index) => answered('OK', () => client.ask('SET', `large ${index % 3}`, value))),
+      ),
+    );
+    for (const client of clients) client.close();
+    assert.ok(
+      residentBytesMax(cluster.pid(0)) < RESIDENT_BYTES_MAX,
+      String(residentBytesMax(cluster.pid(0))),
+    );
+  },
+);
 
 test('commands with tens of thousands of keys are done by all replicas alike, while others are served', async (t) => {
   const cluster = await RealCluster.start(t, 3);
@@ -147,29 +156,36 @@ test('commands with tens of thousands of keys are done by all replicas alike, wh
   client.close();
 });
 
-test('connections that are idle, half open or trickle take nothing from those that work', async (t) => {
-  const { cluster, good } = await oneReplica(t);
-  const { redisPort, httpPort } = cluster.address(0);
-  const sockets: Socket[] = [];
-  for (let count = 0; count < CONNECTIONS; count += 100) {
-    const some = Array.from({ length: 100 }, () => deaf(t, redisPort));
-    sockets.push(...(await Promise.all(some)));
-  }
-  for (const [index, socket] of sockets.entries()) {
-    if (index % 3 === 0) socket.write('*2\r\n$3\r\nGET\r\n$100');
-    // Half-close the connection.
-    if (index % 3 === 1) socket.end();
-  }
-  const trickling = await Promise.all(Array.from({ length: 50 }, () => deaf(t, httpPort)));
-  for (const socket of trickling) {
-    socket.write('PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nContent-Length: 8000000\r\n\r\n');
-    socket.write('x'.repeat(100_000));
-  }
-  const put = fetch(`http://127.0.0.1:${httpPort}/v1/kv/quick`, { method: 'PUT', body: 'x' });
-  await servedDuring(good, put);
-  assert.equal((await put).status, 201);
-  assert.ok(residentBytesMax(cluster.pid(0)) < RESIDENT_BYTES_MAX, String(residentBytesMax(cluster.pid(0))));
-});
+test(
+  'connections that are idle, half open or trickle take nothing from those that work',
+  ON_LINUX,
+  async (t) => {
+    const { cluster, good } = await oneReplica(t);
+    const { redisPort, httpPort } = cluster.address(0);
+    const sockets: Socket[] = [];
+    for (let count = 0; count < CONNECTIONS; count += 100) {
+      const some = Array.from({ length: 100 }, () => deaf(t, redisPort));
+      sockets.push(...(await Promise.all(some)));
+    }
+    for (const [index, socket] of sockets.entries()) {
+      if (index % 3 === 0) socket.write('*2\r\n$3\r\nGET\r\n$100');
+      // Half-close the connection.
+      if (index % 3 === 1) socket.end();
+    }
+    const trickling = await Promise.all(Array.from({ length: 50 }, () => deaf(t, httpPort)));
+    for (const socket of trickling) {
+      socket.write('PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nContent-Length: 8000000\r\n\r\n');
+      socket.write('x'.repeat(100_000));
+    }
+    const put = fetch(`http://127.0.0.1:${httpPort}/v1/kv/quick`, { method: 'PUT', body: 'x' });
+    await servedDuring(good, put);
+    assert.equal((await put).status, 201);
+    assert.ok(
+      residentBytesMax(cluster.pid(0)) < RESIDENT_BYTES_MAX,
+      String(residentBytesMax(cluster.pid(0))),
+    );
+  },
+);
 
 test('a data quota refuses what makes the data larger on every replica, until something is deleted', async (t) => {
   const cluster = await RealCluster.start(t, 3, { dataQuota: '1MiB' });

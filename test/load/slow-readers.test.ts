@@ -18,7 +18,7 @@ import { RespConnection } from '../testing/resp-connection.ts';
 const KIB = 1024;
 const MIB = KIB * KIB;
 const PIPELINE_REQUESTS = Number(process.env['PIPELINE_REQUESTS'] ?? 50_000);
-const ON_LINUX = { skip: process.platform !== 'linux' };
+const ON_LINUX = { skip: process.platform !== 'linux' && 'this system has no /proc' };
 
 const SCRIPT = "return string.rep('x', tonumber(ARGV[1]))";
 const script = (bytes: number): string => request('EVAL', SCRIPT, '0', String(bytes));

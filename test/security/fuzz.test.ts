@@ -12,6 +12,8 @@ import { SEED } from '../../node/lib/testing/seed.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 
+const ON_LINUX = { skip: process.platform !== 'linux' && 'this system has no /proc' };
+
 /** Raise this for a longer manual run. */
 const FUZZ_MS = Number(process.env['PAXOSKV_TEST_FUZZ_MS'] ?? 4_000);
 const CONNECTIONS = 24;
@@ -143,31 +145,35 @@ async function pester(
   return sent;
 }
 
-test('random bytes and broken requests at the Redis and HTTP ports do not disturb other clients', async (t) => {
-  const cluster = await RealCluster.start(t, 1);
-  const pid = cluster.pid(0);
-  const { redisPort, clusterPort, httpPort, adminPort } = cluster.address(0);
-  t.diagnostic(`PAXOSKV_TEST_SEED=${SEED}`);
-  const endMs = performance.now() + FUZZ_MS;
-  const pests = Array.from({ length: CONNECTIONS }, (_, index) => {
-    const chance = generator(SEED + index);
-    const port = [redisPort, clusterPort, redisPort, httpPort, httpPort, adminPort][index % 6] as number;
-    return pester(chance, port, index % 6 < 3 ? redisRequest : httpRequest, endMs);
-  });
-  const counts = Promise.all(pests);
-  while (performance.now() < endMs) {
-    await eventually('a client that makes sense is answered', async () => {
-      // The fuzzers also send CLIENT KILL.
-      const client = await RespConnection.open(redisPort);
-      const reply = await client.ask('GET', 'sense');
-      client.close();
-      return reply?.startsWith('$') === true ? true : undefined;
+test(
+  'random bytes and broken requests at the Redis and HTTP ports do not disturb other clients',
+  ON_LINUX,
+  async (t) => {
+    const cluster = await RealCluster.start(t, 1);
+    const pid = cluster.pid(0);
+    const { redisPort, clusterPort, httpPort, adminPort } = cluster.address(0);
+    t.diagnostic(`PAXOSKV_TEST_SEED=${SEED}`);
+    const endMs = performance.now() + FUZZ_MS;
+    const pests = Array.from({ length: CONNECTIONS }, (_, index) => {
+      const chance = generator(SEED + index);
+      const port = [redisPort, clusterPort, redisPort, httpPort, httpPort, adminPort][index % 6] as number;
+      return pester(chance, port, index % 6 < 3 ? redisRequest : httpRequest, endMs);
     });
-  }
-  t.diagnostic(`${(await counts).reduce((sum, count) => sum + count, 0)} pieces of nonsense`);
-  assert.equal(cluster.pid(0), pid, 'the process lives');
-  assert.equal((await cluster.readiness(0))?.code, 200);
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  const residentMib = Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1]) / 1024;
-  assert.ok(residentMib < RESIDENT_MIB_MAX, `${residentMib} MiB`);
-});
+    const counts = Promise.all(pests);
+    while (performance.now() < endMs) {
+      await eventually('a client that makes sense is answered', async () => {
+        // The fuzzers also send CLIENT KILL.
+        const client = await RespConnection.open(redisPort);
+        const reply = await client.ask('GET', 'sense');
+        client.close();
+        return reply?.startsWith('$') === true ? true : undefined;
+      });
+    }
+    t.diagnostic(`${(await counts).reduce((sum, count) => sum + count, 0)} pieces of nonsense`);
+    assert.equal(cluster.pid(0), pid, 'the process lives');
+    assert.equal((await cluster.readiness(0))?.code, 200);
+    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+    const residentMib = Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1]) / 1024;
+    assert.ok(residentMib < RESIDENT_MIB_MAX, `${residentMib} MiB`);
+  },
+);

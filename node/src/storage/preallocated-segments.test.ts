@@ -97,6 +97,7 @@ for (const succeeds of [true, false]) {
 test('preallocation changes no content, and fails instead of waiting for a stopped or dead shell', async (t) => {
   const directory = temporaryDirectory(t, 'with "quotes" and $words');
   if (!supportsPreallocation(directory)) return t.skip('the file system is neither ext4 nor XFS');
+  if (process.platform !== 'linux') return t.skip('this system has no /proc');
   const warnings: string[] = [];
   const { preallocate } = new Preallocator(directory, (reason) => warnings.push(reason));
   const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim().split(' ');
