@@ -1,5 +1,8 @@
-/** Creates cgroups of version 1 or 2 below the group of this process. No existing group is changed. */
-import { existsSync, mkdirSync, readFileSync, rmdirSync } from 'node:fs';
+/**
+ * Creates cgroups of version 1 or 2 as close to the group of this process as possible. No existing group is
+ * changed.
+ */
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const ROOT = '/sys/fs/cgroup';
@@ -15,16 +18,29 @@ export class CgroupUnavailable extends Error {}
 
 /** @throws {CgroupUnavailable} */
 export function createCgroup(controller: Controller, name: string): Cgroup {
-  const { directory: parent, version } = ownGroup(controller);
+  const { directory: own, version } = ownGroup(controller);
+  const parent = version === 1 ? own : nearestDelegating(controller, own, ROOT);
   const directory = path.join(parent, name);
   try {
     mkdirSync(directory);
   } catch (cause) {
     throw new CgroupUnavailable(`cannot create a cgroup: ${(cause as Error).message}`, { cause });
   }
-  if (version === 1 || existsSync(path.join(directory, `${controller}.max`))) return { directory, version };
-  rmdirSync(directory);
-  throw new CgroupUnavailable(`the ${controller} controller is not enabled for the groups below ${parent}`);
+  return { directory, version };
+}
+
+/**
+ * In version 2, only the root may both contain processes and enable the memory controller for its children.
+ * A new group therefore belongs below the nearest ancestor that enables the controller.
+ *
+ * @throws {CgroupUnavailable}
+ */
+export function nearestDelegating(controller: Controller, own: string, root: string): string {
+  for (let group = path.resolve(own); group.startsWith(root); group = path.dirname(group)) {
+    const file = path.join(group, 'cgroup.subtree_control');
+    if (existsSync(file) && readFileSync(file, 'utf8').split(/\s/).includes(controller)) return group;
+  }
+  throw new CgroupUnavailable(`neither ${own} nor a group above it enables the ${controller} controller`);
 }
 
 /** Reads one line of a file such as `memory.stat`. */

@@ -1,5 +1,5 @@
 /**
- * Memory cgroups of version 1 or 2, created below the group of this process. No existing group is changed.
+ * Memory cgroups of version 1 or 2, created near the group of this process. No existing group is changed.
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
