@@ -11,35 +11,40 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-24.04
+    timeout-minutes: 350
     strategy:
       fail-fast: false
       matrix:
-        # GitHub ends a job after six hours, so the longest stages get their own jobs.
-        stages:
-          - demo
-          - e2e
-          - soak endurance
-          - mutants new-seeds
-          - spec spec-traces
+        # GitHub ends a job after six hours. Each of these takes about four hours at most on two cores.
+        arguments:
+          - check
+          - explore --minutes 240
           - >-
-            --without demo --without e2e --without soak --without endurance --without mutants --without new-seeds
-            --without spec --without spec-traces
+            check format generated types lint quick local http security gateway released upgrade redis
+            durability
+          - check paxosctl standby sharding monitoring load random-input newer-imports package lua ecosystem
+          - check redis-suite client-suites gateway-redis-suite gateway-client-suites
+          - check programs sharded-programs search-programs restarts exactly-once sentinel scale superset
+          - check alerts memory containers api-servers kubernetes
+          - check demo
+          - check e2e
+          - check soak endurance
+          - check simulation standby-seeds shard-seeds
+          - check mutants new-seeds
+          - check spec spec-traces
     steps:
       - uses: actions/checkout@v5
         with:
           # The upgrade tests run the sources of earlier releases.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 24
-      - uses: mamba-org/setup-micromamba@v2
-      - name: Raise the inotify limits for the nodes of kind
-        run: sudo sysctl fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288
+      - uses: ./.github/actions/prepare
+      - name: Make room for the nodes of kind and the API servers
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
       # Some tests mount file systems and create cgroups, which requires root.
-      - run: sudo env "PATH=$PATH" .ci/run check ${{ matrix.stages }}
+      - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.arguments }}
       - name: Keep the pictures of the dashboards
-        if: ${{ !cancelled() && matrix.stages == 'demo' }}
+        if: ${{ !cancelled() && matrix.arguments == 'check demo' }}
         uses: actions/upload-artifact@v4
         with:
           name: dashboards

@@ -28,6 +28,11 @@ jobs:
       - uses: docker/setup-buildx-action@v3
       - run: echo "REPOSITORY=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_ENV"
       - run: npm ci
+      - name: Install the version of Helm that the gate has tested
+        run: |
+          tools=$(scripts/kubernetes/kind.sh tools)
+          eval "$tools"
+          dirname "$(command -v helm)" >>"$GITHUB_PATH"
       - run: .ci/package "$GITHUB_REF_NAME" "$REPOSITORY" "$RUNNER_TEMP/release"
       - name: Publish the images, the charts and the package
         env:

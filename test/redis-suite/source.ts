@@ -1,14 +1,16 @@
 /**
- * Gets Redis's sources, which hold its tests, from Debian. apt checks the signatures; its system-wide state
- * stays as it is.
+ * Gets Redis's sources, which hold its tests, from Debian. The system-wide state of apt stays as it is.
  */
 import { execFileSync } from 'node:child_process';
-import { existsSync, globSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 const CACHE = path.join(import.meta.dirname, '../../node_modules/.cache');
-const SOURCE_LIST =
-  'deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian bookworm main\n';
+/** Ubuntu lacks Debian's keys, so the checksum of the archive takes the place of apt's signatures. */
+const SOURCE_LIST = 'deb-src [trusted=yes] http://deb.debian.org/debian bookworm main\n';
+const ARCHIVE = 'redis_7.0.15.orig.tar.gz';
+const ARCHIVE_SHA256 = '4b1dc4ee6d622a09fff9c6777191209750fb5e5a725ef78ea012d6eef4c22982';
 
 /** The directory that holds `tests`; downloaded once. */
 export function redisSources(): string {
@@ -23,13 +25,17 @@ export function redisSources(): string {
     const options = [
       `-oDir::Etc::SourceList=${cwd}/sources.list`,
       `-oDir::Etc::SourceParts=${cwd}/parts`,
+      `-oDir::Etc::TrustedParts=${cwd}/parts`,
       `-oDir::State::Lists=${cwd}/lists`,
       `-oDir::Cache=${cwd}`,
     ];
     execFileSync('apt-get', [...options, 'update'], { cwd, stdio: 'pipe' });
     execFileSync('apt-get', [...options, 'source', '--tar-only', 'redis'], { cwd, stdio: 'pipe' });
-    const archives = globSync('redis_*.orig.tar.gz', { cwd });
-    execFileSync('tar', ['-C', 'redis', '--strip-components=1', '-xf', ...archives], { cwd });
+    const checksum = createHash('sha256')
+      .update(readFileSync(path.join(cwd, ARCHIVE)))
+      .digest('hex');
+    if (checksum !== ARCHIVE_SHA256) throw new Error(`${ARCHIVE} has the wrong SHA-256 checksum ${checksum}`);
+    execFileSync('tar', ['-C', 'redis', '--strip-components=1', '-xf', ARCHIVE], { cwd });
     renameSync(path.join(cwd, 'redis'), target);
     return target;
   } catch (cause) {
