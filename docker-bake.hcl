@@ -4,8 +4,8 @@
 #   REPOSITORY=HOST/PATH docker buildx bake release --push       for amd64 and arm64, with SBOM and provenance
 
 variable "BASE_IMAGE" {
-  # The digest is that of the index of all platforms. Renovate updates it.
-  default = "node:24-bookworm-slim@sha256:dc26ae92c9fb15cf6b1d63e20f0944b2efe0f115b20e00be48fb23fceb061c54"
+  # The version of Node.js must be the one in package.json, which the tests run on. Renovate adds the digest.
+  default = "node:24.24.0-bookworm-slim"
 }
 
 variable "REPOSITORY" {

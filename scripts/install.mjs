@@ -8,7 +8,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -18,10 +18,16 @@ const pinnedNode = path.join(root, 'node_modules/.bin/node');
  * An installation takes less than a minute, but npm waits forever if a download stalls in an install script.
  */
 const INSTALL_SECONDS = '300';
+/**
+ * npm lacks many releases of Node.js for macOS, and the install script of the package `node` then fails. No
+ * other package needs its install script.
+ */
+const MAY_LACK_PINNED_NODE = process.platform === 'darwin';
 
 if (!isInstalled()) {
   console.error('Installing dependencies (npm ci), once ...');
   await install();
+  if (MAY_LACK_PINNED_NODE) await installNearestNode();
   if (!existsSync(pinnedNode)) {
     fail('npm ci did not create node_modules/.bin/node: are install scripts disabled (ignore-scripts)?');
   }
@@ -34,7 +40,8 @@ async function install() {
   if (!/^[1-9]\d{0,4}$/.test(seconds))
     fail(`PAXOSKV_INSTALL_SECONDS must be a whole number from 1 to 99999, but is ${seconds}`);
   // npm gets its own process group, so that its install scripts can be terminated with it.
-  const npm = spawn('npm', ['ci', '--include=dev', '--no-audit', '--no-fund'], {
+  const scripts = MAY_LACK_PINNED_NODE ? ['--ignore-scripts'] : [];
+  const npm = spawn('npm', ['ci', '--include=dev', '--no-audit', '--no-fund', ...scripts], {
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
@@ -47,7 +54,9 @@ async function install() {
     process.kill(-Number(npm.pid), 'SIGKILL');
     fail(`${output}npm ci ${reason}`);
   };
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => giveUp('was interrupted.'));
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+  const interrupt = () => giveUp('was interrupted.');
+  for (const signal of signals) process.on(signal, interrupt);
   const timer = setTimeout(
     giveUp,
     Number(seconds) * 1000,
@@ -56,7 +65,27 @@ async function install() {
   );
   const [code] = await once(npm, 'close');
   clearTimeout(timer);
+  for (const signal of signals) process.off(signal, interrupt);
   if (code !== 0) fail(output);
+}
+
+/** Installs the pinned release of Node.js, or the nearest earlier one that exists for this platform. */
+async function installNearestNode() {
+  const { downloadedNode, NodeUnavailable } = await import('../node/bin/newer-node.mjs');
+  const cache = path.join(root, 'node_modules/.cache/runtime');
+  const program = path.join(root, 'node_modules/node/bin/node');
+  try {
+    const downloaded = await downloadedNode(cache, console.error);
+    mkdirSync(path.dirname(program), { recursive: true });
+    copyFileSync(downloaded, program);
+  } catch (error) {
+    if (!(error instanceof NodeUnavailable)) throw error;
+    fail(`Cannot install Node.js, because ${error.message}\nTo fix this, ${error.hint}.`);
+  }
+  rmSync(cache, { recursive: true });
+  mkdirSync(path.dirname(pinnedNode), { recursive: true });
+  rmSync(pinnedNode, { force: true });
+  symlinkSync('../node/bin/node', pinnedNode);
 }
 
 /**

@@ -62,16 +62,24 @@ test("the replica's image contains every folder that paxosctl imports from", () 
   for (const folder of folders) assert.ok(rules.includes(`!${folder}/`), folder);
 });
 
-test('the build and the compose file are of this release, and Renovate finds the digest of the base', () => {
+test('the build and the compose file are of this release', () => {
   const bake = read('docker-bake.hcl');
   assert.ok(bake.includes(`:${VERSION}"`));
   assert.ok(read('deploy/compose.yaml').includes(NODE_IMAGE));
+});
+
+test('the released images have the Node.js that the tests run on, and Renovate finds their base', () => {
+  const bake = read('docker-bake.hcl');
+  const { node } = (JSON.parse(read('package.json')) as { devDependencies: { node: string } })
+    .devDependencies;
   const { customManagers } = JSON.parse(read('renovate.json')) as {
     customManagers: [{ matchStrings: [string] }];
   };
   const { depName, currentValue } = new RegExp(customManagers[0].matchStrings[0]).exec(bake)?.groups ?? {};
+  assert.equal(`${depName}:${currentValue}`, `node:${node}-bookworm-slim`);
+  const latestOfMajor = `node:${Number.parseInt(node, 10)}-bookworm-slim`;
   for (const file of ['Dockerfile.node', 'Dockerfile.operator'])
-    assert.ok(read(file).includes(`ARG BASE_IMAGE=${depName}:${currentValue}\n`), file);
+    assert.ok(read(file).includes(`ARG BASE_IMAGE=${latestOfMajor}\n`), file);
 });
 
 test('no package in the images depends on the platform that installs it', () => {
