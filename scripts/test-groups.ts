@@ -13,8 +13,9 @@ const DEPTH_MAX = 3;
 /** These folders have so many tests that each of their subfolders is a group. */
 const LARGE_FOLDERS = /^node\/src\/(?:kv|servers)\//;
 
-/** Top-level hooks and mocks would affect other files, and other files would affect measurements. */
-const NEEDS_OWN_PROCESS = /^(?:before|after)(?:Each)?\(|\bmock\.|\bprocess\.\w|node:v8|\bgc\b|[gG]arbage/m;
+/** Top-level hooks and mocks would affect other files, and those would affect measurements and globals. */
+const NEEDS_OWN_PROCESS =
+  /^(?:before|after)(?:Each)?\(|\bmock\.|\bprocess\.\w|node:v8|\bgc\b|[gG]arbage|\bReflect\b/m;
 
 const GROUPS_FOLDER = path.join(import.meta.dirname, '../node_modules/.cache/test-groups');
 

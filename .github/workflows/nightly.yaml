@@ -19,18 +19,16 @@ jobs:
         arguments:
           - check
           - explore --minutes 240
-          - >-
-            check format generated types lint quick local http security gateway released upgrade redis
-            durability
-          - check paxosctl standby sharding monitoring load random-input newer-imports package lua ecosystem
+          - check local http security gateway redis durability
+          - check paxosctl standby sharding monitoring load random-input newer-imports lua ecosystem
           - check redis-suite client-suites gateway-redis-suite gateway-client-suites
           - check programs sharded-programs search-programs restarts exactly-once sentinel scale superset
-          - check alerts memory containers api-servers kubernetes
+          - check alerts memory containers kubernetes
           - check demo
           - check e2e
           - check soak endurance
-          - check simulation standby-seeds shard-seeds
-          - check mutants new-seeds
+          - check simulation standby-seeds shard-seeds link-seeds
+          - check new-seeds
           - check spec spec-traces
     steps:
       - uses: actions/checkout@v5

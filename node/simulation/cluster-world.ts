@@ -24,7 +24,7 @@ const SIZES = [
 /** A cluster that is not formed by then never will be. */
 const FORMED_MS_MAX = 20_000;
 
-interface ClusterWorld extends RunContext {
+export interface ClusterWorld extends RunContext {
   readonly network: Network;
   readonly cluster: Cluster;
   /** The number of initial members. */

@@ -1,7 +1,7 @@
 /** Runs one simulation. The seed determines the cluster, the faults and the workload. */
 import { UPLOAD_IDLE_MS_MAX } from '../src/kv/limits.ts';
 import type { Cluster } from './cluster/cluster.ts';
-import { drawClusterWorld, form, startNemesis, startOperator } from './cluster-world.ts';
+import { type ClusterWorld, drawClusterWorld, form, startNemesis, startOperator } from './cluster-world.ts';
 import type { CopyCounts } from './faults/copied-directories.ts';
 import { endlessKey } from './expiries.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
@@ -155,12 +155,7 @@ export function runSeed(
   awaitRecovery(cluster, time, history);
   subscribers.publishLast(cluster.members, history, requestCounts);
   within(time, LAST_WRITES_MS_MAX, 50, () => subscribers.fault);
-  const isUnbounded = cluster.options.dataQuotaBytes === undefined && !hasEvictionSettings(history);
-  const lastWrites = new LivenessChecker(cluster.members, time, history, requestCounts, isUnbounded);
-  within(time, LAST_WRITES_MS_MAX, 50, () => lastWrites.fault);
-  within(time, EXPIRIES_MS_MAX, 50, () => endlessKey(cluster.members));
-  const servedLogs = new CatchUpChecker(cluster.members, cluster.chosen);
-  within(time, LAST_WRITES_MS_MAX, 50, () => servedLogs.fault);
+  checkLiveness(world, history, requestCounts);
   awaitDeliveries(time, watchers, listeners);
   const checker = checkOutcome(cluster, history, watchers);
   checkSickDisks(world, random.fork('sick disks'));
@@ -303,4 +298,18 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
 
 function isAlive(cluster: Cluster, process: number): boolean {
   return cluster.machines.some((machine) => machine.isUp && machine.incarnation === process);
+}
+
+/** After the faults, writes are answered, expired keys disappear, and every replica serves its log. */
+function checkLiveness(
+  { time, cluster }: ClusterWorld,
+  history: History,
+  requestCounts: Map<number, number>,
+): void {
+  const isUnbounded = cluster.options.dataQuotaBytes === undefined && !hasEvictionSettings(history);
+  const lastWrites = new LivenessChecker(cluster.members, time, history, requestCounts, isUnbounded);
+  within(time, LAST_WRITES_MS_MAX, 50, () => lastWrites.fault);
+  within(time, EXPIRIES_MS_MAX, 50, () => endlessKey(cluster.members));
+  const servedLogs = new CatchUpChecker(cluster.members, cluster.chosen);
+  within(time, LAST_WRITES_MS_MAX, 50, () => servedLogs.fault);
 }

@@ -4,14 +4,9 @@
  */
 import type { Requirement } from '../stages/requirements.ts';
 import type { Stage } from '../stages/stage.ts';
-import { KUBERNETES, LANGUAGES, long, programs, simulate, TEST } from './stage-parts.ts';
+import { area, KUBERNETES, LANGUAGES, long, programs, simulate, TEST } from './stage-parts.ts';
 
 const IMPORTS = 'test/paxosctl/migration test/paxosctl/redis-files';
-
-/** Runs the folder of `test/` that has the name of the stage. */
-function area(name: string, ...needs: readonly Requirement[]): Stage {
-  return { name, commands: [`${TEST} test/${name}/`], needs };
-}
 
 /** Runs the long suite in the folder of `test/` that has the name of the stage. */
 function suite(name: string, ...needs: readonly Requirement[]): Stage {
@@ -23,8 +18,6 @@ export const LONG_STAGES: readonly Stage[] = [
   area('http'),
   area('security', 'openssl', 'redis'),
   area('gateway', 'cgroups', 'git history', 'network namespaces', 'openssl'),
-  area('released'),
-  area('upgrade', 'git history', 'redis'),
   area('redis', 'older servers', 'redis', 'redis 8', 'valkey'),
   area('modules', 'redis with modules'),
   area('durability', 'btrfs', 'git history', 'root'),

@@ -20,6 +20,19 @@ const filtersOf = (stages: readonly Stage[]) =>
     .filter((word) => !word.startsWith('-'));
 const testScripts = Object.keys(manifest.scripts).filter((name) => /^test:(?!cluster$)/.test(name));
 
+test('the nightly workflow runs the release check, and every long stage whose programs it can install', () => {
+  const workflow = readFileSync(
+    path.join(import.meta.dirname, '../../.github/workflows/nightly.yaml'),
+    'utf8',
+  );
+  const jobs = Array.from(workflow.matchAll(/^ +- check\b(.*)$/gm), ([, names = '']) => names.trim());
+  assert.ok(jobs.includes(''));
+  assert.deepEqual(
+    [...jobs.flatMap((names) => names.match(/\S+/g) ?? []), 'modules'].toSorted(),
+    LONG_STAGES.map(({ name }) => name).toSorted(),
+  );
+});
+
 test('no two stages have one name', () => {
   assert.equal(new Set(ALL_STAGES.map(({ name }) => name)).size, ALL_STAGES.length);
 });

@@ -5,12 +5,12 @@
 import type { Requirement } from '../stages/requirements.ts';
 import type { Stage } from '../stages/stage.ts';
 import { STATIC_STAGES } from './gate.ts';
-import { KUBERNETES, long, programs, simulate, TEST } from './stage-parts.ts';
+import { area, KUBERNETES, long, programs, simulate, TEST } from './stage-parts.ts';
 
 const STORIES = ['smoke', 'gateways', 'backups', 'operator-upgraded', 'leader-kills'];
 
 /** Runs folders of `test/` at their ordinary sizes. The long stage of each folder uses the large ones. */
-function areas(name: string, folders: readonly string[], needs: readonly Requirement[]): Stage {
+function ordinarySizes(name: string, folders: readonly string[], needs: readonly Requirement[]): Stage {
   const paths = folders.map((folder) => `test/${folder}/`).join(' ');
   return { name, commands: [`PAXOSKV_TEST_THOROUGH=0 npm test -- ${paths}`], needs };
 }
@@ -34,8 +34,10 @@ export const RELEASE_CHECK: readonly Stage[] = [
     commands: [TEST, `${TEST} --heavy`],
     needs: ['git history', 'openssl', 'redis', 'zsh'],
   },
-  areas('stored-data', ['durability', 'released', 'upgrade'], ['btrfs', 'git history', 'redis', 'root']),
-  areas(
+  ordinarySizes('crashes', ['durability'], ['btrfs', 'git history', 'root']),
+  area('released'),
+  area('upgrade', 'git history', 'redis'),
+  ordinarySizes(
     'protocols',
     ['gateway', 'http', 'redis', 'security'],
     [
@@ -49,7 +51,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
       'valkey',
     ],
   ),
-  areas(
+  ordinarySizes(
     'operations',
     ['local', 'monitoring', 'paxosctl', 'sharding', 'standby'],
     [

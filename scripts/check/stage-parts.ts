@@ -1,5 +1,6 @@
 /** The commands and requirements that the stages of the release check share. */
 import type { Requirement } from '../stages/requirements.ts';
+import type { Stage } from '../stages/stage.ts';
 
 export const TEST = 'npm test -- --fail-on-skip';
 export const LANGUAGES: readonly Requirement[] = ['go', 'java', 'python', 'sidekiq'];
@@ -20,4 +21,9 @@ export function simulate(seeds: number | string, ...options: readonly string[]):
   return ['npm run simulate --', ...options, `--quiet --first-seed $PAXOSKV_TEST_SEED --seeds ${seeds}`].join(
     ' ',
   );
+}
+
+/** Runs the folder of `test/` that has the name of the stage. */
+export function area(name: string, ...needs: readonly Requirement[]): Stage {
+  return { name, commands: [`${TEST} test/${name}/`], needs };
 }

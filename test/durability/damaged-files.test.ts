@@ -23,7 +23,7 @@ import { scratchDirectory } from '../testing/scratch-directory.ts';
 
 const REFUSED = 'exit code 3';
 const ADVICE = /replace this replica|add the replica as a new member/;
-/** Each kind costs two programs for each file, so the others are tried only in the release check. */
+/** Each kind costs two programs for each file, so the others are tried only in the thorough run. */
 const KINDS: readonly (keyof typeof DAMAGES)[] = THOROUGH
   ? (Object.keys(DAMAGES) as (keyof typeof DAMAGES)[])
   : ['emptied', 'zeroed from its last sector on', 'changed in one bit', 'deleted'];

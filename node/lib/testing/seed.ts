@@ -5,7 +5,7 @@ const SEED_MAX = 2 ** 31 - 1;
 
 /**
  * The seed of all tests with random input. It is fixed by default, so that a rare input does not fail an
- * unrelated change. The release check draws a new one.
+ * unrelated change. `npm run check -- --seed N` tries another one.
  */
 export const SEED: number = parseInteger(
   'PAXOSKV_TEST_SEED',

@@ -98,9 +98,7 @@ function rollServing(
   if (next === undefined) return undefined;
   const { pod, member } = next;
   const message = `restarting ${pod.name}, which is outdated`;
-  if (member === undefined || !member.voter) {
-    return restart(pod, 'Outdated', message);
-  }
+  if (member === undefined || !member.voter) return restart(pod, 'Outdated', message);
   if (view.voters.length === 1 && observed.spec.replicas === 1) {
     const warning = `restarting ${pod.name}, the only replica: the cluster is unavailable until it is ready`;
     return {
