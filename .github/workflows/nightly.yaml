@@ -40,7 +40,10 @@ jobs:
       - name: Make room for the nodes of kind and the API servers
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
       # Some tests mount file systems and create cgroups, which requires root.
-      - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.arguments }}
+      - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.arguments }} ${SEED:+--seed "$((SEED % 10000 * 100000))"}
+        env:
+          # The long stages get new random input every night. The release check keeps its fixed seeds.
+          SEED: ${{ startsWith(matrix.arguments, 'check ') && github.run_number || '' }}
       - name: Keep the pictures of the dashboards
         if: ${{ !cancelled() && matrix.arguments == 'check demo' }}
         uses: actions/upload-artifact@v4

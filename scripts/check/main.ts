@@ -9,12 +9,12 @@ import {
 import { refuseOptionsOfNpm } from '../../node/lib/cli/npm-options.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
 import { suggestion } from '../../node/lib/logging/suggestion.ts';
+import { currentRevision, watchSources } from '../../node/simulation/explore/revision.ts';
 import { shareCompileCache } from '../compile-cache.ts';
 import { GATE } from './gate.ts';
 import { LONG_STAGES } from './long-stages.ts';
 import { lastSelection, Progress, saveSelection, type Selection } from './progress.ts';
 import { RELEASE_CHECK } from './release-check.ts';
-import { currentRevision } from './revision.ts';
 import { runStages } from './run-stages.ts';
 import { interruptionSignal } from '../stages/shell.ts';
 
@@ -99,18 +99,24 @@ console.log(`Running the ${title} at ${revision} with ${settingsText}.`);
 
 saveSelection(recordFolder, selection);
 const progress = new Progress(recordFolder, revision, selection.seed);
-const isDone = (name: string): boolean => argv.includes('--continue') && progress.hasPassed(name);
+const isContinued = argv.includes('--continue');
+// A run of a single stage in between must not make `--continue` forget the other failures.
+const selected = names.filter(
+  (name) => selection.stages.includes(name) || (isContinued && progress.failedStages.includes(name)),
+);
 const hasPassed = await runStages({
-  stages: stages.filter(({ name }) => selection.stages.includes(name) && !isDone(name)),
+  stages: stages.filter(({ name }) => selected.includes(name) && !(isContinued && progress.hasPassed(name))),
   stopsAtFailure: isGate,
   environment: settings,
   progress,
-  revisionNow: () => currentRevision(root),
+  haveSourcesChanged: watchSources(root),
   interruption: interruptionSignal(),
 });
 
-console.log(`\n${progress.summaryOf(selection.stages)}\n`);
-const missing = required.filter((name) => !progress.hasPassed(name));
+console.log(`\n${progress.summaryOf(selected)}\n`);
+const missing = [...new Set([...required, ...progress.failedStages])].filter(
+  (name) => !progress.hasPassed(name),
+);
 if (!hasPassed) {
   const next = isGate
     ? 'repeat one stage, run "npm run gate -- STAGE"'

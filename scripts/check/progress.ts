@@ -27,14 +27,17 @@ export function saveSelection(folder: string, selection: Selection): void {
 
 /** It knows nothing of other revisions, so a pass cannot be put together from several of them. */
 export class Progress {
-  readonly revision: string;
   readonly #file: string;
   #attempts: Attempts;
 
   constructor(folder: string, revision: string, seed: number) {
-    this.revision = revision;
     this.#file = path.join(folder, `${revision}-seed-${seed}.json`);
     this.#attempts = (readRecord(this.#file) as Attempts | undefined) ?? {};
+  }
+
+  /** The stages whose last attempt has failed, in whichever run. */
+  get failedStages(): string[] {
+    return Object.keys(this.#attempts).filter((stage) => !this.hasPassed(stage));
   }
 
   hasPassed(stage: string): boolean {

@@ -65,9 +65,11 @@ export const RELEASE_CHECK: readonly Stage[] = [
       'seaweedfs',
     ],
   ),
+  { name: 'alert-rules', commands: [`${TEST} monitoring/alerts/`], needs: ['prometheus'] },
   {
     name: 'stories',
     commands: [
+      `${TEST} test/kubernetes/`,
       `E2E_LEADER_KILLS=4 npm run test:e2e -- ${STORIES.map((name) => `--story ${name}`).join(' ')}`,
     ],
     needs: [...KUBERNETES, 'git history', 'seaweedfs'],

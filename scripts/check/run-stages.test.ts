@@ -19,7 +19,7 @@ function setUp(t: TestContext, stages: readonly Stage[]) {
     stopsAtFailure: true,
     environment: { LOG: log },
     progress: new Progress(folder, 'first', 7),
-    revisionNow: () => (existsSync(`${log}.changed`) ? 'second' : 'first'),
+    haveSourcesChanged: () => existsSync(`${log}.changed`),
     interruption: controller.signal,
   };
   const logged = () => (existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : []);
@@ -47,6 +47,7 @@ test('repeating one stage keeps the other results, and does not hide that it has
   assert.equal(await runStages({ ...run, stopsAtFailure: false }), false);
   writeFileSync(`${log}.fixed`, '');
   const progress = new Progress(folder, 'first', 7);
+  assert.deepEqual(progress.failedStages, ['b']);
   assert.equal(await runStages({ ...run, stages: STAGES.slice(1, 2), progress }), true);
   assert.match(progress.summaryOf(NAMES), /^✔ a .* s\n✔ b .*failed in 1 of 2 attempts\)\n✔ c .* s\n/);
 });
@@ -86,6 +87,6 @@ test('an interruption ends the run and removes the Kubernetes cluster', async (t
   await eventually('the stage runs', () => logged().includes('config'));
   controller.abort();
   assert.equal(await running, false);
-  assert.match(run.progress.summaryOf(['k']), /SIGTERM/);
+  assert.match(run.progress.summaryOf(['k']), /not run/);
   assert.deepEqual(logged(), ['up', 'config', 'down']);
 });

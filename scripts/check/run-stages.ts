@@ -12,8 +12,7 @@ export interface Run {
   readonly stopsAtFailure: boolean;
   readonly environment: Environment;
   readonly progress: Progress;
-  /** Returns the present state of the sources. See `currentRevision`. */
-  readonly revisionNow: () => string;
+  readonly haveSourcesChanged: () => boolean;
   readonly interruption: AbortSignal;
 }
 
@@ -25,11 +24,13 @@ export async function runStages(run: Run): Promise<boolean> {
   for (const problem of unmetRequirements([...needs])) console.log(problem);
   let hasPassed = true;
   for (const stage of stages) {
-    if (run.interruption.aborted || (run.stopsAtFailure && !hasPassed)) return false;
+    if (run.stopsAtFailure && !hasPassed) return false;
     console.log(`\n=== ${stage.name}`);
     const startMs = performance.now();
     const outcome = await outcomeOf(stage, run);
-    if (run.revisionNow() !== progress.revision) {
+    // An interrupted stage has neither passed nor failed.
+    if (run.interruption.aborted) return false;
+    if (run.haveSourcesChanged()) {
       console.log(`The sources changed during the stage "${stage.name}", so its result was discarded.`);
       return false;
     }

@@ -19,6 +19,8 @@ export interface Trial {
 
 export interface FailedTrial extends Trial {
   readonly text: string;
+  /** The sources with which it first failed. Any later change may alter the course of the run. */
+  readonly revision: string;
 }
 
 export interface ExplorationRecord {
@@ -27,7 +29,11 @@ export interface ExplorationRecord {
   readonly unfinished: readonly Trial[];
   /** The seeds that failed when they last ran. */
   readonly failures: readonly FailedTrial[];
+  /** The seeds that have failed and pass now, whether or not their bug was fixed. */
+  readonly formerFailures: readonly FailedTrial[];
 }
+
+export const EMPTY_RECORD: ExplorationRecord = { next: {}, unfinished: [], failures: [], formerFailures: [] };
 
 export class Exploration {
   /** The runs of this process, by simulation. */
@@ -36,11 +42,15 @@ export class Exploration {
   readonly #next: Partial<Record<Subject, number>>;
   #unfinished: readonly Trial[];
   #failures: readonly FailedTrial[];
-  /** These run again before any new seed, so that a failure is forgotten once it is fixed. */
+  #formerFailures: readonly FailedTrial[];
+  readonly #revision: string;
+  /** These run again before any new seed. */
   readonly #repeated: Trial[];
 
   /** A simulation of which the record knows nothing begins at `firstSeed`. */
-  constructor(record: ExplorationRecord, firstSeed: number) {
+  constructor(record: ExplorationRecord, firstSeed: number, revision: string) {
+    this.#revision = revision;
+    this.#formerFailures = record.formerFailures;
     this.#firstSeed = firstSeed;
     this.#next = { ...record.next };
     this.#unfinished = record.unfinished;
@@ -49,7 +59,12 @@ export class Exploration {
   }
 
   get record(): ExplorationRecord {
-    return { next: { ...this.#next }, unfinished: this.#unfinished, failures: this.#failures };
+    return {
+      next: { ...this.#next },
+      unfinished: this.#unfinished,
+      failures: this.#failures,
+      formerFailures: this.#formerFailures,
+    };
   }
 
   /** Returns the simulation that is furthest behind its share of the time. */
@@ -72,8 +87,14 @@ export class Exploration {
   end({ subject, seed }: Trial, durationMs: number, failure: string | undefined): void {
     const isOther = (trial: Trial): boolean => trial.subject !== subject || trial.seed !== seed;
     this.#unfinished = this.#unfinished.filter(isOther);
+    const earlier = this.#failures.find((trial) => !isOther(trial));
     this.#failures = this.#failures.filter(isOther);
-    if (failure !== undefined) this.#failures = [...this.#failures, { subject, seed, text: failure }];
+    if (failure !== undefined)
+      this.#failures = [
+        ...this.#failures,
+        earlier ?? { subject, seed, text: failure, revision: this.#revision },
+      ];
+    else if (earlier !== undefined) this.#formerFailures = [...this.#formerFailures, earlier];
     const { runs = 0, durationMs: earlierMs = 0 } = this.totals.get(subject) ?? {};
     this.totals.set(subject, { runs: runs + 1, durationMs: earlierMs + durationMs });
   }

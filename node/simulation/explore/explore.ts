@@ -1,14 +1,14 @@
 /** Runs the seeds of an exploration on several threads until its time is up. */
 import { SeedThread } from '../seed-thread.ts';
 import type { Subject } from '../subjects.ts';
-import type { Exploration, FailedTrial } from './exploration.ts';
+import type { Exploration, Trial } from './exploration.ts';
 
 export interface ExploreOptions {
   readonly threads: number;
   readonly worker: URL;
   readonly isOver: () => boolean;
   /** Called after each seed. */
-  readonly onResult: (failure: FailedTrial | undefined) => void;
+  readonly onResult: (trial: Trial, failure: string | undefined) => void;
 }
 
 export async function explore(exploration: Exploration, options: ExploreOptions): Promise<void> {
@@ -27,7 +27,7 @@ async function work(exploration: Exploration, { worker, isOver, onResult }: Expl
     const startMs = performance.now();
     const { failure } = await thread.run(trial.seed);
     exploration.end(trial, performance.now() - startMs, failure);
-    onResult(failure === undefined ? undefined : { ...trial, text: failure });
+    onResult(trial, failure);
     if (failure === undefined) continue;
     threads.delete(subject);
     await thread[Symbol.asyncDispose]();

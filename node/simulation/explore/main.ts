@@ -6,11 +6,13 @@ import { CommandLine, HELP_OPTIONS, type OptionSpec, optionsOrExit } from '../..
 import { refuseOptionsOfNpm } from '../../lib/cli/npm-options.ts';
 import { bundleWorker } from '../bundled-worker.ts';
 import { replayCommand } from '../subjects.ts';
-import { Exploration, type ExplorationRecord, type FailedTrial } from './exploration.ts';
+import { EMPTY_RECORD, Exploration, type ExplorationRecord, type Trial } from './exploration.ts';
 import { explore } from './explore.ts';
 import { readRecord, writeRecord } from './record-file.ts';
+import { currentRevision } from './revision.ts';
 
-const RECORD_FILE = path.join(import.meta.dirname, '../../../.check/explore.json');
+const ROOT = path.join(import.meta.dirname, '../../..');
+const RECORD_FILE = path.join(ROOT, '.check/explore.json');
 const SPECS: readonly OptionSpec[] = [
   { name: 'minutes', value: 'N', help: 'how long to try seeds', fallback: '10' },
   { name: 'first-seed', value: 'N', help: 'continue at this seed (default: where the last run stopped)' },
@@ -41,36 +43,39 @@ function parse(argv: readonly string[]): Options | string {
   );
 }
 
-function failureText({ subject, seed, text }: FailedTrial): string {
+function failureText({ subject, seed }: Trial, text: string): string {
   return `${text.replace(/\n.*/s, '')}\n  To replay it: ${replayCommand(subject, seed)}`;
 }
 
 const { minutes, threads, firstSeed } = optionsOrExit(() => parse(process.argv.slice(2)));
-const record = (readRecord(RECORD_FILE) ?? { next: {}, unfinished: [], failures: [] }) as ExplorationRecord;
+const record = (readRecord(RECORD_FILE) ?? EMPTY_RECORD) as ExplorationRecord;
 const exploration = new Exploration(
   firstSeed === undefined ? record : { ...record, next: {} },
   firstSeed ?? randomInt(SEEDS.min, SEEDS.max),
+  currentRevision(ROOT),
 );
 const endMs = performance.now() + minutes * 60_000;
 await explore(exploration, {
   threads,
   worker: bundleWorker(),
   isOver: () => performance.now() >= endMs,
-  onResult: (failure) => {
+  onResult: (trial, failure) => {
     writeRecord(RECORD_FILE, exploration.record);
-    if (failure !== undefined) console.log(failureText(failure));
+    if (failure !== undefined) console.log(failureText(trial, failure));
   },
 });
 
-const { next, failures } = exploration.record;
+const { next, failures, formerFailures } = exploration.record;
+for (const former of formerFailures.slice(record.formerFailures.length))
+  console.log(`This seed passes now, but failed at ${former.revision}: ${failureText(former, former.text)}`);
 for (const [subject, { runs }] of exploration.totals)
   console.log(
     `${subject.padEnd(18)}${String(runs).padStart(8)} runs, next seed ${next[subject] ?? 'not chosen'}`,
   );
 console.log(
   failures.length === 0
-    ? 'No seed has failed.'
+    ? 'No seed has failed in this run.'
     : 'These seeds have failed, and the next run tries them first:',
 );
-for (const failure of failures) console.log(failureText(failure));
+for (const failure of failures) console.log(failureText(failure, failure.text));
 process.exitCode = failures.length === 0 ? 0 : 1;

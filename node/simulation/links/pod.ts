@@ -26,12 +26,13 @@ export class Pod {
   readonly host: string;
   ip = '';
   process: Process;
-  /** The number of the last frame that has arrived from each peer, by `peer lane`. */
+  /** The highest number that has arrived from each peer, by `peer lane`. */
   readonly received = new Map<string, number>();
   /** The number of the frames that were sent last. */
   sent = 0;
   readonly #world: PodWorld;
   readonly #random: Random;
+  readonly #arrived = new Set<string>();
   #links: WebSocketLinks | undefined;
   #starts = 0;
 
@@ -114,14 +115,15 @@ export class Pod {
   }
 
   #listener(): PeerListener {
-    const up = new Set<ReplicaId>();
+    // Maps each linked peer to the last frame on its consensus connection.
+    const up = new Map<ReplicaId, number>();
     const fail = (text: string): never => {
       throw new Violation(`LinksKeepOrder: pod ${this.id} ${text}`);
     };
     return {
       up: (peer) => {
         if (up.has(peer)) fail(`is told twice that its link to ${peer} is up`);
-        up.add(peer);
+        up.set(peer, 0);
         this.#world.trace.event(`pod ${this.id}: link to ${peer} up`);
         this.#world.count('link up');
       },
@@ -134,9 +136,13 @@ export class Pod {
         if (Number(from) !== peer || Number(to) !== this.id) fail(`gets "${text}" on its link to ${peer}`);
         if (!up.has(peer)) fail(`gets "${text}" while its link is down`);
         const key = `${peer} ${lane}`;
-        if (Number(number) <= (this.received.get(key) ?? 0))
-          fail(`gets "${text}" again, or after a later frame`);
-        this.received.set(key, Number(number));
+        if (this.#arrived.has(text)) fail(`gets "${text}" twice`);
+        this.#arrived.add(text);
+        this.received.set(key, Math.max(Number(number), this.received.get(key) ?? 0));
+        // A bulk connection can be replaced without notice, and different connections have no order.
+        if (lane === 'bulk') return;
+        if (Number(number) < (up.get(peer) ?? 0)) fail(`gets "${text}" after a later frame`);
+        up.set(peer, Number(number));
       },
     };
   }
