@@ -39,10 +39,8 @@ test(`${SEEDS} seeds pass, each is hard, and a seed repeats exactly`, async (t) 
   });
 });
 
-test('a run with documents and runaway scripts agrees with the naive store', THOROUGH_ONLY, () => {
-  assert.doesNotThrow(() => runSeed(905_935));
-});
-
-test('a late heartbeat reply does not hide the lag of a member with a hung disk', THOROUGH_ONLY, () => {
-  assert.doesNotThrow(() => runSeed(913_307));
+test('a run with documents, scripts and rollbacks agrees with the naive store', THOROUGH_ONLY, () => {
+  const { searches } = runSeed(905_935);
+  for (const event of ['search in a script', 'indexed write rolled back'] as const)
+    assert.ok(searches[event] > 0, `the seed no longer has the event "${event}"; choose another`);
 });

@@ -11,8 +11,8 @@ import { Totals } from '../../node/simulation/totals.ts';
 const FIRST_SEED = 51;
 const SEEDS = 300;
 
-/** The rarest event occurs in about one run out of twenty. */
-const GATEWAY_SEEDS_MAX = 200;
+/** The rarest event occurs in about one run out of sixty. */
+const GATEWAY_SEEDS_MAX = 600;
 const GATEWAY_EVENTS = [
   'job delivered',
   'message delivered',
@@ -30,6 +30,8 @@ const GATEWAY_EVENTS = [
   'client gave up',
   'lineages refused',
   'crowd served',
+  'session ended by a restore',
+  'gateway recovered after its cluster',
   'follower chosen',
   'nearest replica left',
   'connection moved (nearest)',
@@ -97,16 +99,4 @@ test('runs with gateways deliver jobs and messages, and reach every fault of gat
 
 test('runs with shards reach the steps of splits, recoveries, restores, flushes and scans', () => {
   assert.deepEqual(missingEvents(runShardsSeed, SHARD_EVENTS, SHARD_SEEDS_MAX), []);
-});
-
-test('a run passes in which a large hash changes while it has an expired field', async () => {
-  assert.equal((await cleanRuns(900_827, 1)).length, 1);
-});
-
-test('sessions may end when a copy is left with a voter whose quarantine has ended during its own', () => {
-  assert.doesNotThrow(() => runGatewaySeed(900_591));
-});
-
-test('the final audit waits for a gateway that is late to notice a broken link', () => {
-  assert.doesNotThrow(() => runGatewaySeed(901_412));
 });

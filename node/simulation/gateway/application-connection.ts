@@ -138,6 +138,7 @@ export class ApplicationConnection implements TransportListener {
       throw new Violation(
         `ConnectionSurvives: ${this.name} was closed with ${this.unanswered.length} requests open (${end?.reason}: ${end?.detail})`,
       );
+    if (this.#isEndedByRestore) this.#world.count('session ended by a restore');
     if (end?.reason === 'quorum_timeout') this.timedOutAtMs = this.#world.time.now;
     // A gateway that stops delivers the reply to every request that was executed.
     const isDrained =

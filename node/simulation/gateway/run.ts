@@ -105,7 +105,7 @@ function addStranger(random: Random, world: GatewayWorld, fleet: GatewayFleet): 
 }
 
 function checkRecovery(
-  { time, cluster }: GatewayWorld<Cluster>,
+  { time, cluster, count }: GatewayWorld<Cluster>,
   fleet: GatewayFleet,
   applications: Applications,
 ): void {
@@ -121,6 +121,7 @@ function checkRecovery(
       ? undefined
       : 'Liveness: the cluster has not recovered after the faults have ended',
   );
+  if (fleet.fault !== undefined) count('gateway recovered after its cluster');
   within(time, RECOVERY_MS_MAX, 50, () => fleet.fault);
 }
 

@@ -69,6 +69,15 @@ test('a scan that has reached the end of a shard continues at the next one', (t)
   assert.equal(connection.ending, 'redirect 8192');
 });
 
+test('a request that would end all shard channels is redirected if some of them are at other shards', () => {
+  for (const command of ['SUNSUBSCRIBE', 'RESET']) {
+    const connection = splitting().connect({ spreadsChannels: true });
+    assert.notEqual(connection.send(command), '');
+    connection.frames.channels(connection.stream, 1);
+    assert.deepEqual([connection.send(command), connection.ending], ['', 'redirect 0'], command);
+  }
+});
+
 test('a WATCH in a second hash slot is refused, because a redirection would lose the first', () => {
   assert.match(splitting().connect().send('WATCH bar', 'WATCH foo'), /^\+OK -CROSSSLOT/);
 });

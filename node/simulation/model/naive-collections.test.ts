@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { knownCommand } from '../../src/kv/execution/registry.ts';
+import { commandByName, knownCommand } from '../../src/kv/execution/registry.ts';
 import { wrappedCommands } from '../../src/kv/wrappers/wrapped-commands.ts';
 import { Store } from '../../src/kv/store.ts';
 import {
@@ -52,4 +52,23 @@ test('the naive types answer, expire and count in the quota as those of the stor
       assert.equal(store.keyspace.tryGetString(key) ?? '', expiryMs > twin.nowMs ? value : '');
   }
   assert.deepEqual([...unused.values()], []);
+});
+
+test('a large hash that changes keeps its expired field in both stores', () => {
+  const [store, twin] = [new Store(), new NaiveStore()];
+  for (const [nowMs, name, ...args] of [
+    [1, 'HSET', 'a', 'long', 'v'.repeat(110), 'brief', 'v'],
+    [1, 'HPEXPIRE', 'a', '10', 'FIELDS', '1', 'brief'],
+    [100, 'HSET', 'a', 'new', 'v'],
+  ] as const) {
+    const { code } = commandByName(name) ?? assert.fail(name);
+    store.state.timeMs = twin.nowMs = nowMs;
+    assert.deepEqual(
+      store.executor.execute(code, args, { nowMs, random: 0 }),
+      twin.execute(code, args, nowMs),
+    );
+  }
+  assert.deepEqual([store.state.revision, twin.revision], [3, 3]);
+  assert.equal(store.expiry.expireDue(100, 5), twin.expireDue(100, 5));
+  assert.deepEqual([store.state.revision, twin.revision], [4, 4]);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { THOROUGH_ONLY } from '../../lib/testing/thorough.ts';
 import { missingEvents } from '../testing/missing-events.ts';
-import { runShardedGatewaysSeed, runShardsSeed } from './run.ts';
+import { runShardsSeed } from './run.ts';
 
 /** About one run in eight uses the cluster port, and one in seven of those has the rarest event. */
 const SEEDS_MAX = 500;
@@ -39,28 +39,4 @@ test('a seed with shards and gateways repeats exactly, with or without a readabl
     runShardsSeed(319, () => undefined),
     result,
   );
-});
-
-test('the final audit waits for a replica that has just restarted', () => {
-  assert.doesNotThrow(() => runShardsSeed(85_031));
-});
-
-test('shard channels move while the first command of their connection is visiting the shards', () => {
-  assert.doesNotThrow(() => runShardedGatewaysSeed(331));
-});
-
-test('a scan through a gateway waits for a shard that shard 0 has not heard of', () => {
-  assert.doesNotThrow(() => runShardedGatewaysSeed(465));
-});
-
-test('a command for several hash slots is not refused although a lagging replica denies the shards', () => {
-  assert.doesNotThrow(() => runShardedGatewaysSeed(796));
-});
-
-test('a request that was sent before a split also ends the shard channels that have moved', () => {
-  assert.doesNotThrow(() => runShardedGatewaysSeed(2_881));
-});
-
-test('a command for all keys waits for a split at a replica that had not heard of the shards', () => {
-  assert.doesNotThrow(() => runShardsSeed(902_522));
 });

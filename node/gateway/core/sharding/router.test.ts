@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LinkStatus } from '../../../lib/gateway-protocol/frames.ts';
+import { CURSORS_PER_SHARD } from '../../../lib/gateway-protocol/shard-rules.ts';
 import { Gateway } from '../gateway.ts';
 import { GatewayBench, PlayedApplication, PlayedReplica } from '../testing/gateway-bench.ts';
 
@@ -83,6 +84,42 @@ test('a fan-out waits for a shard that the gateway does not know yet, and passes
   upper.link.covered(1, 16_383);
   upper.send(1, ':3\r\n', 7);
   assert.equal(application.output, `${PUSH}${PUSH}:5\r\n`);
+});
+
+test('a scan waits for a shard that shard 0 has not heard of', () => {
+  const { bench, lower, upper } = twoShards(WHOLE, { role: 'standby' });
+  const scan = `SCAN ${CURSORS_PER_SHARD}\n`;
+  bench.connect(scan);
+  bench.pass(200);
+  upper.report({ role: 'primary' });
+  bench.pass(200);
+  assert.deepEqual([lower.stream(1).input, upper.stream(1).input], ['', scan]);
+});
+
+test('input is marked as unrouted while a lagging replica denies the shards, and only then', () => {
+  const { bench, lower } = twoShards(WHOLE, { role: 'standby' });
+  const { connection } = bench.connect('GET b\n');
+  lower.send(1, 'A', 6);
+  assert.equal(lower.stream(1).isUnrouted, undefined);
+  bench.report({ shard: undefined });
+  connection.receive('MGET a b\n');
+  assert.partialDeepStrictEqual(lower.stream(1), { input: 'GET b\nMGET a b\n', isUnrouted: true });
+});
+
+test('shard channels that move during the first command of a connection keep its user', () => {
+  const { bench, lower, upper } = twoShards(WHOLE, { role: 'standby' });
+  bench.connect('SSUBSCRIBE a b\n');
+  upper.report({ role: 'primary' });
+  const subscriptions = { topics: [['shard', 'a']] };
+  lower.link.covered(1, 8191);
+  lower.send(1, '>3\r\n$10\r\nssubscribe\r\n$1\r\na\r\n:1\r\n', 15, {
+    state: JSON.stringify({ user: 'alice', sessionId: 7, subscriptions }),
+  });
+  assert.deepEqual(JSON.parse(upper.stream(1).opening.state), {
+    user: 'alice',
+    sessionId: null,
+    subscriptions,
+  });
 });
 
 test('a part of a reply is never delivered, even if it does not fit in memory', () => {

@@ -80,6 +80,7 @@ interface SeenStream {
   readonly opening: Opening;
   readonly signals: string[];
   reentry?: Reentry;
+  isUnrouted?: true;
   input: string;
   confirmed: number;
   credit: number;
@@ -143,7 +144,7 @@ export class PlayedReplica implements LinkSocket {
     answers: (answers) => this.answers.push(answers),
     slowed: () => (this.slowedReports += 1),
     channels: (number, count) => this.stream(number).signals.push(`channels ${count}`),
-    unrouted: () => undefined,
+    unrouted: (number) => (this.stream(number).isUnrouted = true),
     probe: () => (this.probes += 1),
     ping: () => undefined,
     goodbye: () => undefined,

@@ -1,6 +1,7 @@
 /** A cluster of one replica without faults, with its Redis port, for tests that play a gateway. */
 import assert from 'node:assert/strict';
 import type { ReplicationStep } from '../../../lib/admin-api/replication.ts';
+import type { Opening } from '../../../lib/gateway-protocol/frames.ts';
 import type { ReplicaEvent } from '../../../src/events/replica-events.ts';
 import { CLIENTS_BYTES_DEFAULT } from '../../../src/flow/memory/limits.ts';
 import { VERSION } from '../../../src/paxos/cluster-version.ts';
@@ -65,12 +66,12 @@ export class LoneReplica {
   }
 
   /** Opens a connection through the gateway. */
-  connect(): ScriptedConnection {
+  connect(opening: Partial<Opening> = {}): ScriptedConnection {
     const { time } = this.#context;
     const options = { time, random: this.#random, delayMeanMs: DELAY_MEAN_MS };
     const wire = new WireEnd(new Process(time), this.#machine.process as Process, options);
     this.#ports.of(this.#machine)?.accept(wire.peer, 'gateway', 'replica');
-    return new ScriptedConnection((this.#connections += 1), wire, () => this.pass());
+    return new ScriptedConnection((this.#connections += 1), wire, () => this.pass(), opening);
   }
 
   /** Opens a connection that has a session, so that its next write needs no confirmation by the gateway. */

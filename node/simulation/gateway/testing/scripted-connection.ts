@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { ReplicaFrameReader } from '../../../lib/gateway-protocol/frame-reader.ts';
 import { GatewayFrameWriter } from '../../../lib/gateway-protocol/frame-writer.ts';
-import type { Checkpoint } from '../../../lib/gateway-protocol/frames.ts';
+import type { Checkpoint, Opening } from '../../../lib/gateway-protocol/frames.ts';
 import { encodeLinkRequest, LINK_ACCEPTED } from '../../../lib/gateway-protocol/handshake.ts';
 import { INITIAL_CREDIT_BYTES } from '../../../lib/gateway-protocol/limits.ts';
 import { NEW_OPENING, type RecordedFrame, recorder } from '../../../lib/gateway-protocol/testing/recorder.ts';
@@ -40,7 +40,7 @@ export class ScriptedConnection {
   #output = '';
 
   /** `pass` lets the replica do everything that it can do without the gateway or a timer. */
-  constructor(number: number, wire: WireEnd, pass: () => void) {
+  constructor(number: number, wire: WireEnd, pass: () => void, opening: Partial<Opening>) {
     this.#number = number;
     this.#wire = wire;
     this.#pass = pass;
@@ -60,7 +60,7 @@ export class ScriptedConnection {
       drained: () => undefined,
     });
     wire.write(LINK_REQUEST);
-    this.frames.open(this.stream, { ...NEW_OPENING, connection: number });
+    this.frames.open(this.stream, { ...NEW_OPENING, connection: number, ...opening });
   }
 
   /** The length of all input so far. */
