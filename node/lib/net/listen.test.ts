@@ -6,7 +6,7 @@ import { networkInterfaces } from 'node:os';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { freePort } from './free-port.ts';
-import { listenAt, listeningAt } from './listen.ts';
+import { listenAt, listeningAt, listeningDescriptors } from './listen.ts';
 
 const NAME = 'kv.test';
 const hasIPv6 = Object.values(networkInterfaces()).some((each) =>
@@ -43,7 +43,9 @@ for (const addresses of [
     await listeningAt(server, { host: NAME, port });
     for (const address of addresses) assert.equal(await greeting(t, address, port), 'hello');
     assert.equal(await promisify(server.getConnections.bind(server))(), 2);
+    assert.equal(new Set(listeningDescriptors(server)).size, 2);
     server.close();
+    assert.deepEqual(listeningDescriptors(server), []);
     for (const address of addresses)
       await assert.rejects(greeting(t, address, port), { code: 'ECONNREFUSED' });
   });

@@ -5,10 +5,13 @@
 import dns, { type LookupAddress } from 'node:dns';
 import { type AddressInfo, createServer, isIP, type Server } from 'node:net';
 import { hostToBind } from '../addresses.ts';
-import { forwardAccepted } from './socket-handles.ts';
+import { descriptorOf, forwardAccepted } from './socket-handles.ts';
 
 /** The address belongs to another machine, is link-local, or is of a family that the kernel lacks. */
 const UNUSABLE_ADDRESS = new Set(['EADDRNOTAVAIL', 'EINVAL', 'EAFNOSUPPORT']);
+
+/** The servers that accept the connections of the other address family. */
+const secondServers = new WeakMap<Server, Server>();
 
 export interface ListenOptions {
   readonly host: string;
@@ -29,6 +32,7 @@ export function listenAt(server: Server, options: ListenOptions, listening: () =
   }
 
   const second = createServer();
+  secondServers.set(server, second);
   const close = server.close.bind(server);
   let isClosed = false;
   server.close = (done) => {
@@ -72,4 +76,9 @@ export function listeningAt(server: Server, options: ListenOptions): Promise<voi
       resolve();
     });
   });
+}
+
+/** Returns the descriptors of all sockets on which the server listens. There are none on Windows. */
+export function listeningDescriptors(server: Server): number[] {
+  return [server, secondServers.get(server)].flatMap((each) => (each && descriptorOf(each)) ?? []);
 }

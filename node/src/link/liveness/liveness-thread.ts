@@ -93,17 +93,17 @@ export class LivenessThread {
   }
 
   /**
-   * Lets the thread accept connections on a listening socket while the main thread is busy. `adopt` receives
-   * those that are not probes. Call this only once, and `unsharePort` before the socket is closed.
+   * Lets the thread accept connections on listening sockets while the main thread is busy. `adopt` receives
+   * those that are not probes. Call this only once, and `unsharePort` before the sockets are closed.
    */
   sharePort(
-    descriptor: number,
+    descriptors: readonly number[],
     connectionsMax: number,
     adopt: (connection: Duplex & RelayedClient) => void,
   ): void {
     this.#adopt = adopt;
     Atomics.store(this.#shared.isPortOpen, 0, 1);
-    this.#send({ kind: 'sharePort', descriptor, connectionsMax });
+    this.#send({ kind: 'sharePort', descriptors, connectionsMax });
   }
 
   unsharePort(): void {

@@ -25,7 +25,7 @@ type Relay = (port: MessagePort, client: RelayedClient) => void;
 
 export class ProbeResponder {
   readonly #relay: Relay;
-  #handle: AcceptControl | undefined;
+  #handles: readonly AcceptControl[] = [];
   #answers: ProbeAnswers | undefined;
   #secureContext: SecureContext | undefined;
   #isActive = false;
@@ -36,19 +36,24 @@ export class ProbeResponder {
     this.#relay = relay;
   }
 
-  sharePort(descriptor: number, connectionsMax: number): void {
+  sharePort(descriptors: readonly number[], connectionsMax: number): void {
+    this.#relayedMax = connectionsMax;
+    this.#handles = descriptors.flatMap((descriptor) => this.#share(descriptor) ?? []);
+  }
+
+  #share(descriptor: number): AcceptControl | undefined {
     // Relayed connections have no idle timeout, so TCP must detect clients that are gone.
     const options = { noDelay: true, keepAlive: true, keepAliveInitialDelay: CLIENT_MS_MAX };
     const server = createServer(options, (socket) => this.#accept(socket));
-    server.maxConnections = connectionsMax + UNRELAYED_MAX;
-    this.#relayedMax = connectionsMax;
+    server.maxConnections = this.#relayedMax + UNRELAYED_MAX;
     // A connection could not be accepted. The main thread reports the cause when it gets the same error.
     server.on('error', () => this.setActive(false));
     server.listen({ fd: descriptor });
-    this.#handle = acceptControlOf(server);
+    const handle = acceptControlOf(server);
     // Stopping has an effect only after a start.
-    this.#handle?.readStart();
-    this.#handle?.readStop();
+    handle?.readStart();
+    handle?.readStop();
+    return handle;
   }
 
   setAnswers(answers: ProbeAnswers): void {
@@ -57,10 +62,12 @@ export class ProbeResponder {
   }
 
   setActive(isActive: boolean): void {
-    if (this.#handle === undefined || this.#answers === undefined || isActive === this.#isActive) return;
+    if (this.#handles.length === 0 || this.#answers === undefined || isActive === this.#isActive) return;
     this.#isActive = isActive;
-    if (isActive) this.#handle.readStart();
-    else this.#handle.readStop();
+    for (const handle of this.#handles) {
+      if (isActive) handle.readStart();
+      else handle.readStop();
+    }
   }
 
   #accept(socket: Socket): void {

@@ -32,7 +32,7 @@ mainThread.on('message', (message: ToThread) => {
     case 'disconnect':
       return pulses.disconnect(message.id);
     case 'sharePort':
-      return isPortOpen() ? probes.sharePort(message.descriptor, message.connectionsMax) : undefined;
+      return isPortOpen() ? probes.sharePort(message.descriptors, message.connectionsMax) : undefined;
     case 'answers':
       return probes.setAnswers(message.answers);
   }

@@ -11,7 +11,7 @@ export interface SharedState {
   readonly steps: Int32Array;
   /** `Paxos.supportedLeader`, or 0 for none. */
   readonly leader: Float64Array;
-  /** 1 while the descriptor of the admin port is valid. */
+  /** 1 while the descriptors of the admin port are valid. */
   readonly isPortOpen: Int32Array;
 }
 
@@ -43,7 +43,7 @@ export interface RelayedClient {
 export type ToThread =
   | { readonly kind: 'connect'; readonly id: number; readonly target: PulseTarget }
   | { readonly kind: 'disconnect'; readonly id: number }
-  | { readonly kind: 'sharePort'; readonly descriptor: number; readonly connectionsMax: number }
+  | { readonly kind: 'sharePort'; readonly descriptors: readonly number[]; readonly connectionsMax: number }
   | { readonly kind: 'answers'; readonly answers: ProbeAnswers };
 
 export type FromThread =

@@ -145,10 +145,10 @@ export class AdminServer {
 
   #sharePort(): void {
     const { liveness, limiter, replica, tls } = this.#options;
-    const { descriptor } = this.#listener;
-    if (liveness === undefined || descriptor === undefined) return;
+    const { descriptors } = this.#listener;
+    if (liveness === undefined || descriptors.length === 0) return;
     const connectionsMax = Math.min(RELAYED_MAX, limiter?.max ?? RELAYED_MAX);
-    liveness.sharePort(descriptor, connectionsMax, (connection) => this.#listener.adopt(connection));
+    liveness.sharePort(descriptors, connectionsMax, (connection) => this.#listener.adopt(connection));
     this.#busyProbes = new BusyProbes(liveness, replica, tls);
   }
 

@@ -9,14 +9,13 @@ import type { Duplex } from 'node:stream';
 import { ConnectionLimiter } from '../../../../lib/net/connection-limits.ts';
 import { startRealTimer } from '../../../../lib/net/pausable-timer.ts';
 import type { Observer } from '../../../events/replica-events.ts';
-import { descriptorOf } from '../../../../lib/net/socket-handles.ts';
 import type { Tls } from '../../../../lib/tls/tls.ts';
 import { TIMEOUTS } from '../../../flow/memory/limits.ts';
 import { problemBody } from './problem.ts';
 import { splitTarget } from './query.ts';
 import { type InputGate, type RequestHandler, RequestScheduler } from './request-scheduler.ts';
 import { ResponseMemory } from './response-memory.ts';
-import { listenAt } from '../../../../lib/net/listen.ts';
+import { listenAt, listeningDescriptors } from '../../../../lib/net/listen.ts';
 
 /** A key of 64 KiB, with each byte written as `%XX`, and 16 KiB for the rest, which is Node.js's default. */
 export const HEADER_BYTES_MAX = 3 * 64 * 1024 + 16 * 1024;
@@ -190,9 +189,9 @@ export class HttpListener {
     });
   }
 
-  /** The descriptor of the listening socket. Undefined before `listen` has completed, and on Windows. */
-  get descriptor(): number | undefined {
-    return descriptorOf(this.#server);
+  /** The descriptors of the listening sockets. There are none before `listen` has completed, and on Windows. */
+  get descriptors(): readonly number[] {
+    return listeningDescriptors(this.#server);
   }
 
   /** Serves a connection that another thread has accepted. If `encrypted` is set, that thread decrypts it. */
