@@ -8,6 +8,7 @@ import { runLocalCluster } from '../../node/local/local-cluster.ts';
 import type { LocalOptions } from '../../node/local/options.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { localSetup, sealFate } from '../../node/local/testing/local-setup.ts';
+import { isRunning } from '../testing/is-running.ts';
 
 /** A running cluster of fake replicas and everything that it has printed. */
 function run(t: TestContext, options: LocalOptions & { readonly program: string }) {
@@ -30,15 +31,6 @@ function startedPids(lines: readonly string[], index: number): number[] {
     .map(Number);
 }
 
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 test('runLocalCluster() prints how to connect and ends every process on Ctrl-C', async (t) => {
   const options = await localSetup(t);
   const cluster = run(t, options);
@@ -50,7 +42,7 @@ test('runLocalCluster() prints how to connect and ends every process on Ctrl-C',
   const pids = [0, 1, 2].flatMap((index) => startedPids(cluster.lines, index));
   assert.equal(pids.length, 3);
   assert.equal(await cluster.stop(), 0);
-  assert.deepEqual(pids.filter(isAlive), []);
+  assert.deepEqual(pids.filter(isRunning), []);
   assert.equal(cluster.count(/^\[[012]\] goodbye$/), 3);
   assert.equal(cluster.count(/died/), 0);
 });
@@ -119,5 +111,5 @@ test('a supervisor killed with kill -9 takes its replicas with it', async (t) =>
   const pids = [0, 1, 2].flatMap((index) => startedPids(lines, index));
   assert.equal(pids.length, 3);
   supervisor.kill('SIGKILL');
-  await eventually('no replica is left', () => !pids.some(isAlive));
+  await eventually('no replica is left', () => !pids.some(isRunning));
 });

@@ -1,6 +1,5 @@
 /** The replicator that `npm start` runs for a cluster of a pair. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import type { ReplicationStatus } from '../../node/lib/admin-api/replication.ts';
 import { ALL_SLOTS } from '../../node/lib/sharding/ownership.ts';
@@ -11,6 +10,7 @@ import { freePort } from '../../node/lib/net/free-port.ts';
 import { STANDBY_STATUS } from '../../node/src/replica/testing/standby-status.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';
+import { isRunning } from '../testing/is-running.ts';
 
 test('the replicator stops when sharding is enabled, and starts again for a later standby', async (t) => {
   const args = ['--replicas=1', `--dir=${scratchDirectory()}`, `--port-base=${await freePortBase(1)}`];
@@ -36,5 +36,5 @@ test('the replicator stops when sharding is enabled, and starts again for a late
   observe({ ownership: { shard: 0, slots: ALL_SLOTS, shards: [], isSweeping: false, needsJoin: false } });
   observe({ peerEndpoints });
   assert.equal(pids.length, 2);
-  await eventually('the first replicator exits', () => !existsSync(`/proc/${pids[0]}`));
+  await eventually('the first replicator exits', () => !isRunning(Number(pids[0])));
 });

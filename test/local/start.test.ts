@@ -10,6 +10,7 @@ import { freePort } from '../../node/lib/net/free-port.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { PROGRAM, ROOT, Start } from './testing/start.ts';
+import { isRunning } from '../testing/is-running.ts';
 
 /** The command as a user types it, including npm and its shell. npm gets its own process group. */
 const NPM: readonly [string, string[]] = ['npm', ['start', '--']];
@@ -87,15 +88,6 @@ test('npm start says that it may not write where the data should be, without a s
   assert.equal(status, 2);
   assert.match(stderr, /^--dir must be a writable directory \(EACCES: .*\): it is ".*data"\n$/);
 });
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    assert.equal((error as NodeJS.ErrnoException).code, 'ESRCH');
-    return false;
-  }
-}
 
 test('npm start refuses a bad option by its name, value and rule, with exit code 2', () => {
   const { status, stderr, stdout } = spawnSync(process.execPath, [PROGRAM, '--replicas', '2'], {

@@ -265,7 +265,8 @@ const PRINTS_PEAK = {
   NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent("process.on('exit', () => console.error('peak', process.resourceUsage().maxRSS))")}`,
 };
 
-const AT_SCALE = { skip: THOROUGH_ONLY.skip || needs('Redis 8').skip || needs('Valkey').skip };
+const LACKS_PROC = process.platform !== 'linux' && 'this system has no /proc';
+const AT_SCALE = { skip: THOROUGH_ONLY.skip || LACKS_PROC || needs('Redis 8').skip || needs('Valkey').skip };
 
 test('a million keys are exported with bounded memory, and both servers load them', AT_SCALE, async (t) => {
   const cluster = await RealCluster.start(t, 1);
