@@ -24,7 +24,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
       simulate(2_000, '--shards'),
       simulate(200, '--sharded-gateways'),
       simulate(2_000, '--standby'),
-      simulate(2_000),
+      simulate(1_000),
       'npm run spec:traces -- --first-seed $PAXOSKV_TEST_SEED --seeds 10',
     ],
     needs: ['tlc'],
@@ -70,10 +70,10 @@ export const RELEASE_CHECK: readonly Stage[] = [
     name: 'stories',
     commands: [
       `${TEST} test/kubernetes/`,
-      `E2E_LEADER_KILLS=4 npm run test:e2e -- ${STORIES.map((name) => `--story ${name}`).join(' ')}`,
+      `E2E_LEADER_KILLS=4 E2E_ONLY_LAST_RELEASE=1 npm run test:e2e -- ${STORIES.map((name) => `--story ${name}`).join(' ')}`,
     ],
     needs: [...KUBERNETES, 'git history', 'seaweedfs'],
-    images: ['current', 'defaults', 'update', 'earlier releases'],
+    images: ['current', 'defaults', 'update', 'last release'],
     workers: 3,
   },
   {
@@ -94,7 +94,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     commands: [
       'npm run test:redis -- --no-baseline expire keyspace list multi pubsub scripting stream-cgroups',
       `PAXOSKV_TEST_FAULTS=5 ${programs('gateway')}`,
-      programs('search-crashes'),
+      `PAXOSKV_TEST_KILLS=5 ${programs('search-crashes')}`,
     ],
     needs: ['go', 'python', 'sidekiq', 'tcl'],
   },

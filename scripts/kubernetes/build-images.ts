@@ -11,7 +11,7 @@ import {
   RELEASE_IMAGES,
 } from './images.ts';
 import { writeSources } from '../../test/testing/commit-sources.ts';
-import { RELEASES, sourcesMissing } from '../../test/testing/releases.ts';
+import { type Release, RELEASES, sourcesMissing } from '../../test/testing/releases.ts';
 import { StageFailure } from '../stages/shell.ts';
 import type { ImageSet } from '../stages/stage.ts';
 import type { Provider } from './provider.ts';
@@ -22,7 +22,8 @@ export const IMAGE_BUILDERS: Readonly<Record<ImageSet, (provider: Provider) => P
   current: (provider) => buildBoth(provider, NODE_IMAGE, OPERATOR_IMAGE),
   defaults: (provider) => buildBoth(provider, ...RELEASE_IMAGES),
   update: (provider) => provider.build(OTHER_NODE_IMAGE, 'node', ROOT),
-  'earlier releases': buildEarlierImages,
+  'last release': (provider) => buildReleases(provider, RELEASES.slice(-1)),
+  'earlier releases': (provider) => buildReleases(provider, RELEASES),
   jobs: (provider) => provider.build(JOBS_IMAGE, 'jobs', path.join(ROOT, 'test/programs')),
 };
 
@@ -31,11 +32,11 @@ async function buildBoth(provider: Provider, node: string, operator: string, sou
   await provider.build(operator, 'operator', sources);
 }
 
-async function buildEarlierImages(provider: Provider): Promise<void> {
-  const missing = sourcesMissing(...RELEASES);
+async function buildReleases(provider: Provider, releases: readonly Release[]): Promise<void> {
+  const missing = sourcesMissing(...releases);
   if (missing !== false)
     throw new StageFailure(`Cannot build the images for upgrades: ${missing}. Run "git fetch --unshallow".`);
-  for (const { name, commit } of RELEASES) {
+  for (const { name, commit } of releases) {
     const sources = mkdtempSync(path.join(tmpdir(), 'paxoskv-image-'));
     try {
       writeSources(commit, sources);

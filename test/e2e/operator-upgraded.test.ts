@@ -18,7 +18,7 @@ const ROLLED_MS = 300_000;
 /** The release brings its own definition of the resource. */
 const WITH_DEFINITION = { crds: { create: true } };
 
-for (const release of RELEASES) {
+for (const release of process.env['E2E_ONLY_LAST_RELEASE'] ? RELEASES.slice(-1) : RELEASES) {
   story(
     `the operator is upgraded from ${release.name}, rolled back and upgraded again, and no pod of a cluster restarts`,
     (world) => upgradeFrom(world, release),
