@@ -8,7 +8,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -18,19 +18,15 @@ const pinnedNode = path.join(root, 'node_modules/.bin/node');
  * An installation takes less than a minute, but npm waits forever if a download stalls in an install script.
  */
 const INSTALL_SECONDS = '300';
-/**
- * npm lacks many releases of Node.js for macOS, and the install script of the package `node` then fails. No
- * other package needs its install script.
- */
-const MAY_LACK_PINNED_NODE = process.platform === 'darwin';
 
 if (!isInstalled()) {
   console.error('Installing dependencies (npm ci), once ...');
   await install();
-  if (MAY_LACK_PINNED_NODE) await installNearestNode();
-  if (!existsSync(pinnedNode)) {
-    fail('npm ci did not create node_modules/.bin/node: are install scripts disabled (ignore-scripts)?');
-  }
+}
+// npm leaves the optional package `node` out if it lacks that release for this platform.
+if (!existsSync(pinnedNode)) {
+  const { installNearestNode } = await import('./runtime/nearest-node.mjs');
+  await installNearestNode();
 }
 
 linkPrograms('node');
@@ -40,8 +36,7 @@ async function install() {
   if (!/^[1-9]\d{0,4}$/.test(seconds))
     fail(`PAXOSKV_INSTALL_SECONDS must be a whole number from 1 to 99999, but is ${seconds}`);
   // npm gets its own process group, so that its install scripts can be terminated with it.
-  const scripts = MAY_LACK_PINNED_NODE ? ['--ignore-scripts'] : [];
-  const npm = spawn('npm', ['ci', '--include=dev', '--no-audit', '--no-fund', ...scripts], {
+  const npm = spawn('npm', ['ci', '--include=dev', '--include=optional', '--no-audit', '--no-fund'], {
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
@@ -69,25 +64,6 @@ async function install() {
   if (code !== 0) fail(output);
 }
 
-/** Installs the pinned release of Node.js, or the nearest earlier one that exists for this platform. */
-async function installNearestNode() {
-  const { downloadedNode, NodeUnavailable } = await import('../node/bin/newer-node.mjs');
-  const cache = path.join(root, 'node_modules/.cache/runtime');
-  const program = path.join(root, 'node_modules/node/bin/node');
-  try {
-    const downloaded = await downloadedNode(cache, console.error);
-    mkdirSync(path.dirname(program), { recursive: true });
-    copyFileSync(downloaded, program);
-  } catch (error) {
-    if (!(error instanceof NodeUnavailable)) throw error;
-    fail(`Cannot install Node.js, because ${error.message}\nTo fix this, ${error.hint}.`);
-  }
-  rmSync(cache, { recursive: true });
-  mkdirSync(path.dirname(pinnedNode), { recursive: true });
-  rmSync(pinnedNode, { force: true });
-  symlinkSync('../node/bin/node', pinnedNode);
-}
-
 /**
  * `npx paxosctl` must find this project's program, never a registry package with that name. npm creates the
  * link only during an installation, so this function adds it to checkouts that are older or were moved.
@@ -106,11 +82,11 @@ function linkPrograms(workspace) {
 function isInstalled() {
   const installed = readJson('node_modules/.package-lock.json')?.packages;
   const wanted = readJson('package-lock.json')?.packages;
-  if (installed === undefined || wanted === undefined || !existsSync(pinnedNode)) return false;
+  if (installed === undefined || wanted === undefined) return false;
   return Object.entries(wanted).every(([place, entry]) => {
     if (isWorkspace(place)) return declaresTheSame(readJson(path.join(place, 'package.json')), entry);
     // An optional package is typically meant for another platform.
-    return entry.optional === true || installed[place]?.version === entry.version;
+    return place in installed ? installed[place].version === entry.version : entry.optional === true;
   });
 }
 

@@ -12,14 +12,14 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const { config, devDependencies } = JSON.parse(readFileSync(path.join(ROOT, 'package.json'), 'utf8'));
+const { config } = JSON.parse(readFileSync(path.join(ROOT, 'package.json'), 'utf8'));
 const PLATFORM = `${process.platform}-${process.arch}`;
 /**
  * The package from which the install script of the package `node` takes its program. Not every release is
  * published for every platform, so npm takes the nearest to the pinned one.
  */
 const PACKAGE = `node-${PLATFORM === 'darwin-arm64' ? 'bin-' : ''}${PLATFORM}`;
-const VERSIONS = `>=${config.oldestNode} <=${devDependencies.node}`;
+const VERSIONS = `>=${config.oldestNode} <=${config.node}`;
 /** With its defaults, npm tries for more than a minute when there is no network. */
 const NPM_OPTIONS = ['--fetch-retries=0', '--fetch-timeout=30000', '--prefer-offline', '--loglevel=error'];
 /** npm prints the stack and the fields of a network error after its message. */
@@ -57,7 +57,7 @@ export function installedNode(isNewEnough) {
 export async function downloadedNode(cache, announce) {
   if (cache === undefined)
     throw new NodeUnavailable('there is no directory to download it to', 'set HOME or XDG_CACHE_HOME');
-  const node = path.join(cache, `${PACKAGE}-${devDependencies.node}`, 'node');
+  const node = path.join(cache, `${PACKAGE}-${config.node}`, 'node');
   if (probe(node).version !== undefined) return node;
 
   const limitSeconds = downloadSeconds();

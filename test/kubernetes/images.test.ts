@@ -70,8 +70,7 @@ test('the build and the compose file are of this release', () => {
 
 test('the released images have the Node.js that the tests run on, and Renovate finds their base', () => {
   const bake = read('docker-bake.hcl');
-  const { node } = (JSON.parse(read('package.json')) as { devDependencies: { node: string } })
-    .devDependencies;
+  const { node } = (JSON.parse(read('package.json')) as { config: { node: string } }).config;
   const { customManagers } = JSON.parse(read('renovate.json')) as {
     customManagers: [{ matchStrings: [string] }];
   };

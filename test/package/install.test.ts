@@ -39,6 +39,15 @@ function projectOnNode20(name: string): Project {
   return project;
 }
 
+/** Creates a repository with the sources, including their uncommitted changes. */
+function gitUrl(name: string): string {
+  const git = `git -C '${ROOT}' --git-dir ${top}/${name} --work-tree . -c user.name=test -c user.email=test@example.com`;
+  installed.run(
+    `git init --bare ${top}/${name} && ${git} add --all && ${git} commit --quiet --no-gpg-sign --message test`,
+  );
+  return `git+file://${top}/${name}`;
+}
+
 /** Variables that point npm to a registry on this machine, with an empty cache. */
 function registry(port: number): string {
   return `npm_config_registry=http://127.0.0.1:${port} npm_config_noproxy=127.0.0.1 npm_config_cache=${top}/npm`;
@@ -106,7 +115,7 @@ test('paxoskv-replica names the packages that traces need, and starts with them 
   assert.equal(status, 2);
   installed.run(/npm install '@opentelemetry.*'/.exec(stdout)?.[0] ?? assert.fail(stdout));
   const replica = await installed.start(t, command, /\blead/);
-  assert.match(readFileSync(`/proc/${replica.pid}/cmdline`, 'utf8'), /--max-old-space-size-percentage/);
+  assert.match(installed.run(`ps -ww -o args= -p ${replica.pid}`), /--max-old-space-size-percentage/);
   assert.equal(await replica.stop(), 0);
 });
 
@@ -180,7 +189,7 @@ describe('from a tarball, on Node.js 20', () => {
 
   test('a signal to the process group reaches the program once', async (t) => {
     const replica = await project.start(t, replicaCommand(await freePortBase(1)), /\blead/);
-    const groups = project.run(`cat /proc/[0-9]*/stat 2>/dev/null | sed 's/.*) //' | cut -d ' ' -f 3`);
+    const groups = project.run('ps -A -o pgid=');
     assert.equal(groups.split('\n').filter((group) => Number(group) === replica.pid).length, 1);
     process.kill(-replica.pid, 'SIGUSR2');
     await replica.prints(/SIGUSR2/);
@@ -201,12 +210,7 @@ describe('from a tarball, on Node.js 20', () => {
 
 test(`from a git URL, Node.js 20 runs the programs, and prefers ${OLDEST_NODE} beside it to a download`, async (t) => {
   const project = projectOnNode20('from-git');
-  // Include the uncommitted changes.
-  const git = `git -C '${ROOT}' --git-dir ${top}/paxoskv.git --work-tree . -c user.name=test -c user.email=test@example.com`;
-  project.run(
-    `git init --bare ${top}/paxoskv.git && ${git} add --all && ${git} commit --quiet --no-gpg-sign --message test`,
-  );
-  project.run(`npm install git+file://${top}/paxoskv.git`);
+  project.run(`npm install ${gitUrl('paxoskv.git')}`);
   const withEarlierDownload = `XDG_CACHE_HOME=${top}/on-node-20/cache`;
   assert.equal(
     project.run(`${withEarlierDownload} npx --no-install paxoskv --version`),
@@ -215,4 +219,15 @@ test(`from a git URL, Node.js 20 runs the programs, and prefers ${OLDEST_NODE} b
   project.run(`npm install node@${OLDEST_NODE}`);
   await useCluster(t, project);
   assert.equal(project.run('find cache -name node'), '');
+});
+
+test('Node.js 20 installs from a git URL although the package `node` fails, as it does on macOS', () => {
+  const project = projectOnNode20('without-runtime');
+  const preload = path.join(top, 'without-runtime.cjs');
+  const mark = path.join(top, 'has-failed');
+  const fail = `require('node:fs').writeFileSync('${mark}', ''), process.exit(1)`;
+  writeFileSync(preload, `if (/installArchSpecificPackage/.test(process.argv[1])) ${fail};`);
+  project.run(`NODE_OPTIONS='--require ${preload}' npm install ${gitUrl('without-runtime.git')}`);
+  assert.ok(existsSync(mark));
+  assert.ok(existsSync(path.join(project.directory, 'node_modules/paxoskv/dist/client/client.js')));
 });

@@ -7,7 +7,7 @@ import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { shippedSources } from '../../scripts/dist.ts';
 
 type Manifest = Record<
-  'dependencies' | 'peerDependencies' | 'peerDependenciesMeta' | 'config' | 'devDependencies',
+  'dependencies' | 'peerDependencies' | 'peerDependenciesMeta' | 'config' | 'optionalDependencies',
   Record<string, unknown>
 > & { version: string };
 
@@ -50,6 +50,8 @@ test('the programs agree with package.json on the release and on the oldest Node
   assert.equal(manifest.config['oldestNode'], `${major}.${minor}`);
 });
 
-test('the Node.js that the programs download is pinned to one release', () => {
-  assert.match(String(manifest.devDependencies['node']), /^\d+\.\d+\.\d+$/);
+test('a checkout and the installed programs use the same pinned release of Node.js', () => {
+  const runtime = JSON.parse(read('scripts/runtime/package.json')) as Manifest;
+  assert.match(String(manifest.config['node']), /^\d+\.\d+\.\d+$/);
+  assert.deepEqual(runtime.optionalDependencies, { node: manifest.config['node'] });
 });
