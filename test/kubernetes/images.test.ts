@@ -88,5 +88,11 @@ test('no package in the images depends on the platform that installs it', () => 
   const native = Object.entries(packages).filter(
     ([, entry]) => !('dev' in entry) && ('cpu' in entry || 'hasInstallScript' in entry),
   );
-  assert.deepEqual(native, []);
+  // Only the workspace `scripts/runtime` needs this package, and no image has that workspace.
+  assert.deepEqual(
+    native.map(([place]) => place),
+    ['node_modules/node'],
+  );
+  for (const file of ['Dockerfile.node', 'Dockerfile.operator'])
+    assert.doesNotMatch(read(file), /scripts\/runtime|npm ci (?!--workspace )/, file);
 });
