@@ -26,7 +26,9 @@ export class SmallStory {
   /** `chosen` replaces the options that would be drawn at random. */
   constructor(random: Random, chosen: Partial<ClusterOptions> = {}) {
     const trace = new Trace(this.time);
-    const network = new Network(this.time, random.fork('network'), 3, drawNetworkOptions(random), trace);
+    // A full queue drops frames, which is a fault.
+    const options = { ...drawNetworkOptions(random), capacityFrames: Infinity };
+    const network = new Network(this.time, random.fork('network'), 3, options, trace);
     network.calm();
     this.network = network;
     const own = random.fork('cluster');
