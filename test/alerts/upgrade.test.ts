@@ -7,7 +7,7 @@ import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { jsonOf, paxosctlAt, statusOnceLed } from '../testing/paxosctl.ts';
-import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
+import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { prometheusMissing } from './testing/real-prometheus.ts';
 import { watchedCluster } from './testing/watched-cluster.ts';
 
@@ -17,7 +17,7 @@ const skip = prometheusMissing() || sourcesMissing(release);
 test('paxosctl status and PaxosKVVersionsDiffer show an upgrade from 0.2.0', { skip }, async (t) => {
   const directory = temporaryDirectory(t, 'upgrade');
   const program = path.join(directory, 'replica.ts');
-  symlinkSync(writePrograms(release, directory).replica, program);
+  symlinkSync(programsOf(release).replica, program);
   const { cluster, prometheus } = await watchedCluster(t, 3, { program });
   rmSync(program);
   symlinkSync(REPLICA_PROGRAM, program);

@@ -13,7 +13,7 @@ import { execute, writeAllTypes } from '../testing/keys-of-all-types.ts';
 import { jsonOf, paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
+import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';
 
@@ -150,7 +150,7 @@ test(
   { skip: sourcesMissing(release) },
   async (t) => {
     const cluster = await RealCluster.start(t, 1, {
-      program: writePrograms(release, scratchDirectory()).replica,
+      program: programsOf(release).replica,
     });
     await writeAllTypes(cluster);
     const said = succeeded(await paxosctlAt(cluster, [0], ['verify', '--output', 'json']));

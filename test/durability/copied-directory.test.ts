@@ -11,7 +11,7 @@ import { copyOf } from '../testing/directory-copy.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
+import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { answer, ask, idOf } from './testing/requests.ts';
 import { growBeyondCopies, untilTrusted } from './testing/copies.ts';
 
@@ -156,7 +156,7 @@ test(
   { skip: sourcesMissing(EARLIER) },
   async (t) => {
     const folder = temporaryDirectory(t, 'copy');
-    const earlier = writePrograms(EARLIER, folder).replica;
+    const earlier = programsOf(EARLIER).replica;
     const program = path.join(folder, 'program.ts');
     symlinkSync(earlier, program);
     const cluster = await RealCluster.start(t, 3, { program });

@@ -10,9 +10,8 @@ import { copyOf } from '../testing/directory-copy.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
+import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { addMember, growBeyondCopies, untilTrusted } from './testing/copies.ts';
 import { answer, ask, idOf } from './testing/requests.ts';
 
@@ -198,7 +197,7 @@ test(
   'a copy that has led refuses originals of release 0.5.0',
   { skip: sourcesMissing(PREVIOUS) },
   async (t) => {
-    const program = writePrograms(PREVIOUS, scratchDirectory()).replica;
+    const program = programsOf(PREVIOUS).replica;
     const cluster = await RealCluster.startUnjoined(t, 3, { program });
     (await growBeyondCopies(cluster, 1))();
     cluster.restartWith(A, NO_CREDENTIALS, REPLICA_PROGRAM);

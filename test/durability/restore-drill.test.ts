@@ -10,7 +10,7 @@ import { eventually } from '../../node/lib/testing/eventually.ts';
 import { tryDocument } from '../testing/console-document.ts';
 import { allOnDisk, paxosctl, paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
+import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { SingleReplica } from '../testing/single-replica.ts';
 
@@ -95,13 +95,13 @@ test('copies stop beside their originals, and stay stopped while an original is 
 });
 
 test('copies leave originals of release 0.3.0 alone', WITH_EARLIER, async (t) => {
-  const program = writePrograms(EARLIER, temporaryDirectory(t, 'drill')).replica;
+  const program = programsOf(EARLIER).replica;
   await drill(t, await RealCluster.start(t, 3, { program }), 3, 'blocks');
 });
 
 test('peers stop copies of release 0.3.0, which dial without a search', WITH_EARLIER, async (t) => {
   const directory = temporaryDirectory(t, 'drill');
-  const program = writePrograms(EARLIER, temporaryDirectory(t, 'drill')).replica;
+  const program = programsOf(EARLIER).replica;
   const cluster = await RealCluster.start(t, 3, { program });
   await assertServes(cluster);
   // Replica 0 keeps the cluster at a version that its copy can read.

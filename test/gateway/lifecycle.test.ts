@@ -1,9 +1,7 @@
 /** How the gateway starts, finds its cluster, judges replicas and stops. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
@@ -15,7 +13,7 @@ import { paxosctlAt, succeeds } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { GATEWAY_PROGRAM, RealGateway } from '../testing/real-gateway.ts';
-import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
+import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
 import { LossyLinks } from './testing/lossy-links.ts';
 
@@ -53,9 +51,7 @@ test(
   'the gateway becomes ready when a cluster of 0.3.0 is upgraded',
   { skip: sourcesMissing(OLD_RELEASE) },
   async (t) => {
-    const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-release-'));
-    t.after(() => rmSync(directory, { recursive: true }));
-    const cluster = await RealCluster.start(t, 3, { program: writePrograms(OLD_RELEASE, directory).replica });
+    const cluster = await RealCluster.start(t, 3, { program: programsOf(OLD_RELEASE).replica });
     const gateway = await RealGateway.start(cluster, { t, awaitsReadiness: false });
     await gateway.logged(/does not support gateways/);
     assert.doesNotMatch(gateway.output, /[\da-f]{32}/, 'the key of the gateway is not logged');

@@ -5,9 +5,9 @@ import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
-import { MixedCluster, programsOf } from '../upgrade/testing/mixed-cluster.ts';
+import { MixedCluster } from '../upgrade/testing/mixed-cluster.ts';
 import { JudgingApplication } from './testing/judging-application.ts';
 import { installAll } from './testing/languages.ts';
 import { inPython } from './testing/search-programs.ts';
@@ -24,7 +24,7 @@ const release = releaseNamed('0.4.0');
 const skip = (await installAll([PROGRAMS.language])).get(PROGRAMS.language) ?? sourcesMissing(release);
 
 test("the Valkey store of LangGraph and Redis OM's hashes survive an upgrade", { skip }, async (t) => {
-  const older = programsOf(t, release);
+  const older = programsOf(release);
   const mixed = await MixedCluster.start(t, 3, older.replica);
   const { cluster } = mixed;
   const gateway = await RealGateway.start(cluster, { t, program: [process.execPath, older.gateway] });

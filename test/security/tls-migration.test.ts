@@ -11,9 +11,8 @@ import { Authority, withoutOpenssl } from '../../node/lib/tls/testing/certificat
 import { Load } from '../testing/load.ts';
 import { paxosctlAt, succeeded, succeeds } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { programsOf } from '../upgrade/testing/mixed-cluster.ts';
 
 const skip = withoutOpenssl;
 const HOST = '127.0.0.1';
@@ -62,7 +61,7 @@ test('TLS is turned on and off under load, with a quorum throughout', { skip }, 
   const { plaintext, both, tlsOnly } = stagesOf(authority);
   // On the way there the replicas without TLS are of an earlier release, and on the way back of this one.
   const earlier = releaseNamed('0.2.0');
-  const program = sourcesMissing(earlier) === false ? { program: programsOf(t, earlier).replica } : {};
+  const program = sourcesMissing(earlier) === false ? { program: programsOf(earlier).replica } : {};
   const cluster = await RealCluster.start(t, 3, { access: plaintext, drainTime: '0s', ...program });
   const load = new Load(t, cluster, 1);
   const roll = async (access: CredentialFiles, indexes = cluster.indexes): Promise<void> => {

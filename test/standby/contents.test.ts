@@ -9,10 +9,10 @@ import { installAll } from '../programs/testing/languages.ts';
 import { Load } from '../testing/load.ts';
 import { succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { Site, startStandby } from '../testing/standby.ts';
 import { SteadyJobs } from '../testing/standby-jobs.ts';
-import { MixedCluster, programsOf } from '../upgrade/testing/mixed-cluster.ts';
+import { MixedCluster } from '../upgrade/testing/mixed-cluster.ts';
 import { replyOf, staleValue } from './testing/single-requests.ts';
 
 const RELEASE = releaseNamed('0.3.0');
@@ -74,7 +74,7 @@ test(
   { skip: sourcesMissing(RELEASE) },
   async (t) => {
     assert.equal((await installAll(['node'])).get('node'), undefined);
-    const mixed = await MixedCluster.start(t, 3, programsOf(t, RELEASE).replica);
+    const mixed = await MixedCluster.start(t, 3, programsOf(RELEASE).replica);
     await mixed.agreesOn(RELEASE.version);
     const primary = new Site(t, mixed.cluster);
     const seedLoad = new Load(t, mixed.cluster, 2);

@@ -1,11 +1,13 @@
 /** The earlier releases, as the table in docs/operate/upgrades.md lists them, and their sources. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { writeSources } from './commit-sources.ts';
 
 const ROOT = path.join(import.meta.dirname, '..', '..');
+/** This is outside of `node_modules`, where Node.js does not run TypeScript. */
+const UNPACKED = path.join(ROOT, '.check/releases');
 
 export interface Release {
   /** Such as `0.2.0`. */
@@ -62,14 +64,32 @@ export interface ReleasePrograms {
 }
 
 /**
- * Writes the `node` folder of a release below `directory`. It runs with the current packages, so those that
- * only releases need must remain as development dependencies: sorted-btree for 0.1.0, and aws4 for the
- * paxosctl of 0.2.0 and 0.3.0.
+ * Returns a folder with the `node` folder of a release. All tests share it and must not change it, because
+ * Node.js caches compiled code by path, and a replica takes several seconds to start without that cache.
+ *
+ * The release runs with the current packages, so those that only releases need must remain as development
+ * dependencies: sorted-btree for 0.1.0, and aws4 for the paxosctl of 0.2.0 and 0.3.0.
  */
-export function writePrograms(release: Release, directory: string): ReleasePrograms {
-  writeSources(release.commit, directory, ['package.json', 'node']);
-  symlinkSync(path.join(ROOT, 'node_modules'), path.join(directory, 'node_modules'));
-  return programsIn(directory);
+export function sourcesOf({ commit }: Release): string {
+  const folder = path.join(UNPACKED, commit);
+  if (existsSync(folder)) return folder;
+  mkdirSync(UNPACKED, { recursive: true });
+  const draft = mkdtempSync(`${folder}-`);
+  try {
+    writeSources(commit, draft, ['package.json', 'node']);
+    symlinkSync(path.relative(folder, path.join(ROOT, 'node_modules')), path.join(draft, 'node_modules'));
+    renameSync(draft, folder);
+  } catch (error) {
+    // Another test file may have unpacked the release in the meantime.
+    if (!existsSync(folder)) throw error;
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+  return folder;
+}
+
+export function programsOf(release: Release): ReleasePrograms {
+  return programsIn(sourcesOf(release));
 }
 
 export function programsIn(directory: string): ReleasePrograms {

@@ -10,9 +10,9 @@ import { flipBit } from '../testing/flip-bit.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { paxosctl, succeeded } from '../testing/paxosctl.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { growLog } from '../testing/retained-log.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const RELEASE = releaseNamed('0.5.0');
 const OPTIONS = { skip: sourcesMissing(RELEASE) };
@@ -30,7 +30,7 @@ test(
   '0.5.0 takes over a directory with a high-water mark, and no damage is reported afterwards',
   OPTIONS,
   async (t) => {
-    const older = programsOf(t, RELEASE);
+    const older = programsOf(RELEASE);
     const mixed = await MixedCluster.start(t, 3, older.replica);
     const { cluster } = mixed;
     const directory = cluster.directoryOf(0);
@@ -64,7 +64,7 @@ for (const [upgraded, name] of [
   [LEADER, 'a follower of 0.5.0 never receives the damaged snapshot of its leader, and gets the new one'],
 ] as const) {
   test(name, OPTIONS, async (t) => {
-    const older = programsOf(t, RELEASE).replica;
+    const older = programsOf(RELEASE).replica;
     const mixed = await MixedCluster.start(t, 3, older);
     const { cluster } = mixed;
     await mixed.restart(upgraded, REPLICA_PROGRAM);

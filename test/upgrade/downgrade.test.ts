@@ -5,8 +5,8 @@ import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
-import { RELEASES, sourcesMissing } from '../testing/releases.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { programsOf, RELEASES, sourcesMissing } from '../testing/releases.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 for (const release of RELEASES) {
   const isTooOld = release.version < VERSION;
@@ -14,7 +14,7 @@ for (const release of RELEASES) {
     `${release.name} ${isTooOld ? 'exits with 6 on' : 'replays'} a log of version ${VERSION} in which no client used a new command`,
     { skip: sourcesMissing(release) },
     async (t) => {
-      const older = programsOf(t, release).replica;
+      const older = programsOf(release).replica;
       const mixed = await MixedCluster.start(t, 1, older);
       const { cluster } = mixed;
       await mixed.restart(0, REPLICA_PROGRAM);
@@ -26,8 +26,8 @@ for (const release of RELEASES) {
       mixed.launch(0, older);
       if (isTooOld) {
         assert.equal(await cluster.ended(0), 'exit code 6');
-        // The log passes through every version, and 0.3.0 names the first unknown one that it reads.
-        const unknown = release.name === '0.3.0' ? release.version + 1 : VERSION;
+        // The log passes through every version, and releases since 0.3.0 name the first unknown one.
+        const unknown = ['0.1.0', '0.2.0'].includes(release.name) ? VERSION : release.version + 1;
         const message =
           release.name === '0.1.0'
             ? `version ${unknown}\\b.* ${release.version}\\b`

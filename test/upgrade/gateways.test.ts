@@ -4,8 +4,8 @@ import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { GatewayLoad } from '../standby/testing/gateway-load.ts';
 import { GATEWAY_PROGRAM, RealGateway } from '../testing/real-gateway.ts';
-import { releasesSupporting, sourcesMissing } from '../testing/releases.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { programsOf, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 for (const release of releasesSupporting(5)) {
   for (const age of ['old', 'new']) {
@@ -13,7 +13,7 @@ for (const release of releasesSupporting(5)) {
       `the ${age} gateway keeps its connections while replicas of ${release.name} are upgraded`,
       { skip: sourcesMissing(release) },
       async (t) => {
-        const older = programsOf(t, release);
+        const older = programsOf(release);
         const mixed = await MixedCluster.start(t, 3, older.replica);
         const program = [process.execPath, age === 'old' ? older.gateway : GATEWAY_PROGRAM];
         const gateway = await RealGateway.start(mixed.cluster, { t, program });

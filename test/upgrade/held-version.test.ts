@@ -15,9 +15,15 @@ import { readHashes, writeHash } from '../testing/long-transactions.ts';
 import { paxosctl, paxosctlAt, PROGRAM, succeeded, succeeds } from '../testing/paxosctl.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
 import { connectTo } from '../testing/redis-contents.ts';
-import { type Release, releaseNamed, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
+import {
+  programsOf,
+  type Release,
+  releaseNamed,
+  releasesSupporting,
+  sourcesMissing,
+} from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { MixedCluster, programsOf, temporaryFolder } from './testing/mixed-cluster.ts';
+import { MixedCluster, temporaryFolder } from './testing/mixed-cluster.ts';
 
 const RELEASE = releaseNamed('0.3.0');
 const skip = sourcesMissing(RELEASE);
@@ -38,7 +44,7 @@ for (const release of releasesSupporting(4)) {
 }
 
 async function rollBack(t: TestContext, release: Release): Promise<void> {
-  const older = programsOf(t, release);
+  const older = programsOf(release);
   const mixed = await MixedCluster.start(t, 3, older.replica, {
     environment: { PAXOSKV_MAX_CLUSTER_VERSION: String(release.version) },
   });
@@ -85,7 +91,7 @@ for (const release of releasesSupporting(6)) {
 
 /** A release leaves the files that it does not know as they are, so they are outdated after its turn. */
 async function takeTurns(t: TestContext, release: Release): Promise<void> {
-  const older = programsOf(t, release);
+  const older = programsOf(release);
   const current = { replica: REPLICA_PROGRAM, paxosctl: PROGRAM };
   const mixed = await MixedCluster.start(t, 3, older.replica, {
     environment: { PAXOSKV_MAX_CLUSTER_VERSION: String(release.version) },
@@ -200,8 +206,8 @@ test('one follower holds the version of a new cluster, and a late hold lowers no
   assert.match(cluster.lines(0).join('\n'), /is 4, but the cluster already uses version/);
 });
 
-test('0.3.0 knows every option that the operator passes to a pod', { skip }, async (t) => {
-  const older = programsOf(t, RELEASE);
+test('0.3.0 knows every option that the operator passes to a pod', { skip }, async () => {
+  const older = programsOf(RELEASE);
   const engine = { maxClusterVersion: 4, quorumLossTimeoutSeconds: 5, leaseReads: true };
   const network = { domain: 'corp', listenHost: '::' } as const;
   const { spec } = podTemplate(inputExample({ ...FULL_SPEC, sentinel: {}, engine }, { network }));

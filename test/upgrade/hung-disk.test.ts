@@ -5,9 +5,9 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { FAULTY_REPLICA } from '../testing/machine-faults.ts';
 import { poll } from '../testing/poll.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { asSeenByLeader, HUNG, inject, requestRemoval, writeThrough } from '../testing/sick-disks.ts';
-import { MixedCluster, programsOf, temporaryFolder } from './testing/mixed-cluster.ts';
+import { MixedCluster, temporaryFolder } from './testing/mixed-cluster.ts';
 
 const RELEASE = releaseNamed('0.3.0');
 const [OLD, NEW, HEALTHY] = [0, 1, 2];
@@ -17,7 +17,7 @@ test(
   { skip: sourcesMissing(RELEASE) },
   async (t) => {
     const directory = temporaryFolder(t);
-    const program = programsOf(t, RELEASE).replica;
+    const program = programsOf(RELEASE).replica;
     writeFileSync(path.join(directory, `replica-${OLD}.faults.json`), JSON.stringify({ program }));
     const mixed = await MixedCluster.start(t, 3, FAULTY_REPLICA, { directory });
     const { cluster } = mixed;

@@ -10,8 +10,8 @@ import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
-import { releasesAt, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { programsOf, releasesAt, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const COSTLY = Array.from({ length: 120 }, () => ['COPY long twin REPLACE', 'INCR copies']).flat();
 const CUT = /warning: a transaction was applied in several parts/;
@@ -48,7 +48,7 @@ for (const release of releasesAt(3)) {
     `import completes what release ${release.name} cuts off`,
     { skip: sourcesMissing(release) },
     async (t) => {
-      const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica);
+      const mixed = await MixedCluster.start(t, 1, programsOf(release).replica);
       await mixed.agreesOn(release.version);
       const { cluster } = mixed;
       const ours = await connectTo(t, cluster.address(0).redisPort);
@@ -95,7 +95,7 @@ for (const release of releasesAt(3)) {
     `import follows a Redis through an upgraded leader while a member runs ${release.name}`,
     { skip: sourcesMissing(release) || !existsSync(REDIS) },
     async (t) => {
-      const mixed = await MixedCluster.start(t, 2, programsOf(t, release).replica);
+      const mixed = await MixedCluster.start(t, 2, programsOf(release).replica);
       await mixed.agreesOn(release.version);
       await mixed.restart(0, REPLICA_PROGRAM);
       await mixed.makeLeader(0);
@@ -110,7 +110,7 @@ for (const release of releasesSupporting(4)) {
     `import and export cover the databases of ${release.name}, and no transaction is cut`,
     { skip: sourcesMissing(release) },
     async (t) => {
-      const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica);
+      const mixed = await MixedCluster.start(t, 1, programsOf(release).replica);
       await mixed.agreesOn(release.version);
       const input = ['SELECT 1', 'SETRANGE long 2000000 x', 'MULTI', ...COSTLY, 'EXEC'].join('\n');
       assert.equal(succeeded(await paxosctlAt(mixed.cluster, [0], ['import'], { input })).error, '');

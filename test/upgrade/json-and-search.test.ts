@@ -11,10 +11,10 @@ import { CLUSTER_ID, RealOperator } from '../testing/operator.ts';
 import { addressesFor, paxosctl, paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
-import { MixedCluster, programsOf, temporaryFolder } from './testing/mixed-cluster.ts';
+import { MixedCluster, temporaryFolder } from './testing/mixed-cluster.ts';
 
 /** Each request, and the reply from which a program concludes that it can use the commands. */
 const PROBES = {
@@ -42,7 +42,7 @@ test(
   'an upgraded cluster, and one from an older backup, must opt in',
   { skip: sourcesMissing(release) },
   async (t) => {
-    const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica);
+    const mixed = await MixedCluster.start(t, 1, programsOf(release).replica);
     const { cluster } = mixed;
     const { redisPort } = cluster.address(0);
     const backup = path.join(temporaryFolder(t), 'backup');

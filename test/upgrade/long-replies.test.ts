@@ -7,15 +7,15 @@ import { RawClient, request } from '../../node/src/servers/resp/testing/raw-clie
 import { execute } from '../testing/keys-of-all-types.ts';
 import { readHashes, writeHash } from '../testing/long-transactions.ts';
 import { SMALL_REPLICAS } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const RELEASE = releaseNamed('0.5.0');
 const skip = sourcesMissing(RELEASE);
 
 test('packed and discarded replies have the digest that 0.5.0 computes', { skip }, async (t) => {
-  const mixed = await MixedCluster.start(t, 3, programsOf(t, RELEASE).replica);
+  const mixed = await MixedCluster.start(t, 3, programsOf(RELEASE).replica);
   const { cluster } = mixed;
   for (const index of [0, 1]) await mixed.restart(index, REPLICA_PROGRAM);
   await cluster.allReady();
@@ -27,7 +27,7 @@ test('packed and discarded replies have the digest that 0.5.0 computes', { skip 
 });
 
 test('replies beyond the limit have that digest with scripts, denials and sessions', { skip }, async (t) => {
-  const mixed = await MixedCluster.start(t, 3, programsOf(t, RELEASE).replica, SMALL_REPLICAS);
+  const mixed = await MixedCluster.start(t, 3, programsOf(RELEASE).replica, SMALL_REPLICAS);
   const { cluster } = mixed;
   for (const index of [0, 1]) await mixed.restart(index, REPLICA_PROGRAM);
   await cluster.allReady();
@@ -54,7 +54,7 @@ test('replies beyond the limit have that digest with scripts, denials and sessio
 });
 
 test('a replica that a transaction has halted on 0.5.0 starts with the same memory', { skip }, async (t) => {
-  const mixed = await MixedCluster.start(t, 1, programsOf(t, RELEASE).replica, SMALL_REPLICAS);
+  const mixed = await MixedCluster.start(t, 1, programsOf(RELEASE).replica, SMALL_REPLICAS);
   const { cluster } = mixed;
   await writeHash(cluster.address(0).redisPort);
   await assert.rejects(readHashes(cluster.address(0).redisPort, 'write'), /closed/);

@@ -4,15 +4,15 @@ import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { type Part, storeVersion4 } from '../released/testing/stored-version-4.ts';
 import { storeVersion6, useIndexes } from '../released/testing/stored-version-6.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
-import { releasesSupporting, sourcesMissing } from '../testing/releases.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { programsOf, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 for (const release of releasesSupporting(4)) {
   test(
     `the features of version ${release.version} leave the same data as on ${release.name}, whichever replica leads`,
     { skip: sourcesMissing(release) },
     async (t) => {
-      const older = programsOf(t, release).replica;
+      const older = programsOf(release).replica;
       const mixed = await MixedCluster.start(t, 2, older);
       const { cluster } = mixed;
       const store = async (index: number, part: Part): Promise<void> => {

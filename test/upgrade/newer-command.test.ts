@@ -8,9 +8,9 @@ import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
-import { releasesAt, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releasesAt, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 type Words = readonly string[];
 
@@ -139,7 +139,7 @@ for (const release of releasesAt(OLDER_VERSION)) {
     `DELIFEQ harms no replica of ${release.name}, and works after the last upgrade`,
     { skip: sourcesMissing(release) },
     async (t) => {
-      const older = programsOf(t, release).replica;
+      const older = programsOf(release).replica;
       const mixed = await MixedCluster.start(t, 3, older);
       const { cluster } = mixed;
       const [upgraded, oldLeader, oldFollower] = [0, 1, 2];

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
-import { RELEASES, sourcesMissing } from '../testing/releases.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { programsOf, RELEASES, sourcesMissing } from '../testing/releases.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const KEY = 'a/../b ?';
 
@@ -13,7 +13,7 @@ for (const release of RELEASES) {
     `put, get and del work with a replica of release ${release.name}`,
     { skip: sourcesMissing(release) },
     async (t) => {
-      const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica);
+      const mixed = await MixedCluster.start(t, 1, programsOf(release).replica);
       await mixed.agreesOn(release.version);
       const redis = await connectTo(t, mixed.cluster.address(0).redisPort);
       const run = async (...args: string[]) => succeeded(await paxosctlAt(mixed.cluster, [0], args)).out;

@@ -11,9 +11,9 @@ import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { endTogether } from '../released/testing/stored-data.ts';
 import { Load } from '../testing/load.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
-import { type Release, RELEASES, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, type Release, RELEASES, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 /** One more key than a command may name until all members support version 3. */
 const MANY_KEYS = OLDER_COMMAND_KEYS_MAX + 1;
@@ -45,7 +45,7 @@ async function writeWhatDiffers(cluster: RealCluster, older: number, upgraded: n
  */
 async function upgradeThrough(t: TestContext, releases: readonly Release[]): Promise<void> {
   const [first = assert.fail('there is no release to start from'), ...later] = releases;
-  const oldest = programsOf(t, first).replica;
+  const oldest = programsOf(first).replica;
   const mixed = await MixedCluster.start(t, 3, oldest);
   await mixed.agreesOn(first.version);
   const { cluster } = mixed;
@@ -65,7 +65,7 @@ async function upgradeThrough(t: TestContext, releases: readonly Release[]): Pro
 
   await restart(one, REPLICA_PROGRAM);
   for (const release of later) {
-    const { replica } = programsOf(t, release);
+    const { replica } = programsOf(release);
     for (const index of [other, leader]) await restart(index, replica);
     await mixed.agreesOn(release.version);
     await load.progress(200);

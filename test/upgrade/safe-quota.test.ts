@@ -6,9 +6,9 @@ import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { CLUSTER_ID, RealOperator } from '../testing/operator.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { RELEASES, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, RELEASES, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const MIB = 2 ** 20;
 const OUT_OF_MEMORY = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
@@ -95,7 +95,7 @@ for (const release of RELEASES.filter(({ version }) => version < 4)) {
     { skip: sourcesMissing(release) },
     async (t) => {
       const environment = { NODE_OPTIONS: containerOf(256) };
-      const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica, { environment });
+      const mixed = await MixedCluster.start(t, 1, programsOf(release).replica, { environment });
       const { cluster } = mixed;
       const script = "return #string.rep('x', 5e7)";
       const runScript = async (): Promise<string[]> => [
@@ -130,7 +130,7 @@ for (const release of releasesSupporting(4)) {
     { skip: sourcesMissing(release) },
     async (t) => {
       const environment = { NODE_OPTIONS: containerOf(256) };
-      const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica, { environment });
+      const mixed = await MixedCluster.start(t, 1, programsOf(release).replica, { environment });
       await infoShows(mixed.cluster, 'maxmemory', 36);
       assert.match(await addKey(mixed.cluster, 0, 0), /^:/);
       // With more memory, the upgraded replica must propose a quota of its own.

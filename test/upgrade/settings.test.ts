@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { paxosctlAt } from '../testing/paxosctl.ts';
-import { releasesAt, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releasesAt, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const PRESENT = ['maxmemory 4194304', 'maxmemory-policy NOEVICTION', 'databases 1'];
 const CHANGES = ['maxmemory 0', 'maxmemory-policy allkeys-lru', 'databases 2', 'db1-maxmemory 1mb'];
@@ -16,7 +16,7 @@ for (const release of releasesAt(3)) {
     `during an upgrade from ${release.name}, CONFIG SET accepts what it did before, and changes only afterwards`,
     { skip: sourcesMissing(release) },
     async (t) => {
-      const mixed = await MixedCluster.start(t, 2, programsOf(t, release).replica, { dataQuota: '4MiB' });
+      const mixed = await MixedCluster.start(t, 2, programsOf(release).replica, { dataQuota: '4MiB' });
       const set = async (index: number, line: string): Promise<string> => {
         await mixed.cluster.allReady();
         const connection = await RespConnection.open(mixed.cluster.address(index).redisPort);

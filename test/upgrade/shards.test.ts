@@ -7,9 +7,8 @@ import { logged } from '../standby/testing/replicator-checks.ts';
 import { replyOf } from '../standby/testing/single-requests.ts';
 import { GATEWAY_PROGRAM, RealGateway } from '../testing/real-gateway.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
-import { releasesSupporting, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
-import { programsOf } from './testing/mixed-cluster.ts';
 import { upgradeSite } from './testing/upgrade-site.ts';
 
 for (const release of releasesSupporting(5)) {
@@ -19,7 +18,7 @@ for (const release of releasesSupporting(5)) {
       [1, 0],
     ]) {
       test(`serve clients and both gateways if shard ${order[0]} is upgraded first`, async (t) => {
-        const older = programsOf(t, release);
+        const older = programsOf(release);
         const cluster = await ShardedCluster.start(t, { program: older.replica });
         const clients = await Promise.all(
           [older.gateway, GATEWAY_PROGRAM].map(async (file) => {
@@ -56,7 +55,7 @@ for (const release of releasesSupporting(5)) {
     }
 
     test('finish a split once its source has the version of its target', async (t) => {
-      const cluster = await ShardedCluster.start(t, { shards: 1, program: programsOf(t, release).replica });
+      const cluster = await ShardedCluster.start(t, { shards: 1, program: programsOf(release).replica });
       const split = await cluster.seedSplit(2);
       await upgradeSite(split.target);
       await split.startMover();
@@ -68,7 +67,7 @@ for (const release of releasesSupporting(5)) {
     });
 
     test('serve a given range again if only the target is upgraded', async (t) => {
-      const cluster = await ShardedCluster.start(t, { shards: 1, program: programsOf(t, release).replica });
+      const cluster = await ShardedCluster.start(t, { shards: 1, program: programsOf(release).replica });
       await incrementSpreadKeys(cluster.address(0).clusterPort, 1);
       const split = await cluster.beginSplit();
       await split.runThrough('give');

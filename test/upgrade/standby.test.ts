@@ -5,9 +5,8 @@ import { assertFails, assertStops } from '../standby/testing/replicator-checks.t
 import { replyOf } from '../standby/testing/single-requests.ts';
 import { type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { type Release, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, type Release, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
 import { Site, startStandby } from '../testing/standby.ts';
-import { programsOf } from './testing/mixed-cluster.ts';
 import { upgradeSite } from './testing/upgrade-site.ts';
 
 async function startPair(
@@ -15,7 +14,7 @@ async function startPair(
   release: Release,
   environment: Readonly<Record<string, string>> = {},
 ): Promise<[primary: Site, standby: Site]> {
-  const older = programsOf(t, release);
+  const older = programsOf(release);
   const choices = { program: older.replica, environment };
   const primary = new Site(t, await RealCluster.start(t, 1, choices));
   primary.paxosctlChoices = { program: older.paxosctl };

@@ -7,16 +7,11 @@ import type { TestContext } from 'node:test';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { paxosctlAt } from '../../testing/paxosctl.ts';
 import { type ClusterChoices, RealCluster } from '../../testing/real-cluster.ts';
-import { type Release, type ReleasePrograms, writePrograms } from '../../testing/releases.ts';
 
 export function temporaryFolder(t: TestContext): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxoskv-upgrade-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
-}
-
-export function programsOf(t: TestContext, release: Release): ReleasePrograms {
-  return writePrograms(release, temporaryFolder(t));
 }
 
 export class MixedCluster {

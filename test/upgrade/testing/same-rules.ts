@@ -3,10 +3,9 @@
  * the releases do, or a mixed cluster diverges and a replay changes the data. If this test fails, make the
  * change depend on a version that is not released yet.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { before, describe, test } from 'node:test';
 import { COMMANDS } from '../../../node/src/kv/commands/client-commands.ts';
 import { VERSION } from '../../../node/src/paxos/cluster-version.ts';
 import * as fc from '../../../node/lib/testing/fast-check.ts';
@@ -20,7 +19,7 @@ import {
   RELEASES,
   releasesAt,
   sourcesMissing,
-  writePrograms,
+  sourcesOf,
 } from '../../testing/releases.ts';
 import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { searchCases } from '../../testing/searches.arbitrary.ts';
@@ -222,20 +221,13 @@ function casesAt(version: number): RuleCase[] {
 /** Declares the tests of some released versions. Several files share the versions, to run in parallel. */
 export function describeSameRules(isSelected: (version: number) => boolean): void {
   describe('a log is applied as by the releases', { skip: sourcesMissing(...COMPARED) }, () => {
-    let folder = '';
     before(async () => {
-      folder = mkdtempSync(path.join(tmpdir(), 'paxoskv-rules-'));
-      for (const release of COMPARED) {
-        const root = mkdtempSync(path.join(folder, release.name));
-        writePrograms(release, root);
-        released.push(await loadSources(root, release));
-      }
+      for (const release of COMPARED) released.push(await loadSources(sourcesOf(release), release));
       present = await loadSources(path.join(import.meta.dirname, '../../..'), {
         name: 'today',
         version: VERSION,
       });
     });
-    after(() => rmSync(folder, { recursive: true, force: true }));
 
     for (const version of RELEASED_VERSIONS.filter(isSelected)) {
       const names = COMPARED.filter((release) => release.version >= version).map(({ name }) => name);

@@ -14,7 +14,7 @@ import { copyOf } from '../../../testing/directory-copy.ts';
 import { paxosctl, PROGRAM, succeeded, succeeds } from '../../../testing/paxosctl.ts';
 import { poll } from '../../../testing/poll.ts';
 import { RealGateway } from '../../../testing/real-gateway.ts';
-import { releasesAt, sourcesMissing, writePrograms } from '../../../testing/releases.ts';
+import { releasesAt, sourcesMissing, programsOf } from '../../../testing/releases.ts';
 import { RespConnection } from '../../../testing/resp-connection.ts';
 import { scratchDirectory } from '../../../testing/scratch-directory.ts';
 import { NameServer, SILENT_IP, UNREACHABLE_IP } from './name-server.ts';
@@ -239,9 +239,9 @@ for (const release of releasesAt(5)) {
     { skip: sourcesMissing(release) },
     async (t) => {
       const names = await NameServer.start(t);
-      const sources = scratchDirectory();
-      const pods = await startPods(t, names, { program: writePrograms(release, sources).replica });
-      const program = [process.execPath, path.join(sources, 'node/gateway/main.ts')];
+      const older = programsOf(release);
+      const pods = await startPods(t, names, { program: older.replica });
+      const program = [process.execPath, older.gateway];
       const gateways = [
         await RealGateway.start([SERVICE], { t, program }),
         await RealGateway.start([SERVICE], { t }),
