@@ -81,7 +81,7 @@ test('runLocalCluster() ends with 1 when no replica is restarted', async (t) => 
   const options = await localSetup(t, { replicas: 1, restart: false });
   const cluster = run(t, options);
   await eventually('the table is printed', () => cluster.count(/^The cluster is ready/) === 1);
-  process.kill(startedPids(cluster.lines, 0)[0] ?? 0, 'SIGKILL');
+  process.kill(Number(startedPids(cluster.lines, 0)[0]), 'SIGKILL');
   assert.equal(await cluster.done, 1);
   assert.ok(cluster.lines.includes('not restarting replica 0: --no-restart'));
   assert.equal(cluster.lines.at(-1), 'All replicas have exited.');
