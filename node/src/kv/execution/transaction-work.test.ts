@@ -120,6 +120,17 @@ test('KEYS lets others run after some steps, and finds all the same', () => {
   assert.ok(turns > 10, `${turns} turns`);
 });
 
+test('KEYS lets others run after a few MiB of long keys, even if none of them matches', () => {
+  const store = storeOfVersion3();
+  for (let index = 0; index < 256; index += 1) run(store, 'SET', String(index).padEnd(32 * 1024, 'k'), '1');
+  const read = store.executor.begin(queued(['KEYS', '*']).code, ['?'], { nowMs: 0, random: 0 });
+  assert.ok(read instanceof PausedRead);
+  let turns = 1;
+  while (read.steps.next().done !== true) turns += 1;
+  read.close();
+  assert.ok(turns >= 4, `${turns} turns`);
+});
+
 test('SCAN ends early where its pattern takes long, and finds everything over several calls', () => {
   const store = storeOfVersion3();
   for (const name of PATIENT_KEYS) run(store, 'SET', name, '1');

@@ -31,10 +31,16 @@ export const SLICED_MATCHING: MatchLimits = {
  */
 const HELD_BYTES_PER_KEY = 1 / 4;
 
+/**
+ * Each visited key becomes garbage, which the memory guard can collect only between two steps. A step of a read
+ * that can pause therefore ends after this many bytes of keys.
+ */
+const STEP_KEY_BYTES = 1024 * 1024;
+
 /** Lists the keys for a transaction or a script, which cannot pause. */
 export function keysAtOnce(keyspace: Keyspace, pattern: string): Reply {
   if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
-  const walk = new KeyWalk(keyspace, pattern, keyspace.rules.keysMatching);
+  const walk = new KeyWalk(keyspace, pattern, keyspace.rules.keysMatching, Infinity);
   const found: string[] = [];
   let bytes = 0;
   const add = (key: string): ErrorReply | undefined => {
@@ -66,7 +72,7 @@ export function keysAtOnce(keyspace: Keyspace, pattern: string): Reply {
  */
 export function keysInSteps(keyspace: Keyspace, pattern: string): Reply | LongWork {
   if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
-  const walk = new KeyWalk(keyspace, pattern, SLICED_MATCHING);
+  const walk = new KeyWalk(keyspace, pattern, SLICED_MATCHING, STEP_KEY_BYTES);
   const first: string[] = [];
   const positions: number[] = [];
   let bytes = 0;
@@ -144,17 +150,19 @@ class KeyWalk {
   readonly #glob: Glob;
   readonly #keys: KeysReader;
   readonly #limits: MatchLimits;
+  readonly #stepBytesMax: number;
   /** The walk reflects the moment at which it began. */
   readonly #expiryCutoffMs: number;
   readonly #isForeign: (key: string) => boolean;
   #visited = 0;
   #work = 0;
 
-  constructor(keyspace: Keyspace, pattern: string, limits: MatchLimits) {
+  constructor(keyspace: Keyspace, pattern: string, limits: MatchLimits, stepBytesMax: number) {
     this.#keyspace = keyspace;
     this.#expiryCutoffMs = keyspace.expiryCutoffMs;
     this.#isForeign = keyspace.foreignKeyTest();
     this.#limits = limits;
+    this.#stepBytesMax = stepBytesMax;
     this.#glob = new Glob(pattern);
     keyspace.chargeWork(matchingWork(this.#glob));
     this.#keys = keyspace.openKeys(this.prefix);
@@ -169,7 +177,7 @@ class KeyWalk {
     return this.#work * COST_OF_WORK;
   }
 
-  /** Visits one slice of keys, or fewer if matching takes long. */
+  /** Visits one slice of keys, or fewer if they are long or matching takes long. */
   step(onMatch: OnMatch): ErrorReply | undefined {
     const stepsBefore = this.#glob.steps;
     const error = this.#visit(onMatch, stepsBefore + this.#limits.sliceStepsMax);
@@ -188,13 +196,15 @@ class KeyWalk {
   #visit(onMatch: OnMatch, stepsEnd: number): ErrorReply | undefined {
     const glob = this.#glob;
     const { keyStepsMax, walkStepsMax } = this.#limits;
-    for (let visited = 0; visited <= KEYS_SLICE && glob.steps < stepsEnd; visited += 1) {
+    let bytesLeft = this.#stepBytesMax;
+    for (let visited = 0; visited <= KEYS_SLICE && glob.steps < stepsEnd && bytesLeft > 0; visited += 1) {
       const record = this.#keys.next();
       if (record?.key.startsWith(glob.prefix) !== true) {
         this.close();
         break;
       }
       this.#visited += 1;
+      bytesLeft -= record.key.length;
       if (this.#keyspace.isExpired(record, this.#expiryCutoffMs) || this.#isForeign(record.key)) continue;
       glob.stepsMax = Math.min(walkStepsMax, glob.steps + keyStepsMax);
       const isMatch = glob.matches(record.key);
