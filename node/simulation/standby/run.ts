@@ -3,7 +3,6 @@
  * directly follow a step of a switchover.
  */
 import { isInProgress } from '../../lib/admin-api/replication.ts';
-import { Violation } from '../violation.ts';
 import { AdminLink } from '../groups/admin-link.ts';
 import { ACCIDENT_STAGE_MS, haveClockAccident } from '../groups/clock-accident.ts';
 import { Faults } from '../groups/faults.ts';
@@ -12,7 +11,7 @@ import { Searchers } from '../groups/searchers.ts';
 import { Workload } from '../groups/workload.ts';
 import { eventually, runInWorld } from '../groups/world.ts';
 import { Random } from '../random.ts';
-import type { CountedResult } from '../run-context.ts';
+import { type CountedResult, within } from '../run-context.ts';
 import { Administrator } from './administrator.ts';
 import { BriefTtls } from './brief-ttls.ts';
 import { Lineage } from './lineage.ts';
@@ -123,18 +122,25 @@ class StandbyRun {
     // A late message continues the round of a stopped mover, which then delivers a current run.
     time.runUntil(Math.max(time.now, this.#link.lastArrivalMs) + 2 * ACCIDENT_STAGE_MS);
     for (const group of groups.running) {
-      for (const { replica } of group.machines) {
-        const lagMs = replica?.replication.status()?.following?.lagMs ?? Infinity;
-        if (lagMs < ACCIDENT_STAGE_MS / 2)
-          throw new Violation(
-            `LagIsVisible: ${group.name} receives nothing, but reports a lag of ${lagMs} ms`,
-          );
-      }
+      this.#checkLagIsVisible(group);
       this.#startMovers(group);
     }
     this.#briefTtls = new BriefTtls(this.#random.fork('brief TTLs'), this.#world, groups);
     this.#briefTtls.start();
     this.#switchOver(2);
+  }
+
+  /** A late report of the leader's time sets a follower's log time back, which shortens its lag for a moment. */
+  #checkLagIsVisible({ name, machines }: Group): void {
+    const { time, trace } = this.#world;
+    for (const { replica } of machines) {
+      within(time, ACCIDENT_STAGE_MS, 5, () => {
+        const lagMs = replica?.replication.status()?.following?.lagMs ?? Infinity;
+        if (lagMs >= ACCIDENT_STAGE_MS / 2) return undefined;
+        trace.event(`a replica of ${name} reports a short lag`);
+        return `LagIsVisible: ${name} receives nothing, but reports a lag of ${lagMs} ms`;
+      });
+    }
   }
 
   #switchOver(times: number): void {
