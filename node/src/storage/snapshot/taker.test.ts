@@ -22,6 +22,7 @@ const STEP_BYTES = 100;
 interface Member {
   readonly self: ReplicaId;
   readonly applier: Applier;
+  readonly core: Paxos;
   readonly taker: SnapshotTaker;
   readonly emptyStore: Store;
 }
@@ -86,7 +87,7 @@ class Cluster {
       },
     );
     // A new store for each step would take most of the time of these tests.
-    return { self, applier, taker, emptyStore: new Store() };
+    return { self, applier, core: parts.core, taker, emptyStore: new Store() };
   }
 
   /** Grows the log equally on all replicas. If `isKept` is true, the data grows too. */
@@ -136,6 +137,23 @@ test('replicas take their snapshots one after the other, each as often as the lo
   await cluster.grow(6 * EVERY_BYTES);
   for (const taken of cluster.taken.values()) assert.ok(taken.length >= 5 && taken.length <= 6);
   assert.ok(cluster.nearest(0) >= EVERY_BYTES / 4);
+});
+
+test('the repair of a segment does not wait for an entry that the peers cannot choose without a snapshot', async (t) => {
+  const cluster = await Cluster.start();
+  const { self, core, taker } = cluster.members[0] as Member;
+  await cluster.grow(STEP_BYTES);
+  let chosen = STEP_BYTES;
+  t.mock.getter(core, 'chosen', () => chosen);
+  taker.require(chosen + 1);
+  for (let turn = 0; turn < 3; turn += 1) {
+    taker.takeIfDue(0);
+    await settle();
+  }
+  assert.deepEqual(cluster.taken.get(self), [STEP_BYTES]);
+  chosen = Infinity;
+  await cluster.grow(3 * STEP_BYTES);
+  assert.deepEqual(cluster.taken.get(self), [STEP_BYTES, 2 * STEP_BYTES]);
 });
 
 test('entries that are short but slow make snapshots due, one replica after the other', async () => {

@@ -225,15 +225,18 @@ export class SnapshotTaker {
     this.#requests.push({ slot: applier.applied + Number(applier.isWithinSlot), done });
   }
 
-  /** Makes a snapshot due once `through` is applied, until an intact one covers that slot. */
+  /**
+   * Makes a snapshot due until an intact one covers `through`. If that slot is not chosen yet, a snapshot of the
+   * chosen slots comes first, because the peers may need it before they can choose any further slot.
+   */
   require(through: Slot): void {
     this.#requiredSlot = Math.max(this.#requiredSlot, through);
   }
 
   /** True if a snapshot is needed to replace a damaged file, which may be the newest snapshot. */
   #isRequired(): boolean {
-    const { applier, snapshots } = this.#parts;
-    const slot = Math.max(this.#requiredSlot, snapshots.newest?.slot ?? 0);
+    const { applier, core, snapshots } = this.#parts;
+    const slot = Math.max(Math.min(this.#requiredSlot, core.chosen), snapshots.newest?.slot ?? 0);
     return snapshots.intactThrough < slot && applier.applied >= slot;
   }
 
