@@ -130,7 +130,7 @@ class StandbyRun {
     this.#switchOver(2);
   }
 
-  /** A late report of the leader's time sets a follower's log time back, which shortens its lag for a moment. */
+  /** A late report from the leader sets a follower's log time back, which shortens its lag for a moment. */
   #checkLagIsVisible({ name, machines }: Group): void {
     const { time, trace } = this.#world;
     for (const { replica } of machines) {

@@ -138,3 +138,17 @@ test('commands are not copied into their first record, which stays as it is when
   assert.deepEqual(first, entryRecord({ slot: 3, ballot, value: copied }));
   assert.deepEqual(second, entryRecord({ slot: 3, ballot: { round: 2, replica: 7 }, value: copied }));
 });
+
+test('an entry that is passed on does not carry the damaged padding of the record that it was read from', () => {
+  fc.assert(
+    fc.property(someEntry, (entry) => {
+      const original = Buffer.from(entryRecord(entry));
+      for (let at = 8 + bodyLength(original, 0); at < original.length; at += 1) {
+        const damaged = Buffer.from(original).fill(0x40, at, at + 1);
+        const read = decodeRecord(damaged, 0);
+        assert.ok(read.kind === 'entry');
+        assert.deepEqual(Buffer.from(entryRecord(read.entry)), original);
+      }
+    }),
+  );
+});

@@ -32,8 +32,8 @@ export const SLICED_MATCHING: MatchLimits = {
 const HELD_BYTES_PER_KEY = 1 / 4;
 
 /**
- * Each visited key becomes garbage, which the memory guard can collect only between two steps. A step of a read
- * that can pause therefore ends after this many bytes of keys.
+ * Each visited key becomes garbage, which the memory guard can collect only between two steps. A step of
+ * a read that can pause therefore ends after this many bytes of keys.
  */
 const STEP_KEY_BYTES = 1024 * 1024;
 
