@@ -344,15 +344,17 @@ function decodeEntry(source: Uint8Array, offset: number, length: number): Entry 
   const bodyEnd = offset + RECORD_HEADER_BYTES + length;
   const end = offset + recordBytes(length);
   const payload = source.subarray(offset + VALUE_OFFSET, bodyEnd);
-  // The checksum does not cover the padding, and a log with damaged padding does not open. Such a record is
-  // therefore encoded anew, so that the damage does not spread to the logs of other replicas.
+  let record = source.subarray(offset, end);
   let padding = 0;
   for (let at = bodyEnd; at < end; at += 1) padding |= source[at] ?? 0;
+  // The checksum does not cover the padding, and a log with damaged padding does not open. The damage must not
+  // spread to the logs of other replicas.
+  if (padding !== 0) record = new Uint8Array(record).fill(0, bodyEnd - offset);
   return {
     slot: readUint48(source, offset + 22),
     ballot: { round: readUint48(source, offset + 10), replica: readUint48(source, offset + 16) },
     value: decodeValue(source[offset + 9], payload),
-    record: padding === 0 ? source.subarray(offset, end) : undefined,
+    record,
   };
 }
 
