@@ -9,6 +9,7 @@ import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { podTemplate } from '../../operator/src/desired/pod-template.ts';
 import { FULL_SPEC, inputExample } from '../../operator/src/desired/testing/input-example.ts';
 import { post } from '../released/testing/stored-version-4.ts';
+import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { assertNotRebuilt, markIndex, writeDocuments } from '../testing/indexed-documents.ts';
 import { execute, readAllTypes, writeAllTypes } from '../testing/keys-of-all-types.ts';
 import { readHashes, writeHash } from '../testing/long-transactions.ts';
@@ -23,7 +24,7 @@ import {
   sourcesMissing,
 } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { MixedCluster, temporaryFolder } from './testing/mixed-cluster.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const RELEASE = releaseNamed('0.3.0');
 const skip = sourcesMissing(RELEASE);
@@ -65,7 +66,7 @@ async function rollBack(t: TestContext, release: Release): Promise<void> {
     "EVAL return(redis.call('SET','payload',redis.call('DUMP','colour'))) 0",
     'ACL SETUSER app on +@read',
   ]);
-  const folder = temporaryFolder(t);
+  const folder = temporaryDirectory(t, 'paxoskv-upgrade');
   const backup = path.join(folder, 'backup');
   await succeeds(() => paxosctlAt(cluster, [0], ['backup', backup]));
   const written = await readAllTypes(cluster);

@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { FAULTY_REPLICA } from '../testing/machine-faults.ts';
 import { poll } from '../testing/poll.ts';
 import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { asSeenByLeader, HUNG, inject, requestRemoval, writeThrough } from '../testing/sick-disks.ts';
-import { MixedCluster, temporaryFolder } from './testing/mixed-cluster.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const RELEASE = releaseNamed('0.3.0');
 const [OLD, NEW, HEALTHY] = [0, 1, 2];
@@ -16,7 +17,7 @@ test(
   'an idle cluster of two releases does not rely on a hung disk',
   { skip: sourcesMissing(RELEASE) },
   async (t) => {
-    const directory = temporaryFolder(t);
+    const directory = temporaryDirectory(t, 'paxoskv-upgrade');
     const program = programsOf(RELEASE).replica;
     writeFileSync(path.join(directory, `replica-${OLD}.faults.json`), JSON.stringify({ program }));
     const mixed = await MixedCluster.start(t, 3, FAULTY_REPLICA, { directory });

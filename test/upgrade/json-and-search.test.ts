@@ -6,6 +6,7 @@ import { eventually } from '../../node/lib/testing/eventually.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
+import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { CLUSTER_ID, RealOperator } from '../testing/operator.ts';
 import { addressesFor, paxosctl, paxosctlAt, succeeded } from '../testing/paxosctl.ts';
@@ -14,7 +15,7 @@ import { RealGateway } from '../testing/real-gateway.ts';
 import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
-import { MixedCluster, temporaryFolder } from './testing/mixed-cluster.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 /** Each request, and the reply from which a program concludes that it can use the commands. */
 const PROBES = {
@@ -45,7 +46,7 @@ test(
     const mixed = await MixedCluster.start(t, 1, programsOf(release).replica);
     const { cluster } = mixed;
     const { redisPort } = cluster.address(0);
-    const backup = path.join(temporaryFolder(t), 'backup');
+    const backup = path.join(temporaryDirectory(t, 'paxoskv-upgrade'), 'backup');
     await execute(cluster, ['SET key value']);
     succeeded(await paxosctlAt(cluster, [0], ['backup', backup]));
     await mixed.restart(0, REPLICA_PROGRAM);
@@ -59,7 +60,7 @@ test(
     succeeded(await paxosctlAt(cluster, [0], ['config', 'set', 'json-and-search', 'yes']));
     assert.deepEqual(await positiveProbes(redisPort), ALL);
 
-    const directory = temporaryFolder(t);
+    const directory = temporaryDirectory(t, 'paxoskv-upgrade');
     const portBase = await freePortBase(1);
     succeeded(
       await paxosctl(['restore', backup, `--dir=${directory}/replica-0`, ...addressesFor(portBase, 1)]),

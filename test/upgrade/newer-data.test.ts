@@ -8,6 +8,7 @@ import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
+import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { paxosctl, paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
@@ -19,7 +20,7 @@ import {
   RAISES_WITHOUT_ABSENT_MEMBERS,
   SHORT_LOG,
 } from './testing/future-release.ts';
-import { MixedCluster, temporaryFolder } from './testing/mixed-cluster.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const LATER_VERSION = new RegExp(
   `the cluster uses version ${VERSION + 1}, but this program supports versions up to ${VERSION}`,
@@ -86,7 +87,7 @@ test('data of the next cluster version is refused', async (t) => {
   const future = futureRelease(t, [...NEXT_VERSION, ...SHORT_LOG]);
   const mixed = await MixedCluster.start(t, 1, future.replica);
   const { cluster } = mixed;
-  const folder = temporaryFolder(t);
+  const folder = temporaryDirectory(t, 'paxoskv-upgrade');
   await execute(cluster, NEWER_COMMAND);
 
   await t.test('in the log', async () => {
@@ -116,7 +117,7 @@ test('data of the next cluster version is refused', async (t) => {
 test('an archive whose log continues in the next cluster version is refused', async (t) => {
   const future = futureRelease(t, NEXT_VERSION);
   const mixed = await MixedCluster.start(t, 1, REPLICA_PROGRAM);
-  const folder = temporaryFolder(t);
+  const folder = temporaryDirectory(t, 'paxoskv-upgrade');
   const [archive, target] = [path.join(folder, 'archive'), path.join(folder, 'restored')];
   const archiver = await RunningArchiver.start(t, mixed.cluster, ['--to', archive], {}, future.paxosctl);
   await archiver.backUp('before');

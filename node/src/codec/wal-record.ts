@@ -263,6 +263,15 @@ export function isIntact(source: Uint8Array, offset: number): boolean {
   return crc32(body, length) === readUint32(source, offset + 4);
 }
 
+/** True if the padding of the record at `offset`, which its checksum does not cover, consists of zeros. */
+export function hasZeroPadding(source: Uint8Array, offset: number): boolean {
+  const length = bodyLength(source, offset);
+  const end = offset + recordBytes(length);
+  let padding = 0;
+  for (let at = offset + RECORD_HEADER_BYTES + length; at < end; at += 1) padding |= source[at] ?? 0;
+  return padding === 0;
+}
+
 /**
  * Decodes the record at `offset`, whose checksum the caller has checked with `isIntact`. An entry keeps a
  * view of `source` as its `record`, not a copy. Throws `Corruption`, or `NewerData` on an unknown kind.
@@ -342,14 +351,10 @@ function decodeBatch(source: Uint8Array, offset: number): BatchRecord {
 
 function decodeEntry(source: Uint8Array, offset: number, length: number): Entry {
   const bodyEnd = offset + RECORD_HEADER_BYTES + length;
-  const end = offset + recordBytes(length);
   const payload = source.subarray(offset + VALUE_OFFSET, bodyEnd);
-  let record = source.subarray(offset, end);
-  let padding = 0;
-  for (let at = bodyEnd; at < end; at += 1) padding |= source[at] ?? 0;
-  // The checksum does not cover the padding, and a log with damaged padding does not open. The damage must not
-  // spread to the logs of other replicas.
-  if (padding !== 0) record = new Uint8Array(record).fill(0, bodyEnd - offset);
+  let record = source.subarray(offset, offset + recordBytes(length));
+  // A log with damaged padding does not open, so the damage must not spread to the logs of other replicas.
+  if (!hasZeroPadding(source, offset)) record = new Uint8Array(record).fill(0, bodyEnd - offset);
   return {
     slot: readUint48(source, offset + 22),
     ballot: { round: readUint48(source, offset + 10), replica: readUint48(source, offset + 16) },

@@ -4,8 +4,8 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { VERSION } from '../../../node/src/paxos/cluster-version.ts';
+import { temporaryDirectory } from '../../../node/src/storage/testing/temporary-directory.ts';
 import { programsIn, type ReleasePrograms } from '../../testing/releases.ts';
-import { temporaryFolder } from './mixed-cluster.ts';
 
 const ROOT = path.join(import.meta.dirname, '../../..');
 
@@ -42,7 +42,7 @@ export const NEW_SECTION_KIND: Edit = [
 ];
 
 export function futureRelease(t: TestContext, edits: readonly Edit[]): ReleasePrograms {
-  const folder = temporaryFolder(t);
+  const folder = temporaryDirectory(t, 'paxoskv-upgrade');
   for (const name of ['package.json', 'node']) {
     cpSync(path.join(ROOT, name), path.join(folder, name), {
       recursive: true,

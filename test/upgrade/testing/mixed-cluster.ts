@@ -1,18 +1,12 @@
 /** A cluster of real processes in which each replica can be restarted with another release. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { renameSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
+import { temporaryDirectory } from '../../../node/src/storage/testing/temporary-directory.ts';
 import { paxosctlAt } from '../../testing/paxosctl.ts';
 import { type ClusterChoices, RealCluster } from '../../testing/real-cluster.ts';
-
-export function temporaryFolder(t: TestContext): string {
-  const folder = mkdtempSync(path.join(tmpdir(), 'paxoskv-upgrade-'));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
 
 export class MixedCluster {
   readonly cluster: RealCluster;
@@ -25,7 +19,7 @@ export class MixedCluster {
     program: string,
     choices: ClusterChoices = {},
   ): Promise<MixedCluster> {
-    const link = path.join(temporaryFolder(t), 'replica.ts');
+    const link = path.join(temporaryDirectory(t, 'paxoskv-upgrade'), 'replica.ts');
     symlinkSync(program, link);
     return new MixedCluster(await RealCluster.start(t, replicas, { ...choices, program: link }), link);
   }

@@ -108,14 +108,20 @@ test('a command that matches keys with a pattern for too long is refused', () =>
 const PATIENT_PATTERN = `*${'a'.repeat(500)}[0-9]*b`;
 const PATIENT_KEYS = Array.from({ length: 20 }, (_, index) => `${'a'.repeat(2_000)}${index}b`).toSorted();
 
-test('KEYS lets others run after some steps, and finds all the same', () => {
-  const store = storeOfVersion3();
-  for (const name of PATIENT_KEYS) run(store, 'SET', name, '1');
-  const read = store.executor.begin(queued(['KEYS', '*']).code, [PATIENT_PATTERN], { nowMs: 0, random: 0 });
+/** Runs `KEYS` to its end, and returns the number of turns that it took. */
+function turnsOfKeys(store: Store, pattern: string): number {
+  const read = store.executor.begin(queued(['KEYS', '*']).code, [pattern], { nowMs: 0, random: 0 });
   assert.ok(read instanceof PausedRead);
   let turns = 1;
   while (read.steps.next().done !== true) turns += 1;
   read.close();
+  return turns;
+}
+
+test('KEYS lets others run after some steps, and finds all the same', () => {
+  const store = storeOfVersion3();
+  for (const name of PATIENT_KEYS) run(store, 'SET', name, '1');
+  const turns = turnsOfKeys(store, PATIENT_PATTERN);
   assert.deepEqual(run(store, 'KEYS', PATIENT_PATTERN), PATIENT_KEYS);
   assert.ok(turns > 10, `${turns} turns`);
 });
@@ -123,11 +129,7 @@ test('KEYS lets others run after some steps, and finds all the same', () => {
 test('KEYS lets others run after a few MiB of long keys, even if none of them matches', () => {
   const store = storeOfVersion3();
   for (let index = 0; index < 256; index += 1) run(store, 'SET', String(index).padEnd(32 * 1024, 'k'), '1');
-  const read = store.executor.begin(queued(['KEYS', '*']).code, ['?'], { nowMs: 0, random: 0 });
-  assert.ok(read instanceof PausedRead);
-  let turns = 1;
-  while (read.steps.next().done !== true) turns += 1;
-  read.close();
+  const turns = turnsOfKeys(store, '?');
   assert.ok(turns >= 4, `${turns} turns`);
 });
 

@@ -45,11 +45,11 @@ import {
   bodyLength,
   decodeRecord,
   FORMAT_VERSION,
+  hasZeroPadding,
   isBatchRecord,
   isIntact,
   type LogRecord,
   recordBytes,
-  RECORD_HEADER_BYTES,
 } from '../../codec/wal-record.ts';
 import { Corruption, NewerData } from '../../../lib/errors.ts';
 import { logCorruption } from '../failures.ts';
@@ -182,10 +182,8 @@ class Scan {
 
   /** Where the record at `offset` ends, its padding included; 0 when it is damaged. */
   #intactEnd(offset: number): number {
-    if (!isIntact(this.#image, offset)) return 0;
-    const length = bodyLength(this.#image, offset);
-    const end = offset + recordBytes(length);
-    return isZero(this.#image, offset + RECORD_HEADER_BYTES + length, end) ? end : 0;
+    if (!isIntact(this.#image, offset) || !hasZeroPadding(this.#image, offset)) return 0;
+    return offset + recordBytes(bodyLength(this.#image, offset));
   }
 
   #visitAll(from: number, end: number): void {

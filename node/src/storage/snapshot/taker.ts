@@ -226,8 +226,8 @@ export class SnapshotTaker {
   }
 
   /**
-   * Makes a snapshot due until an intact one covers `through`. If that slot is not chosen yet, a snapshot of the
-   * chosen slots comes first, because the peers may need it before they can choose any further slot.
+   * Makes a snapshot due until an intact one covers `through`. If that slot is not chosen yet, a snapshot of
+   * the chosen slots comes first, because the peers may need it before they can choose any further slot.
    */
   require(through: Slot): void {
     this.#requiredSlot = Math.max(this.#requiredSlot, through);
