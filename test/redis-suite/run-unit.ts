@@ -41,7 +41,7 @@ export async function runUnit(run: UnitRun): Promise<UnitResult> {
   try {
     cpSync(path.join(run.sources, 'tests'), path.join(cwd, 'tests'), { recursive: true });
     const file = path.join(cwd, `tests/unit/${run.unit}.tcl`);
-    let tests = withClockTolerance(readFileSync(file, 'latin1'));
+    let tests = withAwaitedExec(withClockTolerance(readFileSync(file, 'latin1')));
     if (ISOLATED_UNITS.includes(run.unit)) tests = withEitherWording(tests.replace(' external:skip', ''));
     writeFileSync(file, tests, 'latin1');
     const suite = spawn('tclsh', argumentsOf(run, (await freePort()) + BASE_PORT_OFFSET), {
@@ -62,6 +62,14 @@ export async function runUnit(run: UnitRun): Promise<UnitResult> {
  */
 function withClockTolerance(tests: string): string {
   return tests.replace(/(?<=getex foo pxat .*\n.* )10000$/m, '10100');
+}
+
+/**
+ * The test of `WATCH` beside a blocked `BRPOPLPUSH` pushes to the list while its `EXEC` is still in flight on
+ * another connection. Concurrent requests may take effect in either order, so it reads the reply first.
+ */
+function withAwaitedExec(tests: string): string {
+  return tests.replace(/(?<=watching_client exec\n)( +#.*\n +r lpush .*\n)( +set res .*\n)/, '$2$1');
 }
 
 /** PaxosKV words ACL denials as Redis does since 7.2, which differs from 7.0. */
