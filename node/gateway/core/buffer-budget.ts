@@ -23,7 +23,7 @@ const OVERDRAWN_SHARE = 1.25;
 export interface Holder {
   readonly heldBytes: number;
   /** Decides again whether to take more bytes. */
-  regulate(): void;
+  applyBackpressure(): void;
 }
 
 export class BufferBudget {
@@ -117,7 +117,7 @@ export class BufferBudget {
     this.#isNotifying = true;
     if (!this.#isExhausted && this.#usedBytes > EXHAUSTED_SHARE * this.limitBytes) {
       this.#isExhausted = true;
-      for (const holder of this.#holders) holder.regulate();
+      for (const holder of this.#holders) holder.applyBackpressure();
     }
     while (this.#turn === undefined && this.#waiting.size > 0) this.#startTurn();
     this.#isNotifying = false;
@@ -140,7 +140,7 @@ export class BufferBudget {
     this.#waiting.delete(next);
     this.#turn = next;
     this.#startStep();
-    next.regulate();
+    next.applyBackpressure();
   }
 
   #startStep(): void {

@@ -1,4 +1,5 @@
 /** The bytes that one connection holds. It takes more from either side only as the budget allows. */
+import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
 import type { BufferBudget, Holder } from './buffer-budget.ts';
 import type { ApplicationSocket } from './gateway-io.ts';
 import { HeldOutput } from './held-output.ts';
@@ -59,8 +60,14 @@ export class ConnectionBuffers implements Holder {
     this.output.writable();
   }
 
+  /** Returns to the last checkpoint, from which the next stream continues. */
+  rewind({ replayFrom }: Checkpoint): void {
+    this.input.rewind(replayFrom);
+    this.output.rewind();
+  }
+
   /** Call this after every change. */
-  regulate(): void {
+  applyBackpressure(): void {
     const budget = this.#budget;
     this.#charge();
     if (budget.isScarce) this.#shed();

@@ -2,23 +2,21 @@
  * The connection of an application, which outlives its streams. It keeps the last checkpoint and the input
  * after it, from which any replica can continue.
  */
-import assert from 'node:assert/strict';
 import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
 import type { BufferBudget } from './buffer-budget.ts';
-import { CarriedState } from './carried-state.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import { EndedInput, type Forbidden, NOT_EXECUTED } from './ended-input.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
-import { isCutOff, isServed, isStranded, leaveStream, type Upstream, newUpstream } from './upstream.ts';
-import { DRAIN_QUIET_MS, ELECTION_MS_MAX, FAILED_ATTEMPTS_MAX, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
-import type { Link } from './link.ts';
-import { MovePace } from './move-pace.ts';
+import { DRAIN_QUIET_MS, ELECTION_MS_MAX, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
+import { exhaustionText, ReconnectBackoff } from './reconnect-backoff.ts';
+import { ResumableStream } from './resumable-stream.ts';
 import type { LaneGroup } from './sharding/lanes/lane-group.ts';
-import type { RoutedConnection, StreamStart } from './sharding/routed-connection.ts';
+import type { RoutedConnection } from './sharding/routed-connection.ts';
 import { Router } from './sharding/router.ts';
 import type { SlowPipelines } from './sharding/slow-pipelines.ts';
 import type { Shard, Shards } from './shards.ts';
-import type { Stream, StreamOwner } from './stream.ts';
+import { StreamOpener } from './stream-opener.ts';
+import type { Stream } from './stream.ts';
 import { WaitTimes } from './wait-times.ts';
 
 /** What the connections of a gateway share. */
@@ -49,7 +47,7 @@ const START: Checkpoint = {
 
 export class Connection implements RoutedConnection, BufferUser {
   readonly number: number;
-  upstream: Upstream;
+  upstream: ResumableStream;
   readonly #socket: ApplicationSocket;
   readonly #context: ConnectionContext;
   readonly #buffers: ConnectionBuffers;
@@ -58,10 +56,8 @@ export class Connection implements RoutedConnection, BufferUser {
   #checkpoint = START;
   /** Undefined until the cluster is known to be sharded. */
   #router: Router | undefined;
-  /** One bit for each shard at which a stream has been opened. */
-  #reachedShards = 0;
-  #attempt = 0;
-  readonly #pace = new MovePace();
+  readonly #opener: StreamOpener;
+  readonly #backoff = new ReconnectBackoff();
   readonly #waits = new WaitTimes();
   #ended: EndedInput | undefined;
   /** A connection without a stream is *dormant* until it has a request, or until this is set. */
@@ -72,7 +68,8 @@ export class Connection implements RoutedConnection, BufferUser {
     this.number = number;
     this.#socket = socket;
     this.#context = context;
-    this.upstream = newUpstream(context.shards.first);
+    this.#opener = new StreamOpener(number, socket);
+    this.upstream = new ResumableStream(context.shards.first, this.#opener);
     this.#buffers = new ConnectionBuffers(this, socket, context.budget);
   }
 
@@ -108,8 +105,8 @@ export class Connection implements RoutedConnection, BufferUser {
     return this.#drainMs !== undefined;
   }
 
-  hasReached({ number }: Shard): boolean {
-    return (this.#reachedShards & (1 << number)) !== 0;
+  hasReached(shard: Shard): boolean {
+    return this.#opener.hasReached(shard);
   }
 
   /** Whether it may have seen or changed the shard's data. Every connection reaches shard 0 at its start. */
@@ -128,16 +125,16 @@ export class Connection implements RoutedConnection, BufferUser {
     const { isPinned, isResumable } = this.#checkpoint;
     if (this.#router?.isWaiting === true) return true;
     if (this.lanes !== undefined || this.#router?.awaitsInput === true) return false;
-    return this.isOpen && (this.hasUnanswered || isPinned || !isResumable) && !isServed(this.upstream);
+    return this.isOpen && (this.hasUnanswered || isPinned || !isResumable) && !this.upstream.isServed;
   }
 
   get isHeld(): boolean {
-    return this.lanes?.isHeld ?? (isCutOff(this.upstream) || this.#router?.holdsNextRequest === true);
+    return this.lanes?.isHeld ?? (this.upstream.isCutOff || this.#router?.holdsNextRequest === true);
   }
 
   /** Whether a session may keep replies that no stream has confirmed. */
   get hasLostStream(): boolean {
-    return this.#attempt > 1 || this.upstream.stream === undefined;
+    return this.#opener.attempts > 1 || this.upstream.stream === undefined;
   }
 
   get stateBytes(): number {
@@ -163,7 +160,7 @@ export class Connection implements RoutedConnection, BufferUser {
     this.#ended ??= new EndedInput();
     if (!this.hasUnanswered) return this.end('application', CLOSED_BY_APPLICATION);
     if (this.upstream.stream === undefined) this.#dropInput('pops');
-    this.place();
+    this.routeAndSend();
   }
 
   writable(): void {
@@ -186,9 +183,9 @@ export class Connection implements RoutedConnection, BufferUser {
 
   sendInput(): void {
     const isRouted = this.#router !== undefined || this.#context.shards.count > 0;
-    if (isRouted || this.upstream.stream === undefined) return this.place();
+    if (isRouted || this.upstream.stream === undefined) return this.routeAndSend();
     this.#send();
-    this.#buffers.regulate();
+    this.#buffers.applyBackpressure();
   }
 
   receiveOutput(bytes: string, checkpoint: Checkpoint | undefined): void {
@@ -209,8 +206,8 @@ export class Connection implements RoutedConnection, BufferUser {
       const complete = router === undefined ? bytes : router.review(bytes, checkpoint);
       if (complete !== undefined) this.#complete(complete, checkpoint);
     }
-    if (router !== undefined) this.place();
-    else if (this.isOpen) this.#buffers.regulate();
+    if (router !== undefined) this.routeAndSend();
+    else if (this.isOpen) this.#buffers.applyBackpressure();
   }
 
   redirected(slot: number): void {
@@ -218,24 +215,23 @@ export class Connection implements RoutedConnection, BufferUser {
     if (this.#hasGivenUp()) return this.end('application', CLOSED_BY_APPLICATION);
     const obstacle = this.obstacleToMoving();
     if (obstacle !== undefined) return this.end('not_resumable', `${detail}, but ${obstacle}`);
-    leaveStream(this.upstream, 'abandon');
+    this.upstream.abandon();
     this.#observeMove('redirected', detail);
     this.#startRouting();
     this.#router?.redirected(slot);
     if (this.#router !== undefined) this.#dropInput('pops');
-    this.place();
+    this.routeAndSend();
   }
 
   move(reason: MoveReason, detail: string): void {
     if (this.#hasGivenUp()) return this.end('application', CLOSED_BY_APPLICATION);
     const wasRunning = this.hasUnanswered && !this.isWaiting && !this.#checkpoint.isBlocked;
-    if (reason === 'detached' && wasRunning) this.#pace.attemptFailed();
-    if (this.#pace.isHopeless)
-      return this.end('replica', `a request failed ${FAILED_ATTEMPTS_MAX} times in a row (${detail})`);
+    if (reason === 'detached' && wasRunning) this.#backoff.attemptFailed();
+    if (this.#backoff.isExhausted) return this.end('replica', exhaustionText(detail));
     if (!this.#abandonStream(reason, detail)) return;
-    this.#pace.streamLost();
+    this.#backoff.streamLost();
     this.#dropInput('pops');
-    this.place();
+    this.routeAndSend();
   }
 
   forwardInvalidation(keys: readonly string[] | null): void {
@@ -271,7 +267,7 @@ export class Connection implements RoutedConnection, BufferUser {
   // --- Decisions of the gateway -----------------------------------------------------------------
 
   /** Chooses the shard, and opens a stream if the connection needs one there and a replica is usable. */
-  place(): void {
+  routeAndSend(): void {
     if (!this.isOpen) return;
     if (this.#context.shards.count > 0) this.#startRouting();
     const router = this.#router;
@@ -279,21 +275,15 @@ export class Connection implements RoutedConnection, BufferUser {
     if (this.hasInputEnded) this.#reviewEndedInput();
     if (!this.isOpen) return;
     const needsStream = this.upstream.stream === undefined && (this.#wantsStream || this.hasUnanswered);
-    if (
-      needsStream &&
-      this.#pace.mayResume &&
-      (router === undefined || router.upstreams.current !== undefined)
-    ) {
-      const link = this.upstream.shard.replicas.choose(this.upstream.link);
-      if (link !== undefined) this.#resumeAt(link);
-    }
+    const hasShard = router === undefined || router.upstreams.current !== undefined;
+    if (needsStream && hasShard && this.#backoff.mayResume) this.#resume();
     this.#send();
-    this.#buffers.regulate();
+    this.#buffers.applyBackpressure();
   }
 
   /** Makes a move that no request waits for, if one is due. Returns whether it has. */
   relocate(): boolean {
-    if (!this.isOpen || !this.#pace.isSettled) return false;
+    if (!this.isOpen || !this.#backoff.isSettled) return false;
     return this.upstream.stream === undefined ? this.#resumeInBackground() : this.#followPreferred();
   }
 
@@ -301,26 +291,26 @@ export class Connection implements RoutedConnection, BufferUser {
     const { shard, state } = this.upstream;
     if (this.#wantsStream || this.hasUnanswered || !shard.isAvailable) return false;
     // By the time that the connection is used, its last replica may be the best one again.
-    this.upstream.link = undefined;
+    this.upstream.forgetReplica();
     if (shard.replicas.preferred?.allowsDormancy === true && !state.isNamed) return false;
     this.#wantsStream = true;
-    this.place();
+    this.routeAndSend();
     return true;
   }
 
   /** Moves a connection that is in use to a better replica, if the application cannot notice it. */
   #followPreferred(): boolean {
     if (this.hasInputEnded || (!this.hasUnanswered && this.#waits.quietMs >= SETTLE_MS)) return false;
-    if (!this.upstream.shard.replicas.hasBetterThan(this.upstream.link as Link)) {
-      this.#pace.preferredReached();
+    if (!this.upstream.hasBetterReplica) {
+      this.#backoff.preferredReached();
       return false;
     }
-    if (!this.#pace.mayFollowPreferred || this.obstacleToMoving() !== undefined) return false;
+    if (!this.#backoff.mayFollowPreferred || this.obstacleToMoving() !== undefined) return false;
     if (this.upstream.stream?.isAttached === true && (this.#checkpoint.isPinned || this.#isDraining()))
       return false;
-    this.#pace.preferredFollowed();
+    this.#backoff.preferredFollowed();
     this.#wantsStream = true;
-    this.move(this.upstream.shard.replicas.attraction, 'another replica is preferred');
+    this.move(this.upstream.shard.replicas.preferenceReason, 'another replica is preferred');
     return true;
   }
 
@@ -329,14 +319,14 @@ export class Connection implements RoutedConnection, BufferUser {
     this.#buffers.tick(elapsedMs, !this.isOpen);
     if (this.#buffers.isUnreadTooLong)
       return this.destroy('memory', 'the buffers are full, and the application does not read its replies');
-    if (!this.isOpen) return this.#buffers.regulate();
+    if (!this.isOpen) return this.#buffers.applyBackpressure();
 
     const waits = this.#waits;
-    this.#pace.tick(elapsedMs, isStranded(this.upstream));
+    this.#backoff.tick(elapsedMs, this.upstream.isStranded);
     waits.tick(elapsedMs, nowMs, this.#checkpoint.isBlocked);
     if (this.#drainMs !== undefined) this.#drainMs += elapsedMs;
     if (this.isWaiting) waits.unservedMs += elapsedMs;
-    else if (this.#pace.isSettled) waits.unservedMs = 0;
+    else if (this.#backoff.isSettled) waits.unservedMs = 0;
     // Replies from one shard must not hide that the pushes of another are missing.
     const { quorumTimeoutMs } = this.#context.options;
     if (Math.max(waits.unservedMs, this.#router?.waitedMs ?? 0) >= quorumTimeoutMs)
@@ -347,15 +337,15 @@ export class Connection implements RoutedConnection, BufferUser {
       this.upstream.stream?.isAttached !== true && !this.hasUnanswered && waits.quietMs >= DRAIN_QUIET_MS;
     if (this.#isDraining() && isUnused) return this.end('shutdown', 'the gateway is stopping');
 
-    this.upstream.stream?.confirm();
+    this.upstream.confirm();
     this.#router?.tick(elapsedMs);
     if (!this.isOpen) return;
-    if (this.#pace.mustLeave) this.move('failure', 'it has no quorum or is not serving');
+    if (this.#backoff.mustLeave) this.move('failure', 'it has no quorum or is not serving');
     // A client that expects pushes or is in a transaction is resumed now, after the waiting requests.
     const { isPinned, replayFrom, answered } = this.#checkpoint;
     const expectsPushes = isPinned || (this.#router !== undefined && this.upstream.state.isSubscribed);
     this.#wantsStream ||= this.upstream.stream === undefined && (expectsPushes || replayFrom < answered);
-    this.place();
+    this.routeAndSend();
   }
 
   /** Lets the replica, which knows where requests end, choose the moment to close the connection. */
@@ -386,27 +376,6 @@ export class Connection implements RoutedConnection, BufferUser {
     if (!this.#checkpoint.isResumable) return 'it was in a state that cannot be resumed';
     if (input.start > this.#checkpoint.replayFrom) return 'a request did not fit in the buffers';
     return output.isAheadOfCheckpoint ? 'a reply did not fit in the buffers' : undefined;
-  }
-
-  openStream(upstream: Upstream, link: Link, owner: StreamOwner, start: StreamStart): Stream {
-    assert(
-      upstream.stream === undefined,
-      'OneStream: a connection leaves its stream before it opens another',
-    );
-    this.#attempt += 1;
-    this.#reachedShards |= 1 << upstream.shard.number;
-    upstream.shard.hasSessions = true;
-    upstream.link = link;
-    upstream.stream = link.open(owner, {
-      connection: this.number,
-      attempt: this.#attempt,
-      remoteAddress: this.#socket.remoteAddress,
-      localAddress: this.#socket.localAddress,
-      state: upstream.state.text,
-      ...(link.spreadsChannels && { spreadsChannels: true }),
-      ...start,
-    });
-    return upstream.stream;
   }
 
   /** A client that closes a blocked connection has given up, and an element taken for it would be lost. */
@@ -459,9 +428,8 @@ export class Connection implements RoutedConnection, BufferUser {
       this.end('not_resumable', `it lost its replica (${detail}) while ${obstacle}`);
       return false;
     }
-    leaveStream(this.upstream, 'abandon');
-    this.#buffers.input.rewind(this.#checkpoint.replayFrom);
-    this.#buffers.output.rewind();
+    this.upstream.abandon();
+    this.#buffers.rewind(this.#checkpoint);
     this.#observeMove(reason, detail);
     return true;
   }
@@ -476,7 +444,7 @@ export class Connection implements RoutedConnection, BufferUser {
 
   #complete(bytes: string, checkpoint: Checkpoint): void {
     const { input, output } = this.#buffers;
-    const end = Math.min(input.end, input.released);
+    const end = input.released;
     if (checkpoint.answered < this.#checkpoint.answered || checkpoint.answered > end) {
       const range = `${this.#checkpoint.answered} to ${end}`;
       return this.end(
@@ -492,25 +460,22 @@ export class Connection implements RoutedConnection, BufferUser {
   #adopt(checkpoint: Checkpoint): void {
     if (checkpoint.answered > this.#checkpoint.answered) {
       this.noteReply();
-      this.#pace.answered();
+      this.#backoff.answered();
     }
     if (checkpoint.replayFrom === checkpoint.answered) this.#context.budget.endTurn(this.#buffers);
     this.#checkpoint = checkpoint;
-    if (checkpoint.state !== undefined) {
-      this.upstream.state = new CarriedState(checkpoint.state);
-      if (this.#router?.fanOut === undefined) this.#router?.upstreams.spreadState();
-    }
+    this.upstream.adopt(checkpoint);
+    if (checkpoint.state !== undefined) this.#router?.spreadState();
     this.#buffers.input.forget(checkpoint.replayFrom);
-    if (checkpoint.wantsConfirmation || this.hasUnanswered) this.upstream.stream?.confirm();
+    if (checkpoint.wantsConfirmation || this.hasUnanswered) this.upstream.confirm();
   }
 
-  #resumeAt(link: Link): void {
+  #resume(): void {
     const { replayFrom, answered } = this.#checkpoint;
-    this.#pace.streamOpened();
+    const isSettled = this.#opener.attempts > 0 && this.#buffers.input.sentEnd <= answered;
+    if (!this.upstream.resume(this, { replayFrom, answered, blockedMs: this.blockedMs, isSettled })) return;
+    this.#backoff.streamOpened();
     this.#wantsStream = false;
-    const isSettled = this.#attempt > 0 && this.#buffers.input.sentEnd <= answered && link.allowsDormancy;
-    const start = { replayFrom, answered, blockedMs: this.blockedMs };
-    this.openStream(this.upstream, link, this, isSettled ? { ...start, isSettled } : start);
   }
 
   /** A replica must not close the connection before a fan-out has reached the other shards. */
@@ -520,13 +485,13 @@ export class Connection implements RoutedConnection, BufferUser {
     const { input } = this.#buffers;
     const fanOut = this.#router?.fanOut;
     if (fanOut !== undefined) stream.visit(fanOut.after);
-    if (input.unsentBytes > 0 && this.upstream.link?.spreadsChannels === true) {
+    if (input.unsentBytes > 0 && this.upstream.spreadsChannels) {
       stream.noteChannelsElsewhere(this.#router?.subscriptions.channelsElsewhere ?? 0);
       if (this.#router?.hasRoutedAll !== true) stream.noteUnrouted();
     }
     // What is never sent can be withdrawn if the client gives up. Stale reads need no quorum.
     const isWithheld =
-      input.unsentBytes > 0 && isCutOff(this.upstream) && this.upstream.state.fields.readOnly !== true;
+      input.unsentBytes > 0 && this.upstream.isCutOff && this.upstream.state.fields.readOnly !== true;
     if (!isWithheld) stream.send(input, this.hasInputEnded && fanOut === undefined);
     if (this.#isDraining() && fanOut === undefined) stream.drain();
   }
@@ -536,16 +501,16 @@ export class Connection implements RoutedConnection, BufferUser {
     const buffers = this.#buffers;
     if (this.#router !== undefined || buffers.input.start > this.#checkpoint.answered) return;
     const { budget, shards, options } = this.#context;
-    const sentEnd = this.#attempt === 0 ? 0 : buffers.input.end;
+    const sentEnd = this.#opener.attempts === 0 ? 0 : buffers.input.end;
     this.#router = new Router(
-      { connection: this, buffers, budget, shards, observe: options.observe },
+      { connection: this, opener: this.#opener, buffers, budget, shards, observe: options.observe },
       sentEnd,
     );
   }
 
   #stopServing(reason: CloseReason, detail: string): void {
     this.#phase = 'ending';
-    leaveStream(this.upstream, 'close');
+    this.upstream.close();
     this.#router?.upstreams.close();
     this.#router = undefined;
     this.#buffers.input.clear();
@@ -554,7 +519,7 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   #settle(): void {
-    if (this.isOpen || this.#buffers.output.unreadBytes > 0) return this.#buffers.regulate();
+    if (this.isOpen || this.#buffers.output.unreadBytes > 0) return this.#buffers.applyBackpressure();
     this.#release();
     if (!this.#buffers.output.isClosed) this.#socket.end();
   }

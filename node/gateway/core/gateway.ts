@@ -73,7 +73,7 @@ export class Gateway implements LinkListener {
     const connection = new Connection(this.#lastConnection, socket, this.#context);
     this.connections.add(connection);
     if (this.#isDraining) connection.drain();
-    connection.place();
+    connection.routeAndSend();
     return connection;
   }
 
@@ -238,7 +238,7 @@ export class Gateway implements LinkListener {
     shard.usedCluster = status.cluster;
     // The last renewal may have been lost with the previous replica.
     shard.renewAtMs = 0;
-    for (const connection of this.connections) connection.place();
+    for (const connection of this.connections) connection.routeAndSend();
   }
 
   #relieveMemory(elapsedMs: number): void {

@@ -1,20 +1,23 @@
-/** The input of a connection that may have to be sent again. Offsets count from the connection's start. */
+/**
+ * The input of a connection that may have to be sent again. Offsets count from the connection's start.
+ *
+ *     start ──── sent ────► next byte to send ──── sendable ────► released ──── held back ────► end
+ */
 import assert from 'node:assert/strict';
 import { ChunkQueue } from './chunk-queue.ts';
 
 export class KeptInput {
-  /** The input from this offset on is held back, because it may need another shard. */
-  released = Number.POSITIVE_INFINITY;
   /** True if what is held back cannot be routed without more input. */
   isIncomplete = false;
-  /** No request that ends after this offset can have run. */
-  sentEnd: number;
   readonly #sent = new ChunkQueue();
   readonly #unsent = new ChunkQueue();
   #end: number;
+  /** It is undefined unless the connection is routed among shards. */
+  #released: number | undefined;
+  #sentEnd: number;
 
   constructor(start = 0) {
-    this.#end = this.sentEnd = start;
+    this.#end = this.#sentEnd = start;
   }
 
   /** The offset of the oldest byte that is kept. */
@@ -26,12 +29,22 @@ export class KeptInput {
     return this.#end;
   }
 
+  /** The input from this offset on is held back, because it may need another shard. */
+  get released(): number {
+    return this.#released ?? this.#end;
+  }
+
+  /** No request that ends after this offset can have run. It lies beyond `end` if sent input was dropped. */
+  get sentEnd(): number {
+    return this.#sentEnd;
+  }
+
   get unsentBytes(): number {
     return this.#unsent.bytes;
   }
 
   get sendableBytes(): number {
-    return this.#unsent.bytes - Math.max(0, this.#end - this.released);
+    return this.#unsent.bytes - (this.#end - this.released);
   }
 
   /** The unsent bytes that will be sent even if the application is not read. */
@@ -52,7 +65,7 @@ export class KeptInput {
   next(bytesMax: number): string {
     const bytes = this.#unsent.take(Math.min(bytesMax, this.sendableBytes));
     this.#sent.push(bytes);
-    this.sentEnd = Math.max(this.sentEnd, this.#end - this.#unsent.bytes);
+    this.#sentEnd = Math.max(this.#sentEnd, this.#end - this.#unsent.bytes);
     return bytes;
   }
 
@@ -76,17 +89,32 @@ export class KeptInput {
     return chunks.join('');
   }
 
+  /** Lets the input before `offset` be sent, and holds back the rest and all that arrives later. */
+  holdFrom(offset: number): void {
+    assert(
+      this.#end - this.#unsent.bytes <= offset && offset <= this.#end,
+      'InputIsKept: only input that has arrived is released, and only unsent input is held back',
+    );
+    this.#released = offset;
+  }
+
+  /** Holds back the input from `offset` on, and records that none of it has run or will run at any shard. */
+  disownFrom(offset: number): void {
+    this.holdFrom(offset);
+    this.#sentEnd = offset;
+  }
+
   /** Forgets the bytes before `offset`, which lanes have taken over. None of them may have been sent. */
   handOver(offset: number): void {
     assert(this.#sent.bytes === 0, 'InputIsKept: only unsent input is handed over');
     this.#unsent.keepLast(this.#end - offset);
-    this.released = this.sentEnd = offset;
+    this.disownFrom(offset);
   }
 
   /** Renumbers the input, so that it begins at `start`. None of it may have been sent. */
   renumber(start: number): void {
     this.#end += start - this.start;
-    this.released = this.sentEnd = start;
+    this.disownFrom(start);
   }
 
   /** Forgets the bytes before `offset` that have been sent. */
@@ -97,7 +125,7 @@ export class KeptInput {
   /** Makes `next` continue at `offset`. */
   rewind(offset: number): void {
     assert(
-      this.start <= offset,
+      this.start <= offset && offset <= this.released,
       'InputIsKept: a connection resumes only with all input after its checkpoint',
     );
     this.#unsent.moveTo(this.#sent);
@@ -114,10 +142,12 @@ export class KeptInput {
     this.#unsent.clear();
     remaining.moveTo(this.#unsent);
     this.#end = offset;
+    if (this.#released !== undefined) this.holdFrom(Math.min(this.#released, offset));
   }
 
   clear(): void {
     this.#sent.clear();
     this.#unsent.clear();
+    this.#released = undefined;
   }
 }

@@ -40,7 +40,7 @@ export class Replicas {
   }
 
   /** Why connections move to the preferred replica. */
-  get attraction(): 'leader' | 'nearest' {
+  get preferenceReason(): 'leader' | 'nearest' {
     return this.#preferred === this.#leader ? 'leader' : 'nearest';
   }
 

@@ -4,8 +4,8 @@ import type { Mutant } from './mutant.ts';
 const CORE: readonly Mutant[] = [
   {
     name: 'incomplete output kept across a move',
-    file: 'gateway/core/connection.ts',
-    replace: 'this.#buffers.output.rewind();',
+    file: 'gateway/core/connection-buffers.ts',
+    replace: 'this.output.rewind();',
     by: '',
     why: 'the application gets the beginning of a reply twice',
   },
@@ -18,9 +18,9 @@ const CORE: readonly Mutant[] = [
   },
   {
     name: 'resumption without the state',
-    file: 'gateway/core/connection.ts',
-    replace: 'state: upstream.state.text,',
-    by: "state: '',",
+    file: 'gateway/core/resumable-stream.ts',
+    replace: 'owner, this.state.text, start',
+    by: "owner, '', start",
     why: 'the connection gets a new session, in which its unanswered writes run again',
   },
   {
@@ -60,7 +60,7 @@ const IDLE_CONNECTIONS: readonly Mutant[] = [
   {
     name: 'session of a waiting connection not attached',
     file: 'gateway/core/connection.ts',
-    replace: 'this.#buffers.input.sentEnd <= answered && ',
+    replace: ' && this.#buffers.input.sentEnd <= answered',
     by: '',
     why: 'a repeated read sees a later write, and kept replies are dropped',
   },

@@ -5,14 +5,14 @@
  */
 import { backoffMs } from '../../../lib/retry/backoff.ts';
 import type { Checkpoint, Reentry } from '../../../lib/gateway-protocol/frames.ts';
-import { CarriedState } from '../carried-state.ts';
-import { isServed, isStranded, leaveStream, type Upstream } from '../upstream.ts';
+import type { CarriedState } from '../carried-state.ts';
 import { RESUME_BACKOFF, SETTLE_MS, STRANDED_MS_MAX, WINDOW_BYTES_MIN } from '../limits.ts';
+import type { ResumableStream } from '../resumable-stream.ts';
 import type { StreamOwner } from '../stream.ts';
 import type { RoutingParts } from './routed-connection.ts';
 
 export class ParkedUpstream implements StreamOwner {
-  readonly upstream: Upstream;
+  readonly upstream: ResumableStream;
   /** How long the client has been without the pushes that it expects from the shard. */
   waitedMs = 0;
   readonly #parts: RoutingParts;
@@ -24,7 +24,7 @@ export class ParkedUpstream implements StreamOwner {
   #ageMs = 0;
   #strandedMs = 0;
 
-  constructor(upstream: Upstream, answered: number, parts: RoutingParts, incomplete = '') {
+  constructor(upstream: ResumableStream, answered: number, parts: RoutingParts, incomplete = '') {
     this.#incomplete = incomplete;
     this.upstream = upstream;
     this.#answered = answered;
@@ -37,14 +37,14 @@ export class ParkedUpstream implements StreamOwner {
   }
 
   get isWaiting(): boolean {
-    return this.upstream.state.expectsPushes && !isServed(this.upstream);
+    return this.upstream.state.expectsPushes && !this.upstream.isServed;
   }
 
   /** Gives up the stream if the login, the protocol or the tracking has changed at another shard. */
   follow(latest: CarriedState): void {
     if (this.upstream.state.canBecome(latest)) return;
     this.move();
-    this.upstream.link = undefined;
+    this.upstream.forgetReplica();
     this.upstream.state = this.upstream.state.updatedFrom(latest, this.#answered);
   }
 
@@ -54,18 +54,8 @@ export class ParkedUpstream implements StreamOwner {
    */
   enter(owner: StreamOwner, latest: CarriedState, reentry: Omit<Reentry, 'state'>): string {
     const { upstream } = this;
-    const before = upstream.state;
-    if (!isServed(upstream) || !before.canBecome(latest)) this.move();
-    upstream.state = before.updatedFrom(latest, reentry.answered);
-    if (upstream.stream === undefined) {
-      upstream.state = upstream.state.withoutSession();
-      // The last replica need not have failed, so the new stream does not avoid it.
-      upstream.link = undefined;
-    }
-    upstream.stream?.enter(owner, {
-      ...reentry,
-      state: upstream.state === before ? '' : upstream.state.text,
-    });
+    if (!upstream.isServed || !upstream.state.canBecome(latest)) this.move();
+    upstream.enter(owner, latest, reentry);
     return this.#incomplete;
   }
 
@@ -79,7 +69,7 @@ export class ParkedUpstream implements StreamOwner {
       if (upstream.stream.windowBytes > WINDOW_BYTES_MIN) upstream.stream.reclaimOutputCredit();
     }
     this.#grant();
-    this.#strandedMs = isStranded(upstream) ? this.#strandedMs + elapsedMs : 0;
+    this.#strandedMs = upstream.isStranded ? this.#strandedMs + elapsedMs : 0;
     if (this.#strandedMs >= STRANDED_MS_MAX) this.move();
   }
 
@@ -95,11 +85,11 @@ export class ParkedUpstream implements StreamOwner {
       buffers.output.insert(this.#incomplete);
       this.#incomplete = '';
       if (!checkpoint.isResumable) return this.endedByReplica('its stream can no longer be resumed');
-      if (checkpoint.state !== undefined) this.upstream.state = new CarriedState(checkpoint.state);
-      this.upstream.stream?.confirm();
+      this.upstream.adopt(checkpoint);
+      this.upstream.confirm();
     }
     this.#grant();
-    buffers.regulate();
+    buffers.applyBackpressure();
   }
 
   sendInput(): void {
@@ -107,7 +97,7 @@ export class ParkedUpstream implements StreamOwner {
   }
 
   move(): void {
-    leaveStream(this.upstream, 'abandon');
+    this.upstream.abandon();
     this.#incomplete = '';
     this.#strandedMs = 0;
   }
@@ -137,12 +127,12 @@ export class ParkedUpstream implements StreamOwner {
       upstream.state.expectsPushes ||
       (upstream.shard.number === 0 && upstream.state.isAuthenticated && !mayBeDormant);
     if (!isNeeded || this.#ageMs < backoffMs(this.#shortStreams, RESUME_BACKOFF)) return;
-    const link = upstream.shard.replicas.choose(upstream.link);
-    if (link === undefined) return;
+    if (!upstream.shard.isAvailable) return;
     this.#shortStreams += 1;
     this.#ageMs = 0;
-    upstream.state = upstream.state.withoutSession();
-    const start = { replayFrom: this.#answered, answered: this.#answered, blockedMs: 0 };
-    this.#parts.connection.openStream(upstream, link, this, start).park(this);
+    const answered = this.#answered;
+    upstream.forgetSession();
+    upstream.resume(this, { replayFrom: answered, answered, blockedMs: 0, isSettled: false });
+    upstream.stream?.park(this);
   }
 }

@@ -3,11 +3,11 @@
  * needs another. The connection leaves a shard only when that has answered or disowned all it was sent.
  * Requests that use several shards at once go to `lanes` instead.
  */
+import assert from 'node:assert/strict';
 import { backoffMs } from '../../../lib/retry/backoff.ts';
 import type { Checkpoint } from '../../../lib/gateway-protocol/frames.ts';
 import { mergeOf, shardOfCursor, SLOW_PIPELINE_WAITS } from '../../../lib/gateway-protocol/shard-rules.ts';
 import { keySlot } from '../../../lib/redis/key-slot.ts';
-import { CarriedState } from '../carried-state.ts';
 import { DRAIN_QUIET_MS, RESUME_BACKOFF } from '../limits.ts';
 import type { Shard } from '../shards.ts';
 import { FanOut, type FanOutMerge } from './fan-out.ts';
@@ -34,11 +34,18 @@ interface Redirection {
   delayMs: number;
 }
 
+/** The connection uses one shard at a time, takes one request to all shards, or uses several at once. */
+type Mode =
+  | { readonly kind: 'single' }
+  | { readonly kind: 'fanOut'; readonly fanOut: FanOut }
+  | { readonly kind: 'lanes'; readonly lanes: LaneGroup };
+
+const SINGLE: Mode = { kind: 'single' };
+
 export class Router {
   readonly upstreams: Upstreams;
   readonly subscriptions: Subscriptions;
-  fanOut: FanOut | undefined;
-  lanes: LaneGroup | undefined;
+  #mode = SINGLE;
   /** True if the first request that is held back cannot be routed until all of it has arrived. */
   #isIncomplete = false;
   readonly #parts: RoutingParts;
@@ -64,7 +71,16 @@ export class Router {
     this.subscriptions = new Subscriptions(parts, this.upstreams);
     this.#admission = new LaneAdmission(parts);
     this.#held = new HeldRequests(parts.buffers.input, parts.connection.checkpoint.answered);
-    parts.buffers.input.released = this.#unroutedEnd = sentEnd;
+    this.#unroutedEnd = sentEnd;
+    parts.buffers.input.holdFrom(sentEnd);
+  }
+
+  get fanOut(): FanOut | undefined {
+    return this.#mode.kind === 'fanOut' ? this.#mode.fanOut : undefined;
+  }
+
+  get lanes(): LaneGroup | undefined {
+    return this.#mode.kind === 'lanes' ? this.#mode.lanes : undefined;
   }
 
   get heldBytes(): number {
@@ -114,7 +130,7 @@ export class Router {
       // The replica gets an incomplete last request too, so that it sees the end of the input.
       const isOver = connection.hasInputEnded && this.fanOut === undefined;
       const routedEnd = head?.start ?? (isOver ? input.end : this.#held.scanner.passed);
-      input.released = Math.max(input.released, routedEnd);
+      if (routedEnd > input.released) input.holdFrom(routedEnd);
       if (head === undefined || this.fanOut !== undefined) break;
       if (head.start !== input.released || this.#route(head)) this.#held.shift();
       else if (this.lanes === undefined) break;
@@ -137,7 +153,8 @@ export class Router {
     // Like any other move, this ends all watches.
     this.upstreams.watching = connection.upstream.shard;
     this.upstreams.leave(after);
-    buffers.input.released = buffers.input.sentEnd = this.#unroutedEnd = after;
+    this.#unroutedEnd = after;
+    buffers.input.disownFrom(after);
     this.rescan();
   }
 
@@ -149,7 +166,6 @@ export class Router {
       input,
       this.lanes === undefined ? connection.checkpoint.answered : input.start,
     );
-    input.released = Math.min(input.released, input.end);
     // In a fan-out, `advance` would not pass the request that has been released.
     if (this.fanOut !== undefined) this.#held.scanner.next();
   }
@@ -165,26 +181,28 @@ export class Router {
     const { fanOut } = this;
     if (checkpoint.answered >= answered && (fanOut === undefined || checkpoint.answered === answered))
       return bytes;
-    const state = checkpoint.state === undefined ? upstream.state : new CarriedState(checkpoint.state);
     if (fanOut !== undefined && checkpoint.answered > answered) {
       const output = fanOut.add(buffers.output.takeIncomplete() + bytes, upstream.stream?.coveredSlot);
       if (fanOut.nextSlot === undefined) {
-        this.#setFanOut(undefined);
+        this.#enterMode(SINGLE);
         return output;
       }
       buffers.output.complete(output);
       const obstacle = connection.obstacleToMoving();
-      if (obstacle === undefined) this.upstreams.leave(checkpoint.answered, state);
+      if (obstacle === undefined) this.upstreams.leave(checkpoint.answered, upstream.stateAt(checkpoint));
       else connection.end('not_resumable', `it had to visit another shard while ${obstacle}`);
     } else {
-      // The replica sent this while its stream was parked.
       buffers.output.complete(bytes);
-      upstream.state = state.updatedFrom(upstream.state, answered);
-      upstream.stream?.confirm();
+      upstream.adoptOutdated(checkpoint, answered);
     }
     if (!checkpoint.isResumable)
       connection.end('replica', `shard ${upstream.shard.number} cannot continue it`);
     return undefined;
+  }
+
+  /** Called when the state of the connection has changed. During a fan-out, it may concern only one shard. */
+  spreadState(): void {
+    if (this.#mode.kind !== 'fanOut') this.upstreams.spreadState();
   }
 
   tick(elapsedMs: number): void {
@@ -214,7 +232,8 @@ export class Router {
     if (use !== undefined && this.#wantsLanes(use, head)) {
       if (use === 'incomplete') this.#isIncomplete = true;
       else if (!isNext) this.#noteDelay(head);
-      else if (this.#leaveShard(false)) this.lanes = new LaneGroup(this.#parts, this.upstreams);
+      else if (this.#leaveShard(false))
+        this.#enterMode({ kind: 'lanes', lanes: new LaneGroup(this.#parts, this.upstreams) });
       return false;
     }
     const usesChannels = isFree && !request.isWrapped && SHARD_CHANNEL_COMMANDS.has(request.name);
@@ -226,8 +245,10 @@ export class Router {
     if (shard !== this.upstreams.current || merge !== undefined) {
       if (!isNext && isFree && isConcurrent(request)) this.#noteDelay(head);
       if (!isNext || !this.#changeShard(shard, merge !== undefined)) return false;
-      if (merge !== undefined)
-        this.#setFanOut(new FanOut(answered, merge, merge === 'any' ? shards.draw() : 0));
+      if (merge !== undefined) {
+        const fanOut = new FanOut(answered, merge, merge === 'any' ? shards.draw() : 0);
+        this.#enterMode({ kind: 'fanOut', fanOut });
+      }
     }
     this.#noteSent(request, shard);
     return true;
@@ -365,7 +386,7 @@ export class Router {
     const { position, shard } = lanes.close();
     buffers.input.renumber(Math.max(position, buffers.input.start));
     connection.skipTo(buffers.input.start);
-    this.lanes = undefined;
+    this.#enterMode(SINGLE);
     this.#lastCommand = '';
     this.rescan();
     this.upstreams.enter(shard);
@@ -391,8 +412,12 @@ export class Router {
     this.#lastCommand = name;
   }
 
-  #setFanOut(fanOut: FanOut | undefined): void {
-    this.fanOut = fanOut;
-    this.#parts.buffers.output.isWithheld = fanOut !== undefined;
+  #enterMode(mode: Mode): void {
+    assert(
+      this.#mode.kind === 'single' || mode.kind === 'single',
+      'OneStream: a fan-out or lanes begin only while the connection uses one shard',
+    );
+    this.#mode = mode;
+    this.#parts.buffers.output.isWithheld = mode.kind === 'fanOut';
   }
 }

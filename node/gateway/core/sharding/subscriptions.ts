@@ -5,7 +5,7 @@
 import type { SavedTopics } from '../../../lib/gateway-protocol/shard-rules.ts';
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import type { Shard } from '../shards.ts';
-import { isServed, type Upstream } from '../upstream.ts';
+import type { ResumableStream } from '../resumable-stream.ts';
 import { hasSeveralSlotsAmong } from './request-keys.ts';
 import type { RequestHead } from './request-scanner.ts';
 import type { RoutingParts } from './routed-connection.ts';
@@ -94,7 +94,7 @@ export class Subscriptions {
 
   /** The source of a split ends the streams whose channels it has given away, and refuses to resume them. */
   tick(): void {
-    if (this.#upstreams.all.some((upstream) => !isServed(upstream) && upstream.state.shardChannels > 0))
+    if (this.#upstreams.all.some((upstream) => !upstream.isServed && upstream.state.shardChannels > 0))
       this.moveChannels();
   }
 
@@ -103,7 +103,7 @@ export class Subscriptions {
    * precedes the handover, so it is also valid at the new shard, which has replayed the log up to there.
    */
   moveChannels(): void {
-    const changed = new Set<Upstream>();
+    const changed = new Set<ResumableStream>();
     for (const source of this.#upstreams.all) {
       const saved = source.state.fields.subscriptions;
       const topicsByShard = this.#topicsByShard(source);
@@ -130,7 +130,7 @@ export class Subscriptions {
   }
 
   /** Returns undefined if all topics stay. A shard with a lower number claims a hash slot only by mistake. */
-  #topicsByShard({ shard, state }: Upstream): Map<Shard, SavedTopics['topics']> | undefined {
+  #topicsByShard({ shard, state }: ResumableStream): Map<Shard, SavedTopics['topics']> | undefined {
     const { shards } = this.#parts;
     if (!shards.spreadsChannels || state.shardChannels === 0) return undefined;
     const byShard = Map.groupBy(state.fields.subscriptions?.topics ?? [], ([kind, name]) => {

@@ -1,5 +1,5 @@
 /** Moves a connection between the shards, and keeps its upstreams at those that it is not using. */
-import { leaveStream, newUpstream, type Upstream } from '../upstream.ts';
+import { ResumableStream } from '../resumable-stream.ts';
 import type { Shard } from '../shards.ts';
 import { ParkedUpstream } from './parked-upstream.ts';
 import type { RoutingParts } from './routed-connection.ts';
@@ -12,7 +12,7 @@ export class Upstreams {
   readonly #parts: RoutingParts;
   readonly #parked = new Map<Shard, ParkedUpstream>();
   /** The upstreams that lanes are using. */
-  readonly #lent = new Map<Shard, Upstream>();
+  readonly #lent = new Map<Shard, ResumableStream>();
   #isBetweenShards = false;
   /** An invalidation could not be sent to shard 0, so all keys are invalidated as soon as possible. */
   #owesInvalidation = false;
@@ -28,14 +28,14 @@ export class Upstreams {
   }
 
   /** The current upstream comes first. */
-  get all(): Upstream[] {
+  get all(): ResumableStream[] {
     const all = this.#isBetweenShards ? [...this.#lent.values()] : [this.#parts.connection.upstream];
     for (const { upstream } of this.#parked.values()) all.push(upstream);
     return all;
   }
 
   /** Returns the upstream at the shard. A new one is parked, and has the connection's login. */
-  at(shard: Shard): Upstream {
+  at(shard: Shard): ResumableStream {
     const known = this.all.find((upstream) => upstream.shard === shard);
     if (known !== undefined) return known;
     const parked = this.#add(shard);
@@ -76,12 +76,10 @@ export class Upstreams {
     const { upstream, checkpoint } = connection;
     // A replica may still be queuing the open transaction again, or be about to close a drained stream.
     const isRebuilding = checkpoint.replayFrom < answered && upstream.stream?.startedAt === answered;
-    if (isRebuilding || connection.drainMs !== undefined) leaveStream(upstream, 'abandon');
-    this.park({ ...upstream, state }, answered);
-    upstream.stream = undefined;
+    if (isRebuilding || connection.drainMs !== undefined) upstream.abandon();
+    this.park(upstream.handOver(state), answered);
     this.#isBetweenShards = true;
-    buffers.input.rewind(checkpoint.replayFrom);
-    buffers.output.rewind();
+    buffers.rewind(checkpoint);
   }
 
   enter(shard: Shard): void {
@@ -104,7 +102,7 @@ export class Upstreams {
   }
 
   /** `incomplete` is the beginning of a push. */
-  park(upstream: Upstream, answered: number, incomplete = ''): void {
+  park(upstream: ResumableStream, answered: number, incomplete = ''): void {
     this.#lent.delete(upstream.shard);
     this.#parked.set(upstream.shard, new ParkedUpstream(upstream, answered, this.#parts, incomplete));
   }
@@ -125,7 +123,7 @@ export class Upstreams {
   }
 
   close(): void {
-    for (const upstream of this.all) leaveStream(upstream, 'close');
+    for (const upstream of this.all) upstream.close();
     this.#parked.clear();
     this.#lent.clear();
   }
@@ -138,7 +136,7 @@ export class Upstreams {
 
   #add(shard: Shard): ParkedUpstream {
     const parked = new ParkedUpstream(
-      newUpstream(shard),
+      new ResumableStream(shard, this.#parts.opener),
       this.#parts.connection.checkpoint.answered,
       this.#parts,
     );

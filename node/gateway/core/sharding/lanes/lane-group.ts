@@ -10,7 +10,6 @@ import { backoffMs } from '../../../../lib/retry/backoff.ts';
 import type { CarriedState } from '../../carried-state.ts';
 import { ALLOWANCE_BYTES, LANES_BYTES_MAX, RESUME_BACKOFF } from '../../limits.ts';
 import type { Shard } from '../../shards.ts';
-import { isCutOff } from '../../upstream.ts';
 import type { NamedRequest } from '../request-keys.ts';
 import type { RoutingParts } from '../routed-connection.ts';
 import type { Upstreams } from '../upstreams.ts';
@@ -118,14 +117,14 @@ export class LaneGroup implements LaneOwner {
     for (let part = this.#queued.first; part !== undefined; part = this.#queued.first) {
       const lane =
         this.#delayMs > 0 ? undefined : (this.#lastParts.get(part.slot)?.lane ?? this.#laneOf(part.slot));
-      this.#lacksShard = lane === undefined || isCutOff(lane.upstream);
+      this.#lacksShard = lane === undefined || lane.upstream.isCutOff;
       // A full lane may be waiting for the delivery of a reply that follows the redirected part.
       if (lane === undefined || this.#lacksShard || (lane.isFull && part.redirections === 0)) break;
       this.#queued.shift();
       this.#lastParts.set(part.slot, { part, lane });
       lane.add(part);
     }
-    for (const lane of this.#lanes.values()) lane.place();
+    for (const lane of this.#lanes.values()) lane.send();
   }
 
   /** Passes on the replies that no earlier request holds back. */

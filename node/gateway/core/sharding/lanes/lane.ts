@@ -3,14 +3,14 @@
  * the connection's upstream there, and gives it an input of its own, which it sends again after a failure.
  */
 import type { Checkpoint } from '../../../../lib/gateway-protocol/frames.ts';
-import { CarriedState } from '../../carried-state.ts';
+import type { CarriedState } from '../../carried-state.ts';
 import { ChunkQueue } from '../../chunk-queue.ts';
 import type { MoveReason } from '../../gateway-io.ts';
 import { KeptInput } from '../../kept-input.ts';
-import { FAILED_ATTEMPTS_MAX, LANE_UNSENT_BYTES_MAX } from '../../limits.ts';
-import { MovePace } from '../../move-pace.ts';
+import { LANE_UNSENT_BYTES_MAX } from '../../limits.ts';
+import { exhaustionText, ReconnectBackoff } from '../../reconnect-backoff.ts';
+import type { ResumableStream } from '../../resumable-stream.ts';
 import type { StreamOwner } from '../../stream.ts';
-import { isCutOff, isServed, isStranded, leaveStream, type Upstream } from '../../upstream.ts';
 import type { ParkedUpstream } from '../parked-upstream.ts';
 import { ReplyScanner } from '../reply-scanner.ts';
 import type { RoutingParts } from '../routed-connection.ts';
@@ -34,15 +34,15 @@ export interface LaneStart {
 }
 
 export class Lane implements StreamOwner {
-  readonly upstream: Upstream;
+  readonly upstream: ResumableStream;
   readonly #owner: LaneOwner;
   readonly #context: RoutingParts;
-  readonly #pace = new MovePace();
+  readonly #backoff = new ReconnectBackoff();
   #input: KeptInput;
   #answered: number;
   /** The position of the last part. */
   #end: number;
-  /** The texts of the last parts, which `place` adds to the input in one chunk. */
+  /** The texts of the last parts, which `send` adds to the input in one chunk. */
   #added: string[] = [];
   readonly #unanswered = new Fifo<Part>();
   /** The number of the latest request that has had a part here. */
@@ -101,11 +101,11 @@ export class Lane implements StreamOwner {
   }
 
   get isWaiting(): boolean {
-    return this.#needsStream() && !isServed(this.upstream);
+    return this.#needsStream() && !this.upstream.isServed;
   }
 
   get isHeld(): boolean {
-    return this.#unanswered.length > 0 && isCutOff(this.upstream);
+    return this.#unanswered.length > 0 && this.upstream.isCutOff;
   }
 
   /** Whether the reply to the request may depend on further output of this lane. */
@@ -124,13 +124,13 @@ export class Lane implements StreamOwner {
   }
 
   /** Sends what has been added, on a new stream if necessary. */
-  place(): void {
+  send(): void {
     const { upstream } = this;
     const input = this.#input;
     if (this.#added.length > 0) input.add(this.#added.join(''));
     this.#added = [];
-    if (upstream.stream === undefined && this.#needsStream() && this.#pace.mayResume) this.#open();
-    if (input.unsentBytes > 0 && !isCutOff(upstream)) upstream.stream?.send(input, false);
+    if (upstream.stream === undefined && this.#needsStream() && this.#backoff.mayResume) this.#resume();
+    if (input.unsentBytes > 0 && !upstream.isCutOff) upstream.stream?.send(input, false);
   }
 
   /** Gives the replica more credit if memory allows it. `sharers` is the number of lanes. */
@@ -144,11 +144,11 @@ export class Lane implements StreamOwner {
 
   tick(elapsedMs: number): void {
     const { upstream } = this;
-    this.#pace.tick(elapsedMs, isStranded(upstream));
-    upstream.stream?.confirm();
+    this.#backoff.tick(elapsedMs, upstream.isStranded);
+    upstream.confirm();
     // The client is busy, even if it needs only other shards.
     upstream.stream?.listen();
-    if (this.#pace.mustLeave) this.#abandonStream('failure', 'it has no quorum or is not serving');
+    if (this.#backoff.mustLeave) this.#abandonStream('failure', 'it has no quorum or is not serving');
     else this.#followPreferred();
   }
 
@@ -177,31 +177,31 @@ export class Lane implements StreamOwner {
       (this.#isAheadOfCheckpoint || !budget.mayKeep(this.#incomplete.memoryBytes));
     if (checkpoint !== undefined || this.#isAheadOfCheckpoint) this.#readOutput();
     if (checkpoint !== undefined && connection.isOpen) this.#adopt(checkpoint);
-    connection.place();
+    connection.routeAndSend();
     if (checkpoint?.isResumable === false) this.endedByReplica('its stream can no longer be resumed');
   }
 
   sendInput(): void {
-    this.#context.connection.place();
+    this.#context.connection.routeAndSend();
   }
 
   move(reason: MoveReason, detail: string): void {
     const { connection } = this.#context;
-    if (reason === 'detached' && this.#unanswered.length > 0 && !this.isWaiting) this.#pace.attemptFailed();
-    if (this.#pace.isHopeless)
-      return connection.end('replica', `a request failed ${FAILED_ATTEMPTS_MAX} times in a row (${detail})`);
-    if (this.#abandonStream(reason, detail)) connection.place();
+    if (reason === 'detached' && this.#unanswered.length > 0 && !this.isWaiting)
+      this.#backoff.attemptFailed();
+    if (this.#backoff.isExhausted) return connection.end('replica', exhaustionText(detail));
+    if (this.#abandonStream(reason, detail)) connection.routeAndSend();
   }
 
   redirected(slot: number): void {
     if (!this.#abandonStream('redirected', `hash slot ${slot} belongs to another shard`)) return;
-    this.upstream.state = this.upstream.state.withoutSession();
-    this.upstream.link = undefined;
+    this.upstream.forgetSession();
+    this.upstream.forgetReplica();
     this.#input = new KeptInput(this.#answered);
     this.#end = this.#answered;
     this.#skippedReplies = 0;
     this.#owner.disowned(this.#unanswered.takeAll());
-    this.#context.connection.place();
+    this.#context.connection.routeAndSend();
   }
 
   forwardInvalidation(keys: readonly string[] | null): void {
@@ -250,24 +250,20 @@ export class Lane implements StreamOwner {
       connection.end('memory', `a push from shard ${this.upstream.shard.number} does not fit in the buffers`);
   }
 
-  #adopt({ answered, state, wantsConfirmation }: Checkpoint): void {
+  #adopt(checkpoint: Checkpoint): void {
     const { upstream } = this;
-    const reported = state === undefined ? upstream.state : new CarriedState(state);
-    if (answered < this.#answered) {
-      // The replica sent this while its stream was parked.
-      upstream.state = reported.updatedFrom(upstream.state, this.#answered);
-      return upstream.stream?.confirm();
-    }
+    const { answered, wantsConfirmation } = checkpoint;
+    if (answered < this.#answered) return upstream.adoptOutdated(checkpoint, this.#answered);
     if (
       answered > this.#input.sentEnd ||
       answered >= (this.#unanswered.first?.end ?? Number.POSITIVE_INFINITY)
     )
       return this.endedByReplica(`a checkpoint at ${answered} does not match the replies before it`);
-    if (answered > this.#answered) this.#pace.answered();
+    if (answered > this.#answered) this.#backoff.answered();
     this.#answered = answered;
     this.#input.forget(answered);
-    upstream.state = reported;
-    if (wantsConfirmation || answered < this.#end) upstream.stream?.confirm();
+    upstream.adopt(checkpoint);
+    if (wantsConfirmation || answered < this.#end) upstream.confirm();
   }
 
   // --- Streams ----------------------------------------------------------------------------------
@@ -276,15 +272,11 @@ export class Lane implements StreamOwner {
     return this.#answered < this.#end || this.upstream.state.expectsPushes;
   }
 
-  #open(): void {
-    const { upstream } = this;
-    const link = upstream.shard.replicas.choose(upstream.link);
-    if (link === undefined) return;
+  #resume(): void {
     const answered = this.#answered;
-    const isSettled = this.#input.sentEnd <= answered && link.allowsDormancy;
-    const start = { replayFrom: answered, answered, blockedMs: 0 };
-    this.#pace.streamOpened();
-    this.#context.connection.openStream(upstream, link, this, isSettled ? { ...start, isSettled } : start);
+    const isSettled = this.#input.sentEnd <= answered;
+    if (this.upstream.resume(this, { replayFrom: answered, answered, blockedMs: 0, isSettled }))
+      this.#backoff.streamOpened();
   }
 
   /** Returns to the last checkpoint. If that is impossible, it ends the connection and returns false. */
@@ -297,24 +289,19 @@ export class Lane implements StreamOwner {
       );
       return false;
     }
-    leaveStream(this.upstream, 'abandon');
+    this.upstream.abandon();
     this.#input.rewind(this.#answered);
     this.#incomplete.clear();
-    this.#pace.streamLost();
+    this.#backoff.streamLost();
     connection.noteMove(reason, detail);
     return true;
   }
 
-  /** An upstream tries a preferred replica only once, and only if the application cannot notice the move. */
+  /** A lane moves to a preferred replica only if the application cannot notice it. */
   #followPreferred(): void {
-    const { upstream } = this;
-    const { shard, stream, link, state } = upstream;
-    const { preferred } = shard.replicas;
-    if (preferred !== undefined && preferred !== upstream.triedLink) upstream.triedLink = undefined;
-    if (stream === undefined || link === undefined || preferred === upstream.triedLink) return;
-    if (!shard.replicas.hasBetterThan(link) || this.#isAheadOfCheckpoint) return;
-    if (state.expectsPushes || state.fields.isWatching === true) return;
-    upstream.triedLink = preferred;
-    this.#abandonStream(shard.replicas.attraction, 'another replica is preferred');
+    const { shard, state } = this.upstream;
+    const isNoticeable = this.#isAheadOfCheckpoint || state.expectsPushes || state.fields.isWatching === true;
+    if (this.upstream.shouldTryPreferred(!isNoticeable))
+      this.#abandonStream(shard.replicas.preferenceReason, 'another replica is preferred');
   }
 }

@@ -2,7 +2,12 @@
 import { backoffMs } from '../../lib/retry/backoff.ts';
 import { FAILED_ATTEMPTS_MAX, RESUME_BACKOFF, SETTLE_MS, STAY_BACKOFF, STRANDED_MS_MAX } from './limits.ts';
 
-export class MovePace {
+/** The reason for closing a connection whose backoff is exhausted. */
+export function exhaustionText(lastFailure: string): string {
+  return `a request failed ${FAILED_ATTEMPTS_MAX} times in a row (${lastFailure})`;
+}
+
+export class ReconnectBackoff {
   /** The time since a stream was opened or lost. */
   #sinceChangeMs = 0;
   /** The streams in a row that ended before `SETTLE_MS`. */
@@ -31,7 +36,7 @@ export class MovePace {
   }
 
   /** Whether the first unanswered request would fail at every replica. */
-  get isHopeless(): boolean {
+  get isExhausted(): boolean {
     return this.#failedAttempts >= FAILED_ATTEMPTS_MAX;
   }
 
