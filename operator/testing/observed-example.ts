@@ -3,7 +3,7 @@ import type {
   Observed,
   ObservedPod,
   ObservedVolume,
-  RecoveryLatch,
+  RecoveryIntent,
   ReplicaReport,
   ReportedMember,
 } from '../src/plan/observed.ts';
@@ -134,7 +134,7 @@ export function healthy(count = 3, changes: Partial<Observed> = {}): Observed {
 }
 
 /** A recovery with the first pod that began a minute ago. */
-export function latchExample(changes: Partial<RecoveryLatch> = {}): RecoveryLatch {
+export function intentExample(changes: Partial<RecoveryIntent> = {}): RecoveryIntent {
   return {
     request: 'demo=demo-0',
     fromCluster: CLUSTER,

@@ -1,9 +1,10 @@
 /** docs/reference/status.md explains every condition, reason and event. */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { CONDITION_TYPES } from '../../operator/src/resource/status/conditions.ts';
+import { REASONS } from '../../operator/src/resource/status/reasons.ts';
 
 const root = path.join(import.meta.dirname, '../..');
 const read = (): string => readFileSync(path.join(root, 'docs/reference/status.md'), 'utf8');
@@ -19,17 +20,6 @@ test('no condition is ever renamed: docs/reference/status.md lists exactly the e
 
 test('docs/reference/status.md explains every condition, reason and event', () => {
   const page = read();
-  const sources = globSync('operator/src/{plan,controller}/**/*.ts', { cwd: root }).filter(
-    (name) => !name.endsWith('.test.ts'),
-  );
-  const reasons = sources.flatMap((name) =>
-    [
-      ...readFileSync(path.join(root, name), 'utf8').matchAll(
-        /\breason: '([A-Z]\w+)'|\bwait\(\s*'([A-Z]\w+)'/g,
-      ),
-    ].map(([, told, waited]) => told ?? waited ?? ''),
-  );
-  assert.ok(reasons.includes('QuorumLost') && reasons.includes('WaitingForQuorum'));
-  const missing = [...CONDITION_TYPES, ...new Set(reasons)].filter((each) => !page.includes(`\`${each}\``));
+  const missing = [...CONDITION_TYPES, ...REASONS].filter((each) => !page.includes(`\`${each}\``));
   assert.deepEqual(missing, []);
 });

@@ -15,6 +15,7 @@ import { ClusterMemory } from './cluster-memory.ts';
 import type { LooseObject } from './cluster-objects.ts';
 import type { SecretTools } from './generated-secrets.ts';
 import { dataOf, type SecretData, storeValues } from './secret-data.ts';
+import type { Reason } from '../resource/status/reasons.ts';
 
 /** The longest sequence restores the authority, replaces it and publishes it. */
 const CHANGES_MAX = 4;
@@ -175,7 +176,7 @@ function lostText(cluster: string, id: string): string {
 }
 
 function eventOf(change: PkiChange, secretName: string): PlannedEvent {
-  const event = (type: PlannedEvent['type'], reason: string, text: string): PlannedEvent => ({
+  const event = (type: PlannedEvent['type'], reason: Reason, text: string): PlannedEvent => ({
     type,
     reason,
     message: `Secret ${secretName}: ${text}`,

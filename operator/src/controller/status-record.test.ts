@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { healthy, latchExample, NOW_MS } from '../../testing/observed-example.ts';
+import { healthy, intentExample, NOW_MS } from '../../testing/observed-example.ts';
 import { inputExample } from '../desired/testing/input-example.ts';
 import { decide } from '../plan/decide.ts';
 import { readStatus, writtenStatus } from './status-record.ts';
 
 test('writing and reading a status gives the same status', () => {
   const { status } = decide({ ...healthy(), recover: 'nonsense' });
-  const recovery = latchExample({ done: true, startedMs: NOW_MS });
+  const recovery = intentExample({ done: true, startedMs: NOW_MS });
   const { metadata, spec } = inputExample();
   const cluster = { metadata: { ...metadata, generation: 1, resourceVersion: '1', annotations: {} }, spec };
   for (const each of [status, { ...status, recovery }, { ...status, refusedRecovery: undefined }]) {

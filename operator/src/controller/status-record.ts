@@ -18,6 +18,7 @@ import type { ShardsStatus } from '../resource/status/shards.ts';
 import { lagText, type StandbyStatus } from '../resource/status/standby.ts';
 import type { MemberStatus, PaxosClusterStatus } from '../resource/status/status.ts';
 import type { UsageStatus } from '../resource/status/usage.ts';
+import type { Reason } from '../resource/status/reasons.ts';
 
 /** Times in objects have whole seconds. */
 export function timeText(ms: number): string {
@@ -30,8 +31,8 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     observedGeneration: status.observedGeneration,
     clusterId: status.clusterId,
     bootstrap: status.bootstrap,
-    recovery: recovery === undefined ? undefined : readLatch(recovery),
-    ...(status.replacement === undefined ? {} : { replacement: readLatch(status.replacement) }),
+    recovery: recovery === undefined ? undefined : readIntent(recovery),
+    ...(status.replacement === undefined ? {} : { replacement: readIntent(status.replacement) }),
     ...(status.spreadAttempts === undefined ? {} : { spreadAttempts: status.spreadAttempts }),
     ...(status.replacesByDefault === true ? { replacesByDefault: true } : {}),
     refusedRecovery: status.refusedRecovery,
@@ -61,7 +62,8 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     conditions: (status.conditions ?? []).map((condition) => ({
       type: condition.type,
       status: condition.status,
-      reason: condition.reason,
+      // Another release may have written a reason that this one only repeats.
+      reason: condition.reason as Reason,
       message: condition.message,
       observedGeneration: condition.observedGeneration ?? 0,
       sinceMs: Date.parse(condition.lastTransitionTime),
@@ -97,15 +99,15 @@ function writtenMember({ unreachableSinceMs: sinceMs, ...member }: RecordedMembe
   return present({ ...member, unreachableSince: sinceMs === undefined ? undefined : timeText(sinceMs) });
 }
 
-function readLatch<Latch extends { readonly startedAt: string }>({
+function readIntent<Intent extends { readonly startedAt: string }>({
   startedAt,
-  ...latch
-}: Latch): Omit<Latch, 'startedAt'> & { readonly startedMs: number } {
-  return { ...latch, startedMs: Date.parse(startedAt) };
+  ...intent
+}: Intent): Omit<Intent, 'startedAt'> & { readonly startedMs: number } {
+  return { ...intent, startedMs: Date.parse(startedAt) };
 }
 
-function writtenLatch({ startedMs, ...latch }: { readonly startedMs: number }): object {
-  return { ...latch, startedAt: timeText(startedMs) };
+function writtenIntent({ startedMs, ...intent }: { readonly startedMs: number }): object {
+  return { ...intent, startedAt: timeText(startedMs) };
 }
 
 function readStandby({ lag, ...rest }: StandbyStatus): RecordedStandby {
@@ -173,8 +175,8 @@ export function writtenStatus(
     observedGeneration: status.observedGeneration,
     clusterId: status.clusterId,
     bootstrap: status.bootstrap,
-    recovery: recovery === undefined ? undefined : writtenLatch(recovery),
-    replacement: status.replacement && writtenLatch(status.replacement),
+    recovery: recovery === undefined ? undefined : writtenIntent(recovery),
+    replacement: status.replacement && writtenIntent(status.replacement),
     spreadAttempts: status.spreadAttempts,
     replacesByDefault: status.replacesByDefault,
     refusedRecovery: status.refusedRecovery,

@@ -20,13 +20,13 @@ import type { Observed } from './observed.ts';
 const kinds = (observed: Observed): string[] => decide(observed).actions.map(({ kind }) => kind);
 const progressing = (observed: Observed) =>
   decide(observed).status.conditions.find(({ type }) => type === 'Progressing');
-const latched = { ...NO_STATUS, bootstrap: { clusterId: OTHER_CLUSTER, seed: idOf(0) } };
+const recorded = { ...NO_STATUS, bootstrap: { clusterId: OTHER_CLUSTER, seed: idOf(0) } };
 
 suite('decide() bootstraps a cluster once:', () => {
   test('it first records the cluster id and the seed, and does nothing else', () => {
     const { actions, status } = decide(notBootstrapped());
     assert.deepEqual(actions, [
-      { kind: 'recordBootstrap', latch: { clusterId: OTHER_CLUSTER, seed: idOf(0) } },
+      { kind: 'recordBootstrap', intent: { clusterId: OTHER_CLUSTER, seed: idOf(0) } },
     ]);
     assert.deepEqual(status.bootstrap, { clusterId: OTHER_CLUSTER, seed: idOf(0) });
     assert.equal(status.clusterId, undefined);
@@ -34,7 +34,7 @@ suite('decide() bootstraps a cluster once:', () => {
 
   test('then the seed bootstraps the cluster with all pods', () => {
     const initialMembers = [0, 1, 2].map((ordinal) => ({ id: idOf(ordinal), pod: `demo-${ordinal}` }));
-    assert.deepEqual(decide(notBootstrapped(3, { status: latched })).actions, [
+    assert.deepEqual(decide(notBootstrapped(3, { status: recorded })).actions, [
       { kind: 'bootstrap', pod: 'demo-0', clusterId: OTHER_CLUSTER, seed: idOf(0), initialMembers },
     ]);
   });
@@ -83,7 +83,7 @@ suite('decide() bootstraps a cluster once:', () => {
     ],
     [
       'with another seed after the first one has lost its volume',
-      answering(notBootstrapped(3, { status: latched }), { 0: { ...UNJOINED, id: NEW_REPLICA_ID } }),
+      answering(notBootstrapped(3, { status: recorded }), { 0: { ...UNJOINED, id: NEW_REPLICA_ID } }),
       'SeedLost',
     ],
   ];
@@ -107,7 +107,7 @@ suite('decide() bootstraps a cluster once:', () => {
   });
 
   test('no second cluster is bootstrapped if the first one no longer answers', () => {
-    const lost = answering(notBootstrapped(3, { status: { ...latched, clusterId: OTHER_CLUSTER } }), {});
+    const lost = answering(notBootstrapped(3, { status: { ...recorded, clusterId: OTHER_CLUSTER } }), {});
     assert.deepEqual(kinds(lost), []);
   });
 

@@ -6,7 +6,7 @@ import {
   UNJOINED,
   healthy,
   idOf,
-  latchExample,
+  intentExample,
   memberExample,
   notBootstrapped,
   withLostQuorum,
@@ -106,7 +106,7 @@ suite('decide()', () => {
   });
 
   test('does nothing else during a recovery', () => {
-    const recovery = latchExample({ startedMs: 0 });
+    const recovery = intentExample({ startedMs: 0 });
     const rolling = withPods(
       { ...healthy(), reports: new Map() },
       { 2: { ...OLD, running: false, ready: false } },

@@ -86,32 +86,41 @@ function decideForReplicas(observed: Observed): Decision {
 function planOf(state: ClusterState): Plan {
   const { observed, shardRestore } = state;
   const restoring = restoreShard(observed, shardRestore);
-  const others = stopsReplicas(observed) ? [] : proposalsOf(state).filter((step) => step !== undefined);
-  const steps = restoring === undefined ? others : [restoring, ...others];
+  const { recovery, others } = stopsReplicas(observed) ? NO_PROPOSALS : proposalsOf(state);
+  const steps = [restoring, recovery, ...others].filter((step) => step !== undefined);
   // A recovery holds up every step except those of a restore, which may be waiting for it or may end it.
-  const allowed = observed.status.recovery?.done === false ? [others[0], restoring] : steps;
+  const allowed = observed.status.recovery?.done === false ? [recovery, restoring] : steps;
   return {
     step: allowed.find((step) => step !== undefined && step.actions.length > 0),
     waiting: steps.filter(({ actions }) => actions.length === 0),
   };
 }
 
-function proposalsOf(state: ClusterState): (Step | undefined)[] {
+interface Proposals {
+  readonly recovery?: Step | undefined;
+  /** In the order of their urgency. */
+  readonly others: readonly (Step | undefined)[];
+}
+
+const NO_PROPOSALS: Proposals = { others: [] };
+
+function proposalsOf(state: ClusterState): Proposals {
   const { observed, cluster, view } = state;
-  if (cluster.kind === 'conflict') return [];
-  if (cluster.kind === 'none')
-    return [
-      correctStorage(observed) ?? restore(observed, undefined) ?? proposeBootstrap(observed),
+  if (cluster.kind === 'conflict') return NO_PROPOSALS;
+  if (cluster.kind === 'none') {
+    const founding = correctStorage(observed) ?? restore(observed, undefined) ?? proposeBootstrap(observed);
+    return { others: [founding, ...updatesOf(state)] };
+  }
+  return {
+    recovery: recover(observed, state.quorum),
+    others: [
+      ...(view === undefined ? [] : changesOf(observed, view)),
+      correctStorage(observed),
       ...updatesOf(state),
-    ];
-  return [
-    recover(observed, state.quorum),
-    ...(view === undefined ? [] : changesOf(observed, view)),
-    correctStorage(observed),
-    ...updatesOf(state),
-    // Last, since a snapshot that keeps failing must not hold up other steps.
-    holdMemoryLimit(observed),
-  ];
+      // Last, since a snapshot that keeps failing must not hold up other steps.
+      holdMemoryLimit(observed),
+    ],
+  };
 }
 
 /** Changes the members one at a time: the previous members are needed until a change is complete. */

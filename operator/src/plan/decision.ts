@@ -1,19 +1,20 @@
 /**
  * The result of `decide()`: actions, status and events. The controller executes it without further decisions.
  */
+import type { Reason } from '../resource/status/reasons.ts';
 import type { ReplicationStep } from '../../../node/lib/admin-api/replication.ts';
 import type { RestoreStatus } from '../resource/status/backup.ts';
 import type { ConditionType } from '../resource/status/conditions.ts';
 import type {
-  BootstrapLatch,
+  BootstrapIntent,
   ConditionStatus,
   ObjectIdentity,
   Orders,
   ReclaimableVolume,
   RecordedStatus,
-  RecoveryLatch,
+  RecoveryIntent,
   RefusedRecovery,
-  ReplacementLatch,
+  ReplacementIntent,
 } from './observed.ts';
 import type { ShardOrigin } from '../resource/spec/shards.ts';
 
@@ -35,9 +36,9 @@ export type ShardAction =
 export type Action =
   | ShardAction
   /** Intents: the reconcile writes them to the status and does nothing else. */
-  | { readonly kind: 'recordBootstrap'; readonly latch: BootstrapLatch }
-  | { readonly kind: 'recordRecovery'; readonly latch: RecoveryLatch }
-  | { readonly kind: 'recordReplacement'; readonly latch: ReplacementLatch }
+  | { readonly kind: 'recordBootstrap'; readonly intent: BootstrapIntent }
+  | { readonly kind: 'recordRecovery'; readonly intent: RecoveryIntent }
+  | { readonly kind: 'recordReplacement'; readonly intent: ReplacementIntent }
   /** Asks the unjoined replica `seed` to bootstrap the cluster with other unjoined replicas. Idempotent. */
   | {
       readonly kind: 'bootstrap';
@@ -112,7 +113,7 @@ export type DeletionReason =
 /** A Kubernetes event about the PaxosCluster. */
 export interface PlannedEvent {
   readonly type: 'Normal' | 'Warning';
-  readonly reason: string;
+  readonly reason: Reason;
   readonly message: string;
 }
 
@@ -120,7 +121,7 @@ export interface Condition {
   readonly type: ConditionType;
   readonly status: ConditionStatus;
   /** A machine-readable reason in CamelCase. */
-  readonly reason: string;
+  readonly reason: Reason;
   /** A human-readable message. */
   readonly message: string;
 }
@@ -151,7 +152,7 @@ export interface Decision {
 
 /** What a rule proposes. A step without actions is waiting, and its message says what it is waiting for. */
 export interface Step {
-  readonly reason: string;
+  readonly reason: Reason;
   readonly message: string;
   readonly actions: readonly Action[];
   readonly event?: PlannedEvent;

@@ -19,6 +19,7 @@ import type { BackupStatus, RestoreStatus } from '../resource/status/backup.ts';
 import type { ShardOrigin } from '../resource/spec/shards.ts';
 import type { ShardRestoreStatus } from '../resource/status/shard-restore.ts';
 import type { ShardsStatus } from '../resource/status/shards.ts';
+import type { Reason } from '../resource/status/reasons.ts';
 
 /** The part of a `PaxosCluster`'s spec that decisions depend on. */
 export interface PlannedSpec {
@@ -112,7 +113,7 @@ export interface ObservedGateways {
   /** Whether the operator has the permissions to make nodes without a gateway refuse connections. */
   readonly mayRefuse: boolean;
   /** Why the DaemonSet is not created or changed. */
-  readonly obstacle: Pick<ResourceCondition, 'status' | 'reason' | 'message'> | undefined;
+  readonly obstacle: Pick<RecordedCondition, 'status' | 'reason' | 'message'> | undefined;
 }
 
 export interface ObservedStandby {
@@ -341,7 +342,7 @@ export type ConditionStatus = ResourceCondition['status'];
 export interface RecordedCondition {
   readonly type: ConditionType;
   readonly status: ConditionStatus;
-  readonly reason: string;
+  readonly reason: Reason;
   readonly message: string;
   readonly observedGeneration: number;
   /** When `status` last changed. */
@@ -349,14 +350,14 @@ export interface RecordedCondition {
 }
 
 /** The intent to bootstrap a cluster: recorded before the operator acts, and never changed. */
-export interface BootstrapLatch {
+export interface BootstrapIntent {
   readonly clusterId: string;
   /** The id of the replica that bootstraps it. */
   readonly seed: string;
 }
 
 /** The intent to recover a cluster that lost its quorum. */
-export interface RecoveryLatch {
+export interface RecoveryIntent {
   /** The annotation that requested it. Each request is executed once. */
   readonly request: string;
   readonly fromCluster: string;
@@ -372,7 +373,7 @@ export interface RecoveryLatch {
 }
 
 /** The intent to replace a member. */
-export interface ReplacementLatch extends Omit<ReplacementStatus, 'startedAt'> {
+export interface ReplacementIntent extends Omit<ReplacementStatus, 'startedAt'> {
   readonly startedMs: number;
 }
 
@@ -430,10 +431,10 @@ export interface RecordedStatus {
   readonly observedGeneration: number | undefined;
   /** Recorded when the cluster first answers. */
   readonly clusterId: string | undefined;
-  readonly bootstrap: BootstrapLatch | undefined;
-  readonly recovery: RecoveryLatch | undefined;
+  readonly bootstrap: BootstrapIntent | undefined;
+  readonly recovery: RecoveryIntent | undefined;
   readonly refusedRecovery: RefusedRecovery | undefined;
-  readonly replacement?: ReplacementLatch;
+  readonly replacement?: ReplacementIntent;
   /** Stays an empty list after a successful move, to tell that move from one by release 0.4.0. */
   readonly spreadAttempts?: readonly SpreadAttempt[];
   readonly replacesByDefault?: boolean;

@@ -3,6 +3,7 @@ import { pendingText } from './conditions/storage-ready.ts';
 import type { PlannedEvent } from './decision.ts';
 import { EXIT_DAMAGED, EXIT_REMOVED } from './exit-codes.ts';
 import type { Observed, ObservedPod, PodFailure, RecordedStatus, Summary } from './observed.ts';
+import type { Reason } from '../resource/status/reasons.ts';
 
 export const OOM_KILLED = 'OOMKilled';
 /** A container that restarts after a failure looks healthy. The status names the failure for this time. */
@@ -113,7 +114,7 @@ function isRecent({ endedMs }: PodFailure, { nowMs }: Observed): boolean {
   return nowMs - endedMs < FAILURE_RECENT_MS;
 }
 
-export function failureSummary(failure: PodFailure): Summary {
+export function failureSummary(failure: PodFailure): Summary & { readonly reason: Reason } {
   return {
     reason: failure.reason === OOM_KILLED ? OOM_KILLED : 'ContainerFailed',
     message: failureText(failure),

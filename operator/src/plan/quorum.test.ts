@@ -197,15 +197,15 @@ suite('decide() recovers a lost quorum', () => {
   }
 
   const begun = decide(ordered('demo=demo-0,demo-2'));
-  const latched = recorded(ordered('demo=demo-0,demo-2'), begun.status);
+  const withIntent = recorded(ordered('demo=demo-0,demo-2'), begun.status);
 
   test('after it has recorded the order in the status', () => {
     assert.deepEqual(
       begun.actions.map(({ kind }) => kind),
       ['recordRecovery'],
     );
-    const { startedMs: _, ...latch } = begun.status.recovery ?? { startedMs: 0 };
-    assert.deepEqual(latch, {
+    const { startedMs: _, ...intent } = begun.status.recovery ?? { startedMs: 0 };
+    assert.deepEqual(intent, {
       request: 'demo=demo-0,demo-2',
       fromCluster: CLUSTER,
       toCluster: OTHER_CLUSTER,
@@ -217,7 +217,7 @@ suite('decide() recovers a lost quorum', () => {
   });
 
   test('by restarting all pods, which then read the order', () => {
-    const { actions, orders } = decide(latched);
+    const { actions, orders } = decide(withIntent);
     assert.deepEqual(
       actions.map((action) => action.kind === 'deletePod' && action.pod.name),
       ['demo-0', 'demo-1', 'demo-2'],
@@ -233,7 +233,7 @@ suite('decide() recovers a lost quorum', () => {
 
   test('and waits for the restarted pods', () => {
     const renewed = {
-      ...latched,
+      ...withIntent,
       reports: new Map(),
       pods: [0, 1, 2].map((ordinal) => podExample(ordinal, { createdMs: NOW_MS, ...DOWN })),
     };
@@ -243,13 +243,13 @@ suite('decide() recovers a lost quorum', () => {
 
   test('and retires the old cluster when the seed answers as a member of the new one', () => {
     const recovered = answering(
-      { ...latched, reports: new Map() },
+      { ...withIntent, reports: new Map() },
       { 0: { id: NEW_REPLICA_ID, cluster: OTHER_CLUSTER } },
     );
     const { status } = decide(recovered);
     assert.equal(status.clusterId, OTHER_CLUSTER);
     assert.equal(status.recovery?.done, true);
-    assert.deepEqual(status.bootstrap, latched.status.bootstrap);
+    assert.deepEqual(status.bootstrap, withIntent.status.bootstrap);
     const after = decide({ ...recovered, status });
     assert.deepEqual(after.orders.retiredClusters, [CLUSTER]);
     assert.ok(after.actions.every(({ kind }) => kind !== 'recordRecovery'));

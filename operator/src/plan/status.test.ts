@@ -5,7 +5,7 @@ import {
   CLUSTER,
   healthy,
   idOf,
-  latchExample,
+  intentExample,
   memberExample,
   OTHER_CLUSTER,
   withMembers,
@@ -17,7 +17,7 @@ import type { Observed, RecordedMember } from './observed.ts';
 const statusOf = (observed: Observed) => decide(observed).status;
 const memberOf = (observed: Observed, ordinal: number): RecordedMember | undefined =>
   statusOf(observed).members.find(({ id }) => id === idOf(ordinal));
-const recovery = latchExample({ fromCluster: OTHER_CLUSTER, toCluster: CLUSTER, done: true });
+const recovery = intentExample({ fromCluster: OTHER_CLUSTER, toCluster: CLUSTER, done: true });
 
 const before = statusOf(healthy());
 const leaderless = (observed: Observed): Observed => ({

@@ -41,7 +41,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
   const restore = restoreStatusOf(observed, clusterId, plan.step ?? plan.waiting[0]);
   return {
     observedGeneration: generation,
-    ...latchesOf(state, plan),
+    ...intentsOf(state, plan),
     ...replacementOf(state, plan),
     leader: view?.leaderPod,
     members:
@@ -79,9 +79,9 @@ function quantityOf(bytes: number | undefined): string | undefined {
 }
 
 /** Fields that the operator records once and then relies on. */
-type Latches = Pick<RecordedStatus, 'clusterId' | 'bootstrap' | 'recovery' | 'refusedRecovery'>;
+type Intents = Pick<RecordedStatus, 'clusterId' | 'bootstrap' | 'recovery' | 'refusedRecovery'>;
 
-function latchesOf({ observed, clusterId, shardRestore }: ClusterState, { step, waiting }: Plan): Latches {
+function intentsOf({ observed, clusterId, shardRestore }: ClusterState, { step, waiting }: Plan): Intents {
   let { bootstrap, recovery } = observed.status;
   const refusal = step?.refusal ?? waiting.find((each) => each.refusal !== undefined)?.refusal;
   const refusedRecovery = refusal ?? refusalOf(observed);
@@ -93,9 +93,9 @@ function latchesOf({ observed, clusterId, shardRestore }: ClusterState, { step, 
     return { clusterId: toCluster, bootstrap, recovery, refusedRecovery };
   }
   for (const action of step?.actions ?? []) {
-    if (action.kind === 'recordBootstrap') bootstrap = action.latch;
+    if (action.kind === 'recordBootstrap') bootstrap = action.intent;
     if (action.kind !== 'recordRecovery') continue;
-    recovery = action.latch;
+    recovery = action.intent;
     if (recovery.done) return { clusterId: recovery.toCluster, bootstrap, recovery, refusedRecovery };
   }
   // Once the annotation is removed, the same order may be given again.
@@ -107,8 +107,8 @@ function replacementOf(
   { observed, view }: ClusterState,
   { step }: Plan,
 ): Pick<RecordedStatus, 'replacement' | 'spreadAttempts' | 'replacesByDefault'> {
-  const intent = step?.actions.find((action) => action.kind === 'recordReplacement');
-  const replacement = intent?.latch ?? observed.status.replacement;
+  const recording = step?.actions.find((action) => action.kind === 'recordReplacement');
+  const replacement = recording?.intent ?? observed.status.replacement;
   const spreadAttempts = spreadAttemptsOf(observed, view, replacement);
   return {
     ...(replacement === undefined ? {} : { replacement }),

@@ -6,7 +6,7 @@ import {
   UNJOINED,
   healthy,
   idOf,
-  latchExample,
+  intentExample,
   memberExample,
   notBootstrapped,
   OTHER_CLUSTER,
@@ -33,7 +33,7 @@ const pausedSpec = { replicas: 3, paused: true, rolls: true };
 const silent = answering(healthy(), { 0: undefined, 1: undefined, 2: undefined });
 const conflict = answering(healthy(3, { status: NO_STATUS }), { 2: { cluster: OTHER_CLUSTER } });
 const learner = memberExample(2, { voter: false, lagSlots: 900 });
-const recovering = latchExample({ fromCluster: OTHER_CLUSTER, toCluster: CLUSTER, done: true });
+const recovering = intentExample({ fromCluster: OTHER_CLUSTER, toCluster: CLUSTER, done: true });
 
 /** An observation, and the expected status, reason and message of a condition. */
 const cases: [string, Observed, ConditionType, string, RegExp?][] = [
@@ -79,7 +79,7 @@ const cases: [string, Observed, ConditionType, string, RegExp?][] = [
     {
       ...answering(silent, { 0: { cluster: OTHER_CLUSTER } }),
       pods: healthy().pods.slice(0, 1),
-      status: { ...healthy().status, recovery: latchExample() },
+      status: { ...healthy().status, recovery: intentExample() },
     },
     'Degraded',
     'True QuorumLost',

@@ -2,6 +2,7 @@ import type { ProblemCause } from '../../../../node/lib/admin-api/replication.ts
 import { steadyMessage } from '../backup-status.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
+import type { Reason } from '../../resource/status/reasons.ts';
 
 type Finding = Omit<Condition, 'type'>;
 
@@ -18,7 +19,7 @@ const STOPS = {
   disk: { reason: 'StandbyDiskFull' },
   digest: { reason: 'DigestMismatch' },
   history: { reason: 'HistoryDiverged' },
-} satisfies Record<ProblemCause, { reason: string }>;
+} satisfies Record<ProblemCause, { reason: Reason }>;
 
 /**
  * Whether this cluster does its part in a pair. `Ready` must not depend on it: an outage of the other region

@@ -3,6 +3,7 @@ import { NOT_PRIMARY, withoutOtherShards } from '../../resource/status/condition
 import { steadyMessage } from '../backup-status.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
+import type { Reason } from '../../resource/status/reasons.ts';
 
 /** A queue at its quota accepts and refuses writes many times a second. The status changes less often. */
 const REFUSAL_MS_MIN = 30_000;
@@ -15,7 +16,7 @@ const REFUSALS = {
   },
   disk: { reason: 'DiskFull', advice: 'Raise spec.storage.size, or delete keys' },
   memory: { reason: 'MemoryLow', advice: 'If this recurs, raise spec.resources.limits.memory' },
-} satisfies Record<RefusalCause, { reason: string; advice: string }>;
+} satisfies Record<RefusalCause, { reason: Reason; advice: string }>;
 
 /** Whether the cluster serves clients, and refuses writes for lack of room. */
 export function refusesWrites({ type, reason }: Pick<Condition, 'type' | 'reason'>): boolean {

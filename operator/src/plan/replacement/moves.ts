@@ -5,7 +5,7 @@
  */
 import { SPREAD_SCOPES, type SpreadAttempt } from '../../resource/status/replacement.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import type { Observed, ObservedNode, ReplacementLatch } from '../observed.ts';
+import type { Observed, ObservedNode, ReplacementIntent } from '../observed.ts';
 import { type Crowd, crowdIn, crowdOf, domainOf, knownNodes } from './crowding.ts';
 import { hasLasted } from './policy.ts';
 
@@ -43,19 +43,19 @@ export function hasFailedMove(scope: Crowd['scope'], observed: Observed, view: C
   );
 }
 
-/** Returns the attempts for the status that has this latch. */
+/** Returns the attempts for the status that has this intent. */
 export function spreadAttemptsOf(
   observed: Observed,
   view: ClusterView | undefined,
-  latch: ReplacementLatch | undefined,
+  intent: ReplacementIntent | undefined,
 ): Attempts {
-  if (view === undefined || latch === undefined) return observed.status.spreadAttempts;
+  if (view === undefined || intent === undefined) return observed.status.spreadAttempts;
   const attempts = unimproved(observed, view);
-  const others = attempts?.filter(({ replicaId }) => replicaId !== latch.replicaId);
-  if (latch.phase === 'Canceled') return others;
-  const crowd = latch.phase === 'Running' ? crowdToReduce(observed, view) : undefined;
-  return crowd?.surplus.id === latch.replicaId
-    ? [...(others ?? []), attemptOf(crowd, latch, view)]
+  const others = attempts?.filter(({ replicaId }) => replicaId !== intent.replicaId);
+  if (intent.phase === 'Canceled') return others;
+  const crowd = intent.phase === 'Running' ? crowdToReduce(observed, view) : undefined;
+  return crowd?.surplus.id === intent.replicaId
+    ? [...(others ?? []), attemptOf(crowd, intent, view)]
     : attempts;
 }
 
@@ -80,7 +80,7 @@ function unrecordedAttempts(observed: Observed, view: ClusterView): Attempts {
 
 function attemptOf(
   { scope, voters }: Crowd,
-  { replicaId }: ReplacementLatch,
+  { replicaId }: ReplacementIntent,
   view: ClusterView,
 ): SpreadAttempt {
   return { scope, replicaId, inside: voters.length, outside: view.voters.length - voters.length };

@@ -19,7 +19,7 @@ import {
   type ObservedPod,
   type ObservedVolume,
   ordinalOf,
-  type ReplacementLatch,
+  type ReplacementIntent,
 } from '../observed.ts';
 import { crowdToReduce } from './moves.ts';
 import { hasLasted, isAutomatic, isProvisioned, permissionRemedy } from './policy.ts';
@@ -39,8 +39,8 @@ interface Position {
 }
 
 export function replaceMember(observed: Observed, view: ClusterView): Step | undefined {
-  const latch = observed.status.replacement;
-  if (latch?.phase === 'Running') return proceed(latch, observed, view);
+  const intent = observed.status.replacement;
+  if (intent?.phase === 'Running') return proceed(intent, observed, view);
   const steps = view.members.flatMap((member) => begin(member, observed, view) ?? []);
   return steps.find(({ actions }) => actions.length > 0) ?? steps[0];
 }
@@ -49,7 +49,7 @@ function causeOf(
   member: Member,
   observed: Observed,
   view: ClusterView,
-): ReplacementLatch['cause'] | undefined {
+): ReplacementIntent['cause'] | undefined {
   if (member.ordinal === undefined || member.ordinal >= observed.spec.replicas || member.volumeLost)
     return undefined;
   if (member.id === observed.replaceRequest) return 'Requested';
@@ -74,7 +74,7 @@ function begin(member: Member, observed: Observed, view: ClusterView): Step | un
   if (view.members.some((other) => other !== member && !other.voter && other.connected))
     return step(`waiting for a new member to become a voter before replacing ${pod}`);
   if (!isDispensable(member, observed, view)) return waitForQuorum(pod);
-  const latch: ReplacementLatch = {
+  const intent: ReplacementIntent = {
     phase: 'Running',
     cause,
     pod,
@@ -86,39 +86,39 @@ function begin(member: Member, observed: Observed, view: ClusterView): Step | un
   };
   const node = nodeOf(member, observed) ?? '(unknown)';
   return record(
-    latch,
+    intent,
     `replacing ${pod} (replica ${member.id}) on the node ${node}, because ${CAUSES[cause]}`,
   );
 }
 
-function proceed(latch: ReplacementLatch, observed: Observed, view: ClusterView): Step {
+function proceed(intent: ReplacementIntent, observed: Observed, view: ClusterView): Step {
   // After a recovery, the old volume may have the only copy of acknowledged writes.
-  if (latch.clusterId !== view.clusterId) {
-    const message = `the cluster was recovered during the replacement of ${latch.pod}. Delete the PersistentVolume ${latch.volume} if it is released and you no longer need it`;
-    return record({ ...latch, phase: 'Canceled' }, message);
+  if (intent.clusterId !== view.clusterId) {
+    const message = `the cluster was recovered during the replacement of ${intent.pod}. Delete the PersistentVolume ${intent.volume} if it is released and you no longer need it`;
+    return record({ ...intent, phase: 'Canceled' }, message);
   }
-  const position = positionOf(latch.pod, observed, view);
+  const position = positionOf(intent.pod, observed, view);
   const { claim, pod, members } = position;
-  if (hasVoterAgain(latch, position)) return finish({ ...latch, phase: 'Completed' }, observed);
-  if (claim?.uid === latch.claimUid)
+  if (hasVoterAgain(intent, position)) return finish({ ...intent, phase: 'Completed' }, observed);
+  if (claim?.uid === intent.claimUid)
     return claim.deleting
-      ? removePod(latch, position, observed, view)
-      : removeClaim(latch, claim, observed, view);
-  const isScaledAway = (ordinalOf(observed.name, latch.pod) ?? 0) >= observed.spec.replicas;
-  if (isScaledAway && members.length === 0) return finish({ ...latch, phase: 'Completed' }, observed);
+      ? removePod(intent, position, observed, view)
+      : removeClaim(intent, claim, observed, view);
+  const isScaledAway = (ordinalOf(observed.name, intent.pod) ?? 0) >= observed.spec.replicas;
+  if (isScaledAway && members.length === 0) return finish({ ...intent, phase: 'Completed' }, observed);
   // An unscheduled pod does not hold up the deletion of its claim. The new claim comes with a new pod.
   if (claim === undefined && pod !== undefined && pod.node === undefined && !pod.deleting)
-    return removePod(latch, position, observed, view);
+    return removePod(intent, position, observed, view);
   return (
-    replaceSuccessor(latch, position, observed, view) ??
+    replaceSuccessor(intent, position, observed, view) ??
     step(
-      `waiting for the new replica in ${latch.pod} to become a voter. Until then, the old PersistentVolume ${latch.volume} is retained`,
+      `waiting for the new replica in ${intent.pod} to become a voter. Until then, the old PersistentVolume ${intent.volume} is retained`,
     )
   );
 }
 
 /** The voter is the successor, or else the old member, if a user has given its volume a new claim. */
-function hasVoterAgain({ replicaId, claimUid }: ReplacementLatch, { claim, members }: Position): boolean {
+function hasVoterAgain({ replicaId, claimUid }: ReplacementIntent, { claim, members }: Position): boolean {
   return (
     claim?.deleting === false &&
     members.some(
@@ -129,23 +129,23 @@ function hasVoterAgain({ replicaId, claimUid }: ReplacementLatch, { claim, membe
 }
 
 function removeClaim(
-  latch: ReplacementLatch,
+  intent: ReplacementIntent,
   { name, uid, volumeName }: ObservedVolume,
   observed: Observed,
   view: ClusterView,
 ): Step {
-  const { members } = positionOf(latch.pod, observed, view);
+  const { members } = positionOf(intent.pod, observed, view);
   // Otherwise, this is the claim of a failed successor.
-  if (volumeName === latch.volume) {
-    const member = members.find(({ id }) => id === latch.replicaId);
+  if (volumeName === intent.volume) {
+    const member = members.find(({ id }) => id === intent.replicaId);
     if (member === undefined || causeOf(member, observed, view) === undefined)
-      return finish({ ...latch, phase: 'Canceled' }, observed);
+      return finish({ ...intent, phase: 'Canceled' }, observed);
   }
-  if (observed.infrastructure?.forbidden !== false) return waitForAccess(latch.pod, observed);
-  if (!members.every((member) => isDispensable(member, observed, view))) return waitForQuorum(latch.pod);
+  if (observed.infrastructure?.forbidden !== false) return waitForAccess(intent.pod, observed);
+  if (!members.every((member) => isDispensable(member, observed, view))) return waitForQuorum(intent.pod);
   const { volume } = observed.infrastructure;
   if (volume !== undefined && volume.policy !== 'Retain')
-    return step(`retaining the PersistentVolume ${volume.name} of ${latch.pod}`, {
+    return step(`retaining the PersistentVolume ${volume.name} of ${intent.pod}`, {
       kind: 'setReclaimPolicy',
       volume: { ...volume, policy: 'Retain', originalPolicy: volume.policy },
     });
@@ -153,14 +153,14 @@ function removeClaim(
 }
 
 function removePod(
-  latch: ReplacementLatch,
+  intent: ReplacementIntent,
   { pod, members }: Position,
   observed: Observed,
   view: ClusterView,
 ): Step {
-  if (pod === undefined) return step(`waiting until the old claim of ${latch.pod} is gone`);
+  if (pod === undefined) return step(`waiting until the old claim of ${intent.pod} is gone`);
   if (!members.every((member) => isDispensable(member, observed, view)))
-    return waitForOthers(latch, observed, view);
+    return waitForOthers(intent, observed, view);
   // A replica may still reach its peers although its kubelet is gone and never completes the deletion.
   const isOverdue = observed.nowMs > (pod.deletionDeadlineMs ?? Number.POSITIVE_INFINITY);
   const evicts = !isOverdue && members.some(({ connected }) => connected);
@@ -177,28 +177,28 @@ function removePod(
 
 /** Starts over if the successor fails before it votes. The volume of the original member stays retained. */
 function replaceSuccessor(
-  latch: ReplacementLatch,
+  intent: ReplacementIntent,
   { claim, pod, members }: Position,
   observed: Observed,
   view: ClusterView,
 ): Step | undefined {
-  if (claim === undefined || claim.volumeName === latch.volume) return undefined;
-  const successor = members.findLast(({ id }) => id !== latch.replicaId && id === claim.replicaId);
+  if (claim === undefined || claim.volumeName === intent.volume) return undefined;
+  const successor = members.findLast(({ id }) => id !== intent.replicaId && id === claim.replicaId);
   const hasFailed =
     successor === undefined
-      ? !observed.reports.has(latch.pod) &&
+      ? !observed.reports.has(intent.pod) &&
         isNodeDown(pod?.node ?? claim.selectedNode, observed) &&
-        observed.nowMs - latch.startedMs >= NODE_DETECTION_SECONDS * 1_000
+        observed.nowMs - intent.startedMs >= NODE_DETECTION_SECONDS * 1_000
       : causeOf(successor, observed, view) !== undefined;
   if (!hasFailed) return undefined;
   return record(
-    { ...latch, claimUid: claim.uid, startedMs: observed.nowMs },
-    `replacing ${latch.pod} again, because its new replica failed before it became a voter`,
+    { ...intent, claimUid: claim.uid, startedMs: observed.nowMs },
+    `replacing ${intent.pod} again, because its new replica failed before it became a voter`,
   );
 }
 
-function finish(latch: ReplacementLatch, observed: Observed): Step {
-  if (observed.infrastructure?.forbidden !== false) return waitForAccess(latch.pod, observed);
+function finish(intent: ReplacementIntent, observed: Observed): Step {
+  if (observed.infrastructure?.forbidden !== false) return waitForAccess(intent.pod, observed);
   const { volume } = observed.infrastructure;
   if (volume?.originalPolicy !== undefined)
     return step(`restoring the reclaim policy of the PersistentVolume ${volume.name}`, {
@@ -206,8 +206,8 @@ function finish(latch: ReplacementLatch, observed: Observed): Step {
       volume: { ...volume, policy: volume.originalPolicy, originalPolicy: undefined },
     });
   const outcome =
-    latch.phase === 'Completed' ? 'is complete' : 'was canceled, because its cause no longer applies';
-  return record(latch, `the replacement of ${latch.pod} ${outcome}`);
+    intent.phase === 'Completed' ? 'is complete' : 'was canceled, because its cause no longer applies';
+  return record(intent, `the replacement of ${intent.pod} ${outcome}`);
 }
 
 function positionOf(name: string, observed: Observed, view: ClusterView): Position {
@@ -239,7 +239,7 @@ function waitForQuorum(pod: string): Step {
 }
 
 /** Only one replacement runs at a time, so a person must replace a second member that has failed for good. */
-function waitForOthers({ pod, replicaId }: ReplacementLatch, observed: Observed, view: ClusterView): Step {
+function waitForOthers({ pod, replicaId }: ReplacementIntent, observed: Observed, view: ClusterView): Step {
   const failed = view.voters.find(
     (voter) => voter.id !== replicaId && hasLasted(unreachableSinceMs(voter, observed, view), observed),
   );
@@ -249,12 +249,16 @@ function waitForOthers({ pod, replicaId }: ReplacementLatch, observed: Observed,
   return { ...step(message), needsPerson: true };
 }
 
-function record(latch: ReplacementLatch, message: string): Step {
-  const reason = { Running: 'ReplacingMember', Completed: 'MemberReplaced', Canceled: 'ReplacementCanceled' }[
-    latch.phase
-  ];
+const PHASE_REASONS = {
+  Running: 'ReplacingMember',
+  Completed: 'MemberReplaced',
+  Canceled: 'ReplacementCanceled',
+} as const;
+
+function record(intent: ReplacementIntent, message: string): Step {
+  const reason = PHASE_REASONS[intent.phase];
   return {
-    ...step(message, { kind: 'recordReplacement', latch }),
+    ...step(message, { kind: 'recordReplacement', intent }),
     event: { type: 'Normal', reason, message },
   };
 }

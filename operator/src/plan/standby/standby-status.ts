@@ -165,7 +165,7 @@ export function standbyEvents(
 }
 
 function requestEvents(
-  kind: string,
+  kind: 'Switchover' | 'Promotion',
   before: RoleRequest | undefined,
   now: RoleRequest | undefined,
 ): PlannedEvent[] {

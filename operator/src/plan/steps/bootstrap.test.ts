@@ -25,8 +25,8 @@ suite('proposeBootstrap()', () => {
 
   test('bootstraps with the pods of the spec, although others are unjoined, too', () => {
     const bigger = withReplicas(3, notBootstrapped(5));
-    const latched = { ...NO_STATUS, bootstrap: { clusterId: OTHER_CLUSTER, seed: idOf(0) } };
-    const [action] = proposeBootstrap({ ...bigger, status: latched })?.actions ?? [];
+    const recorded = { ...NO_STATUS, bootstrap: { clusterId: OTHER_CLUSTER, seed: idOf(0) } };
+    const [action] = proposeBootstrap({ ...bigger, status: recorded })?.actions ?? [];
     assert.ok(action?.kind === 'bootstrap');
     assert.deepEqual(
       action.initialMembers.map(({ pod }) => pod),
@@ -40,7 +40,7 @@ suite('proposeBootstrap()', () => {
     );
     const [action] = proposeBootstrap(notBootstrapped(5, { volumes }))?.actions ?? [];
     assert.ok(action?.kind === 'recordBootstrap');
-    assert.equal(action.latch.seed, idOf(0));
+    assert.equal(action.intent.seed, idOf(0));
   });
 
   test('waits while a replica is a candidate or belongs to a cluster', () => {
@@ -92,8 +92,8 @@ suite('proposeBootstrap()', () => {
   });
 
   test('asks for help if the seed lost its volume', () => {
-    const latched = { ...NO_STATUS, bootstrap: { clusterId: OTHER_CLUSTER, seed: idOf(0) } };
-    const lost = answering(notBootstrapped(3, { status: latched }), {
+    const recorded = { ...NO_STATUS, bootstrap: { clusterId: OTHER_CLUSTER, seed: idOf(0) } };
+    const lost = answering(notBootstrapped(3, { status: recorded }), {
       0: { ...UNJOINED, id: NEW_REPLICA_ID },
     });
     assert.equal(proposeBootstrap(lost)?.needsPerson, true);

@@ -5,7 +5,7 @@
  * neither ever changes.
  */
 import {
-  type BootstrapLatch,
+  type BootstrapIntent,
   type Observed,
   type ObservedPod,
   podName,
@@ -13,6 +13,7 @@ import {
 } from '../observed.ts';
 import type { Step } from '../decision.ts';
 import { refuseEmptyCluster } from './restore.ts';
+import type { Reason } from '../../resource/status/reasons.ts';
 
 /** The cluster that the status, the replicas and the volumes belong to. */
 export type KnownCluster =
@@ -88,13 +89,13 @@ export function proposeBootstrap(observed: Observed): Step | undefined {
   }
   const refusal = refuseEmptyCluster(observed);
   if (refusal !== undefined) return refusal;
-  const latch = observed.status.bootstrap;
-  if (latch !== undefined) return startSeed(latch, unjoined);
+  const intent = observed.status.bootstrap;
+  if (intent !== undefined) return startSeed(intent, unjoined);
   const seed = first.report.id;
   return {
     reason: 'Founding',
     message: `${first.pod.name} is going to bootstrap cluster ${observed.newClusterId}`,
-    actions: [{ kind: 'recordBootstrap', latch: { clusterId: observed.newClusterId, seed } }],
+    actions: [{ kind: 'recordBootstrap', intent: { clusterId: observed.newClusterId, seed } }],
   };
 }
 
@@ -103,32 +104,32 @@ interface InitialMember {
   readonly report: ReplicaReport;
 }
 
-function startSeed(latch: BootstrapLatch, unjoined: readonly InitialMember[]): Step {
-  const seed = unjoined.find(({ report }) => report.id === latch.seed);
+function startSeed(intent: BootstrapIntent, unjoined: readonly InitialMember[]): Step {
+  const seed = unjoined.find(({ report }) => report.id === intent.seed);
   if (seed === undefined) {
     return {
       reason: 'SeedLost',
-      message: `replica ${latch.seed} lost its volume before it bootstrapped cluster ${latch.clusterId}: delete this PaxosCluster and create it again`,
+      message: `replica ${intent.seed} lost its volume before it bootstrapped cluster ${intent.clusterId}: delete this PaxosCluster and create it again`,
       actions: [],
       needsPerson: true,
     };
   }
   return {
     reason: 'Founding',
-    message: `${seed.pod.name} is bootstrapping cluster ${latch.clusterId}`,
+    message: `${seed.pod.name} is bootstrapping cluster ${intent.clusterId}`,
     actions: [
       {
         kind: 'bootstrap',
         pod: seed.pod.name,
-        clusterId: latch.clusterId,
-        seed: latch.seed,
+        clusterId: intent.clusterId,
+        seed: intent.seed,
         initialMembers: unjoined.map(({ pod, report }) => ({ id: report.id, pod: pod.name })),
       },
     ],
     event: {
       type: 'Normal',
       reason: 'ClusterFounded',
-      message: `${seed.pod.name} is bootstrapping cluster ${latch.clusterId} with ${unjoined.length} members`,
+      message: `${seed.pod.name} is bootstrapping cluster ${intent.clusterId} with ${unjoined.length} members`,
     },
   };
 }
@@ -174,6 +175,6 @@ export function isUnjoined({ cluster, role }: ReplicaReport): boolean {
   return cluster === undefined && role === 'stranger';
 }
 
-function wait(reason: string, message: string): Step {
+function wait(reason: Reason, message: string): Step {
   return { reason, message, actions: [] };
 }

@@ -4,7 +4,7 @@ import {
   answering,
   CLUSTER,
   healthy,
-  latchExample,
+  intentExample,
   NOW_MS,
   OTHER_CLUSTER,
   withPods,
@@ -22,7 +22,7 @@ const aside = (observed: Observed): string | undefined => {
   return action?.kind === 'deletePod' ? `${action.pod.name} ${action.why}` : undefined;
 };
 suite('setAside() and ordersOf()', () => {
-  const recovery = latchExample({ fromCluster: OTHER_CLUSTER, toCluster: CLUSTER, done: true });
+  const recovery = intentExample({ fromCluster: OTHER_CLUSTER, toCluster: CLUSTER, done: true });
   const ended = withPods(answering(healthy(), { 2: undefined }), { 2: { ...GONE, exitCode: 4 } });
 
   test('restart a pod that ended because its replica was removed', () => {
@@ -59,7 +59,7 @@ suite('setAside() and ordersOf()', () => {
     // No manual action is needed, because the directory is set aside automatically.
     const degraded = decide(away).status.conditions.find(({ type }) => type === 'Degraded');
     assert.equal(degraded?.reason, 'VoterMissing');
-    const begun = latchExample({ toCluster: 'b'.repeat(32) });
+    const begun = intentExample({ toCluster: 'b'.repeat(32) });
     const again = { ...twice, status: { ...twice.status, recovery: begun } };
     assert.deepEqual(ordersOf(again, undefined).retiredClusters, [oldest]);
     const wrong = { ...orders, retiredClusters: [CLUSTER, begun.toCluster] };

@@ -4,7 +4,7 @@ import {
   answering,
   CLUSTER,
   healthy,
-  latchExample,
+  intentExample,
   memberExample,
   NOW_MS,
   OTHER_CLUSTER,
@@ -17,12 +17,12 @@ import {
 } from '../../../testing/observed-example.ts';
 import { decide } from '../decide.ts';
 import { NO_STATUS } from '../../../testing/world.ts';
-import type { Observed, RecoveryLatch } from '../observed.ts';
+import type { Observed, RecoveryIntent } from '../observed.ts';
 import type { Step } from '../decision.ts';
 import { recover } from './recovery.ts';
 
 const LOST = { kind: 'lost', voters: 3, gone: [] } as const;
-const latch = latchExample();
+const intent = intentExample();
 
 const ordered = (recover_: string, observed = healthy()): Observed => ({
   ...withLostQuorum(observed),
@@ -31,26 +31,26 @@ const ordered = (recover_: string, observed = healthy()): Observed => ({
 const silent: Observed = { ...healthy(), reports: new Map() };
 const STARTING = { running: false, ready: false, waitingReason: 'ContainerCreating' };
 /** Adds a recovery that began `ageMs` ago. */
-const underway = (ageMs: number, observed: Observed, changes: Partial<RecoveryLatch> = {}): Observed => {
-  const begun = { ...latch, ...changes, startedMs: NOW_MS - ageMs };
+const underway = (ageMs: number, observed: Observed, changes: Partial<RecoveryIntent> = {}): Observed => {
+  const begun = { ...intent, ...changes, startedMs: NOW_MS - ageMs };
   return {
     ...observed,
-    recover: observed.recover ?? latch.request,
+    recover: observed.recover ?? intent.request,
     status: { ...observed.status, recovery: begun },
   };
 };
-const latchOf = (step: Step | undefined): RecoveryLatch | undefined => {
+const intentOf = (step: Step | undefined): RecoveryIntent | undefined => {
   const [action] = step?.actions ?? [];
-  return action?.kind === 'recordRecovery' ? action.latch : undefined;
+  return action?.kind === 'recordRecovery' ? action.intent : undefined;
 };
 const seedOf = (observed: Observed): unknown => {
   const [action] = recover(observed, LOST)?.actions ?? [];
-  return action?.kind === 'recordRecovery' ? action.latch.seedPod : undefined;
+  return action?.kind === 'recordRecovery' ? action.intent.seedPod : undefined;
 };
 const made = (ageMs: number, cluster: string | undefined): string[] => {
   const pods = [podExample(0, { createdMs: NOW_MS - ageMs })];
   const observed = answering({ ...healthy(), pods }, { 0: { cluster, members: [memberExample(0)] } });
-  const step = recover({ ...observed, status: { ...healthy().status, recovery: latch } }, LOST);
+  const step = recover({ ...observed, status: { ...healthy().status, recovery: intent } }, LOST);
   return (step?.actions ?? []).map(({ kind }) => kind);
 };
 suite('recover()', () => {
@@ -148,8 +148,8 @@ suite('recover() and the refusal of an order:', () => {
     assert.deepEqual(decide(armed).status.refusedRecovery, refusedOnce.refusedRecovery);
     const removed = decide({ ...armed, recover: undefined }).status;
     assert.equal(removed.refusedRecovery, undefined);
-    assert.equal(latchOf(recover({ ...armed, recover: `${all} ` }, LOST))?.seedPod, 'demo-0');
-    assert.equal(latchOf(recover({ ...later, recover: all }, LOST))?.seedPod, 'demo-0');
+    assert.equal(intentOf(recover({ ...armed, recover: `${all} ` }, LOST))?.seedPod, 'demo-0');
+    assert.equal(intentOf(recover({ ...later, recover: all }, LOST))?.seedPod, 'demo-0');
   });
 
   test('an order that is too long for the status is remembered, too', () => {
@@ -166,7 +166,7 @@ suite('recover() and the refusal of an order:', () => {
       [silent, false],
     ] as const) {
       const step = recover({ ...observed, recover: all }, LOST);
-      assert.equal(latchOf(step) !== undefined, begins);
+      assert.equal(intentOf(step) !== undefined, begins);
       assert.equal(step?.refusal, undefined);
     }
   });
@@ -199,16 +199,16 @@ suite('recover() during a recovery', () => {
 
   test('continues if the new cluster has answered, although the old quorum is back', () => {
     const both = underway(1_000, answering(healthy(), { 0: { cluster: OTHER_CLUSTER } }));
-    assert.equal(latchOf(recover(both, { kind: 'held' }))?.toCluster, OTHER_CLUSTER);
+    assert.equal(intentOf(recover(both, { kind: 'held' }))?.toCluster, OTHER_CLUSTER);
   });
 
   test('accepts another order: a new seed gets a new cluster id, the same seed keeps it', () => {
     const drawn = 'e'.repeat(32);
     const volumes = [volumeExample(1), volumeExample(2)];
     const gone = { ...silent, pods: [], newClusterId: drawn, volumes, recover: 'demo=demo-1,demo-2' };
-    const other = latchOf(recover(underway(60_000, gone), LOST));
+    const other = intentOf(recover(underway(60_000, gone), LOST));
     assert.deepEqual(other, {
-      ...latch,
+      ...intent,
       request: 'demo=demo-1,demo-2',
       toCluster: drawn,
       seedPod: 'demo-1',
@@ -216,7 +216,7 @@ suite('recover() during a recovery', () => {
       startedMs: NOW_MS,
     });
     const fewer = underway(60_000, gone, { seedPod: 'demo-2', request: '', survivors: ['demo-0', 'demo-2'] });
-    const same = latchOf(recover(fewer, LOST));
+    const same = intentOf(recover(fewer, LOST));
     assert.deepEqual([same?.seedPod, same?.toCluster], ['demo-2', OTHER_CLUSTER]);
   });
 

@@ -1,5 +1,5 @@
 /**
- * The operator recovers a lost quorum only on order, since this can lose acknowledged writes. A person names
+ * The operator recovers a lost quorum only when an administrator requests it, since this can lose acknowledged writes. A person names
  * the cluster and the pods whose volumes are left: `paxoskv.dev/recover: demo=demo-0,demo-2`. The operator
  * refuses the order while a quorum may exist, and if a volume is missing in the list.
  *
@@ -10,7 +10,7 @@
  */
 import type { Action, Step } from '../decision.ts';
 import { EXIT_DAMAGED } from '../exit-codes.ts';
-import { type Observed, type ObservedPod, ordinalOf, type RecoveryLatch } from '../observed.ts';
+import { type Observed, type ObservedPod, ordinalOf, type RecoveryIntent } from '../observed.ts';
 import { type QuorumFinding, quorumRunbook } from '../quorum.ts';
 import { reportsOf } from '../cluster-view.ts';
 import { faultOf, parseRequest, refusal, refusalOf } from './recovery-request.ts';
@@ -80,33 +80,33 @@ function bestOf(survivors: readonly string[], observed: Observed, clusterId: str
   return best?.[0] ?? survivors.find((name) => !isDamaged(name)) ?? survivors[0] ?? '';
 }
 
-function start(latch: RecoveryLatch): Step {
-  const message = `recovering cluster ${latch.fromCluster} as the new cluster ${latch.toCluster}, with the data of ${latch.survivors.join(', ')}`;
+function start(intent: RecoveryIntent): Step {
+  const message = `recovering cluster ${intent.fromCluster} as the new cluster ${intent.toCluster}, with the data of ${intent.survivors.join(', ')}`;
   return {
     reason: 'Recovering',
     message,
-    actions: [{ kind: 'recordRecovery', latch }],
+    actions: [{ kind: 'recordRecovery', intent }],
     event: { type: 'Warning', reason: 'RecoveryStarted', message },
   };
 }
 
-function continueRecovery(observed: Observed, latch: RecoveryLatch, quorum: QuorumFinding): Step {
-  const recovered = reportsOf(observed, latch.toCluster)[0];
+function continueRecovery(observed: Observed, intent: RecoveryIntent, quorum: QuorumFinding): Step {
+  const recovered = reportsOf(observed, intent.toCluster)[0];
   if (recovered !== undefined) {
-    const message = `${recovered[0]} runs the new cluster ${latch.toCluster}, which replaces ${latch.fromCluster}. The other pods join it with empty directories`;
+    const message = `${recovered[0]} runs the new cluster ${intent.toCluster}, which replaces ${intent.fromCluster}. The other pods join it with empty directories`;
     return {
       reason: 'Recovering',
       message,
-      actions: [{ kind: 'recordRecovery', latch: { ...latch, done: true } }],
+      actions: [{ kind: 'recordRecovery', intent: { ...intent, done: true } }],
       event: { type: 'Warning', reason: 'Recovered', message },
     };
   }
-  if (quorum.kind === 'held') return cancel(observed, latch);
+  if (quorum.kind === 'held') return cancel(observed, intent);
   const request = observed.recover;
-  if (request === undefined || request === latch.request) return proceed(observed, latch);
+  if (request === undefined || request === intent.request) return proceed(observed, intent);
   const refused = refusalOf(observed);
   if (refused !== undefined) {
-    const step = proceed(observed, latch);
+    const step = proceed(observed, intent);
     return {
       ...step,
       message: `${step.message}. The operator rejects the new request: ${refused.message}`,
@@ -114,11 +114,11 @@ function continueRecovery(observed: Observed, latch: RecoveryLatch, quorum: Quor
     };
   }
   const survivors = parseRequest(request, observed.name);
-  const fault = typeof survivors === 'string' ? survivors : faultOf(survivors, observed, latch.fromCluster);
+  const fault = typeof survivors === 'string' ? survivors : faultOf(survivors, observed, intent.fromCluster);
   if (typeof survivors === 'string' || fault !== undefined) {
-    return { ...refuse(request, fault ?? ''), actions: deletions(observed, latch) };
+    return { ...refuse(request, fault ?? ''), actions: deletions(observed, intent) };
   }
-  return start(replaced(observed, latch, request, survivors));
+  return start(replaced(observed, intent, request, survivors));
 }
 
 /**
@@ -127,13 +127,13 @@ function continueRecovery(observed: Observed, latch: RecoveryLatch, quorum: Quor
  */
 function replaced(
   observed: Observed,
-  latch: RecoveryLatch,
+  intent: RecoveryIntent,
   request: string,
   survivors: readonly string[],
-): RecoveryLatch {
-  const next = { ...latch, request, survivors, startedMs: observed.nowMs };
-  if (survivors.includes(latch.seedPod)) return next;
-  const seedPod = bestOf(survivors, observed, latch.fromCluster);
+): RecoveryIntent {
+  const next = { ...intent, request, survivors, startedMs: observed.nowMs };
+  if (survivors.includes(intent.seedPod)) return next;
+  const seedPod = bestOf(survivors, observed, intent.fromCluster);
   return { ...next, seedPod, toCluster: observed.newClusterId };
 }
 
@@ -141,29 +141,29 @@ function replaced(
  * Cancels a recovery by retiring the new cluster instead of the old one. If the seed has already converted
  * its directory, it then restarts with an empty one.
  */
-function cancel(observed: Observed, latch: RecoveryLatch): Step {
-  const why = `a quorum of cluster ${latch.fromCluster} is back, so the operator cancels the recovery`;
-  const { fromCluster, toCluster } = latch;
-  const given = { ...latch, fromCluster: toCluster, toCluster: fromCluster, done: true };
+function cancel(observed: Observed, intent: RecoveryIntent): Step {
+  const why = `a quorum of cluster ${intent.fromCluster} is back, so the operator cancels the recovery`;
+  const { fromCluster, toCluster } = intent;
+  const given = { ...intent, fromCluster: toCluster, toCluster: fromCluster, done: true };
   return {
-    ...refuse(observed.recover ?? latch.request, why),
-    actions: [{ kind: 'recordRecovery', latch: given }],
+    ...refuse(observed.recover ?? intent.request, why),
+    actions: [{ kind: 'recordRecovery', intent: given }],
   };
 }
 
-function proceed(observed: Observed, latch: RecoveryLatch): Step {
-  const actions = deletions(observed, latch);
-  if (observed.nowMs - latch.startedMs < STUCK_MS) {
-    const message = `${latch.seedPod} is becoming the first replica of the new cluster ${latch.toCluster}`;
+function proceed(observed: Observed, intent: RecoveryIntent): Step {
+  const actions = deletions(observed, intent);
+  if (observed.nowMs - intent.startedMs < STUCK_MS) {
+    const message = `${intent.seedPod} is becoming the first replica of the new cluster ${intent.toCluster}`;
     return { reason: 'Recovering', message, actions };
   }
-  const missing = latch.survivors
-    .map((name) => troubleOf(name, observed, latch))
+  const missing = intent.survivors
+    .map((name) => troubleOf(name, observed, intent))
     .filter((trouble) => trouble !== undefined);
   const what =
     missing.length > 0
       ? missing.join('; ')
-      : `${latch.seedPod} is not running as the first replica of the new cluster (see the log of its "prepare" container)`;
+      : `${intent.seedPod} is not running as the first replica of the new cluster (see the log of its "prepare" container)`;
   const message = `the recovery has made no progress for ${STUCK_MS / 60_000} minutes: ${what}. Fix this without deleting a readable volume, or request the recovery with other survivors: see ${quorumRunbook(observed)}`;
   return {
     reason: 'RecoveryStuck',
@@ -175,25 +175,25 @@ function proceed(observed: Observed, latch: RecoveryLatch): Step {
 }
 
 /** Restarts all pods at once: without a quorum none of them serves, and each must read the order. */
-function deletions(observed: Observed, latch: RecoveryLatch): Action[] {
+function deletions(observed: Observed, intent: RecoveryIntent): Action[] {
   return observed.pods
-    .filter((pod) => hasMissedOrder(pod, observed, latch))
+    .filter((pod) => hasMissedOrder(pod, observed, intent))
     .map(({ name, uid }) => ({ kind: 'deletePod', pod: { name, uid }, why: 'Recovery', evicts: false }));
 }
 
 function hasMissedOrder(
   { name, createdMs, deleting }: ObservedPod,
   observed: Observed,
-  latch: RecoveryLatch,
+  intent: RecoveryIntent,
 ): boolean {
   if (deleting) return false;
-  if (createdMs < latch.startedMs) return true;
+  if (createdMs < intent.startedMs) return true;
   const isSettled = observed.nowMs - createdMs >= ORDER_PATIENCE_MS;
-  return isSettled && observed.reports.get(name)?.cluster === latch.fromCluster;
+  return isSettled && observed.reports.get(name)?.cluster === intent.fromCluster;
 }
 
 /** What is wrong with a survivor; undefined if there is no evidence of a problem. */
-function troubleOf(name: string, observed: Observed, { fromCluster }: RecoveryLatch): string | undefined {
+function troubleOf(name: string, observed: Observed, { fromCluster }: RecoveryIntent): string | undefined {
   const volume = observed.volumes.find(({ ordinal }) => ordinal === ordinalOf(observed.name, name));
   const isKept = volume?.deleting === false && volume.clusterId === fromCluster;
   const report = observed.reports.get(name);

@@ -9,6 +9,7 @@ import type { QuorumFinding } from '../quorum.ts';
 import { type ClusterView, type Member, mayRestart, memberName } from '../cluster-view.ts';
 import { isUnjoined } from './bootstrap.ts';
 import { TRANSFERS_MAX } from './scale-down.ts';
+import type { Reason } from '../../resource/status/reasons.ts';
 
 /**
  * After this time without a leader, which is longer than an election takes, restarts cannot interrupt
@@ -177,7 +178,7 @@ function rollLeaderless(
  */
 function restart(
   pod: ObservedPod,
-  why: DeletionReason,
+  why: Extract<DeletionReason, 'Broken' | 'Outdated'>,
   message: string,
   { evicts }: { readonly evicts: boolean } = { evicts: false },
 ): Step {
@@ -190,6 +191,6 @@ function restart(
   };
 }
 
-function wait(reason: string, message: string): Step {
+function wait(reason: Reason, message: string): Step {
   return { reason, message, actions: [] };
 }

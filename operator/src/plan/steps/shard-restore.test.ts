@@ -7,7 +7,7 @@ import {
   healthy,
   idOf,
   kindsOf,
-  latchExample,
+  intentExample,
   memberExample,
   notBootstrapped,
   OTHER_CLUSTER,
@@ -215,7 +215,7 @@ test('the shard does not join while a pod that has missed its orders runs the ol
 test('a restore retires the clusters of an earlier or an unfinished recovery', () => {
   for (const done of [true, false]) {
     const clusterId = done ? OTHER_CLUSTER : CLUSTER;
-    const status = { ...statusAfter(healthy()), clusterId, recovery: latchExample({ done }) };
+    const status = { ...statusAfter(healthy()), clusterId, recovery: intentExample({ done }) };
     const { orders, status: after } = new Shard({ ...ALL_LOST, status }).replaceData().observed;
     assert.deepEqual(orders?.retiredClusters.toSorted(), [CLUSTER, OTHER_CLUSTER]);
     assert.deepEqual([orders?.recovery, after.clusterId], [undefined, RESTORED]);
@@ -254,7 +254,7 @@ test('pods that cannot start do not keep a restored shard from joining', () => {
 test('a restored shard that has not joined yet can be recovered by force, and then completes its restore', () => {
   const shard = new Shard(ALL_LOST).replaceData();
   assert.equal(shard.reconcile(started(true)), '3 Joining');
-  const status = { ...shard.observed.status, recovery: latchExample({ fromCluster: RESTORED }) };
+  const status = { ...shard.observed.status, recovery: intentExample({ fromCluster: RESTORED }) };
   shard.reconcile({ status, ...started(true, OTHER_CLUSTER) });
   assert.equal(shard.observed.status.clusterId, OTHER_CLUSTER);
   assert.equal(shard.reconcile(started(false, OTHER_CLUSTER)), '3 Completed');

@@ -9,6 +9,7 @@ import {
   time,
   type ValueOf,
 } from '../schema/description.ts';
+import type { Reason } from './reasons.ts';
 
 /** The status always has all of them, with the status `Unknown` if there is no evidence. */
 export const CONDITION_TYPES = [
@@ -79,7 +80,7 @@ export const NOT_PRIMARY = 'NotPrimary';
 export const SHARDS_BLOCKED = 'ShardsBlocked';
 
 /** The reasons of conditions that are normal for the replicas of shard 0, but not for the whole cluster. */
-export const SHARD_REASONS: Readonly<Partial<Record<ConditionType, string>>> = {
+export const SHARD_REASONS: Readonly<Partial<Record<ConditionType, Reason>>> = {
   Available: 'ShardUnavailable',
   Writable: 'ShardNotWritable',
   BackupsReady: 'ShardBackupsNotReady',
