@@ -1,5 +1,5 @@
 /**
- * What a mover can ask of a group's admin ports. A request goes to any replica. Requests and responses may be
+ * What a replicator can ask of a group's admin ports. A request goes to any replica. Requests and responses may be
  * late or lost, so a callback may never be called. It gets undefined if the replica cannot answer.
  */
 import type {

@@ -3,7 +3,7 @@ import type { Group } from './group.ts';
 import type { World } from './world.ts';
 
 export const ACCIDENT_AHEAD_MS = 600_000;
-/** Long enough for a leader to learn the clocks of its peers, and for the movers' requests to arrive. */
+/** Long enough for a leader to learn the clocks of its peers, and for the replicators' requests to arrive. */
 export const ACCIDENT_STAGE_MS = 100;
 
 /** Returns one stage after the clocks are right again. */

@@ -39,7 +39,7 @@ export class Group implements MachineOwner {
   readonly scriptMemoryBytes = 32 * 2 ** 20;
   /** The rolling digests of the slots at which a replica has ended a turn. */
   readonly digests = new Map<Slot, string>();
-  /** The status of the replica that has come furthest. A mover plans from `AdminLink.statuses` instead. */
+  /** The status of the replica that has come furthest. A replicator plans from `AdminLink.statuses` instead. */
   status: ReplicationStatus | undefined;
   isDestroyed = false;
   hostPrefix: string | undefined;

@@ -19,7 +19,7 @@ import type { World } from './world.ts';
 const ROUND_MS_MAX = 30;
 const IDLE_MEAN_MS = 20;
 const BUSY_MEAN_MS = 5;
-/** The fraction of rounds in which the mover reaches an arbitrary group instead of its peer. */
+/** The fraction of rounds in which the replicator reaches an arbitrary group instead of its peer. */
 const WRONG_PEER_SHARE = 0.25;
 
 export interface Observed {
@@ -33,7 +33,7 @@ export interface PlannedStep {
   readonly step: ReplicationStep;
 }
 
-export abstract class Mover {
+export abstract class Replicator {
   readonly #group: Group;
   readonly #random: Random;
   readonly #world: World;
@@ -58,7 +58,7 @@ export abstract class Mover {
       if (this.#rounds !== round) return;
       this.#rounds += 1;
       const meanMs = isInProgress(this.#group.status?.handover ?? null) ? BUSY_MEAN_MS : IDLE_MEAN_MS;
-      time.schedule(this.#random.exponential(meanMs * options.moversPerGroup), () => this.start());
+      time.schedule(this.#random.exponential(meanMs * options.replicatorsPerGroup), () => this.start());
     };
     time.schedule(ROUND_MS_MAX, done);
     const peer = this.#choosePeer();
@@ -70,7 +70,7 @@ export abstract class Mover {
     this.#isStopped = true;
   }
 
-  /** Returns the ID of the other group, if the mover of a group in this state has one. */
+  /** Returns the ID of the other group, if the replicator of a group in this state has one. */
   protected abstract peerOf(status: ReplicationStatus): string | undefined;
 
   /** A voter may fail right after any observation, so a plan need not wait for missing ones. */

@@ -23,7 +23,7 @@ import type { World } from './world.ts';
 
 const LOCK_MS = 250;
 /**
- * A handover may advance log time by this much, plus twice the uncertainty with which a mover compares
+ * A handover may advance log time by this much, plus twice the uncertainty with which a replicator compares
  * clocks.
  */
 const HANDOVER_SKEW_MS = 100;

@@ -20,16 +20,16 @@ const QUICK_TIMING: Timing = {
 /** Covers the longest timeout that recovery may wait for, which is that of a stalled snapshot transfer. */
 const RECOVERY_MS_MAX = 12_000;
 
-/** How long a restarted primary waits for news of its standbys. A mover needs a few rounds for that. */
+/** How long a restarted primary waits for news of its standbys. A replicator needs a few rounds for that. */
 export const STANDBY_NEWS_MS = 150;
 
 export interface RunOptions {
   /** The probability that a group has three replicas instead of one. */
   readonly largeGroupShare: number;
-  readonly moversPerGroup: number;
-  /** The mean delay between a mover and a replica. */
+  readonly replicatorsPerGroup: number;
+  /** The mean delay between a replicator and a replica. */
   readonly delayMeanMs: number;
-  /** The fraction of the movers' messages that are late or lost. */
+  /** The fraction of the replicators' messages that are late or lost. */
   readonly messageFaultShare: number;
   readonly faultGapMeanMs: number;
   /** The maximum difference between the initial clocks of two groups. */
@@ -75,7 +75,7 @@ export interface World<Options extends RunOptions = RunOptions> extends RunConte
   readonly clocks: WallClocks;
   /** True once the faults have ended. */
   isCalm: boolean;
-  /** The longest time that a mover took to compare the clocks before a `give`. */
+  /** The longest time that a replicator took to compare the clocks before a `give`. */
   uncertaintyMs: number;
 }
 

@@ -92,18 +92,18 @@ const SPLITS: readonly Mutant[] = [
     why: 'no group serves the range after a decline',
   },
   {
-    name: 'source waits for a mover',
+    name: 'source waits for a replicator',
     file: FINISHING,
     replace: 'move?.cluster === own.cluster',
     by: "move?.cluster === own.cluster && move.at === 'target'",
-    why: 'a split whose mover has died is never closed',
+    why: 'a split whose replicator has died is never closed',
   },
   {
-    name: 'target waits for a mover',
+    name: 'target waits for a replicator',
     file: FINISHING,
     replace: 'move?.cluster === own.cluster',
     by: "move?.cluster === own.cluster && move.at === 'source'",
-    why: 'no group serves the range after the mover has died',
+    why: 'no group serves the range after the replicator has died',
   },
   {
     name: 'drop before take',

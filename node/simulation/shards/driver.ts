@@ -10,14 +10,14 @@ import { SlowBackups } from '../groups/slow-backups.ts';
 import type { Random } from '../random.ts';
 import type { Shards } from './shards.ts';
 import { SplitFinisher } from './split-finisher.ts';
-import { SplitMover } from './split-mover.ts';
+import { SplitReplicator } from './split-replicator.ts';
 import type { ShardWorld } from './world.ts';
 
 const REVIEW_MEAN_MS = 8;
 const BACKUP_MEAN_MS = 5;
-/** A mover or a useless target may stay long enough to disturb the next split. */
+/** A replicator or a useless target may stay long enough to disturb the next split. */
 const LINGER_MEAN_MS = 40;
-/** After `give`, the replicas join in for this share of the splits. In half of those, the movers die. */
+/** After `give`, the replicas join in for this share of the splits. In half of those, the replicators die. */
 const FINISHED_SHARE = 0.4;
 
 export class Driver {
@@ -30,7 +30,7 @@ export class Driver {
   readonly #world: ShardWorld;
   readonly #shards: Shards;
   readonly #link: AdminLink;
-  readonly #movers = new Map<Group, SplitMover[]>();
+  readonly #replicators = new Map<Group, SplitReplicator[]>();
   /** By the cluster ID of the target. */
   readonly #finishers = new Map<string, SplitFinisher[]>();
   /** The number of targets that each split still gets. */
@@ -66,7 +66,7 @@ export class Driver {
     if (source?.status?.handover?.phase === 'open') this.#seed(source, source.status.handover);
     if (source?.status?.handover?.phase === 'given') this.#finish(source, source.status.handover);
     if (!isSettled) return;
-    this.#stopMovers();
+    this.#stopReplicators();
     this.#open();
   }
 
@@ -98,17 +98,17 @@ export class Driver {
       this.#seedsLeft.set(name, left - 1);
       const target = this.#shards.add();
       seedGroup(target, backup, time, split?.shard);
-      this.#startMovers(target);
+      this.#startReplicators(target);
     });
   }
 
-  #startMovers(target: Group): void {
-    const movers = Array.from({ length: this.#world.options.moversPerGroup }, (_, index) => {
+  #startReplicators(target: Group): void {
+    const replicators = Array.from({ length: this.#world.options.replicatorsPerGroup }, (_, index) => {
       const random = this.#random.fork(`mover ${index} of ${target.name}`);
-      return new SplitMover(target, random, this.#world, this.#shards, this.#link);
+      return new SplitReplicator(target, random, this.#world, this.#shards, this.#link);
     });
-    for (const mover of movers) mover.start();
-    this.#movers.set(target, movers);
+    for (const replicator of replicators) replicator.start();
+    this.#replicators.set(target, replicators);
   }
 
   #finish(source: Group, { to }: Handover): void {
@@ -121,15 +121,16 @@ export class Driver {
     this.#finishers.set(to, finishers);
     for (const finisher of finishers) finisher.start();
     if (finishers.length === 0 || random.chance(0.5)) return;
-    this.#world.count('movers killed after give');
-    for (const mover of this.#movers.get(target) ?? []) mover.stop();
+    this.#world.count('replicators killed after give');
+    for (const replicator of this.#replicators.get(target) ?? []) replicator.stop();
   }
 
-  #stopMovers(): void {
+  #stopReplicators(): void {
     for (const finishers of this.#finishers.values()) for (const each of finishers.splice(0)) each.stop();
     for (const group of this.#shards.owners) {
-      for (const mover of this.#movers.get(group) ?? []) this.#afterLingering(() => mover.stop());
-      this.#movers.delete(group);
+      for (const replicator of this.#replicators.get(group) ?? [])
+        this.#afterLingering(() => replicator.stop());
+      this.#replicators.delete(group);
     }
   }
 

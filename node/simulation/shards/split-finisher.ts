@@ -1,9 +1,9 @@
 /** The leader of a source or a target after `give`. It logs steps only in its own group. */
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { finishingOf } from '../../src/replication/plan/finishing.ts';
-import { Mover, type Observed, type PlannedStep } from '../groups/mover.ts';
+import { Replicator, type Observed, type PlannedStep } from '../groups/replicator.ts';
 
-export class SplitFinisher extends Mover {
+export class SplitFinisher extends Replicator {
   #hasSentStep = false;
 
   protected peerOf({ target, handover }: ReplicationStatus): string | undefined {

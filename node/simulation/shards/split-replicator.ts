@@ -1,9 +1,9 @@
-/** The mover of a split target. It logs steps in both groups. */
+/** The replicator of a split target. It logs steps in both groups. */
 import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { nextSplitStep } from '../../src/replication/plan/next-split-step.ts';
-import { Mover, type Observed, type PlannedStep } from '../groups/mover.ts';
+import { Replicator, type Observed, type PlannedStep } from '../groups/replicator.ts';
 
-export class SplitMover extends Mover {
+export class SplitReplicator extends Replicator {
   #source: string | undefined;
   #hasSentStep = false;
 
@@ -16,7 +16,7 @@ export class SplitMover extends Mover {
       source: source.status,
       target: target.status && { status: target.status, hasAllVoters: true, uncertaintyMs },
     });
-    // A real mover keeps copying while it repeats a step, which may be waiting for those entries.
+    // A real replicator keeps copying while it repeats a step, which may be waiting for those entries.
     this.#hasSentStep = move !== undefined && !(this.#hasSentStep && move.step.step === 'take');
     if (move === undefined || !this.#hasSentStep) return undefined;
     return { group: (move.at === 'source' ? source : target).group, step: move.step };

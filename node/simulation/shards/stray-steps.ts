@@ -1,4 +1,4 @@
-/** Steps that no mover has planned: those of a person who cancels a split, and of confused senders. */
+/** Steps that no replicator has planned: those of a person who cancels a split, and of confused senders. */
 import type { ReplicationStep } from '../../lib/admin-api/replication.ts';
 import { nextSplitStep } from '../../src/replication/plan/next-split-step.ts';
 import type { AdminLink } from '../groups/admin-link.ts';
@@ -36,7 +36,7 @@ export class StraySteps {
     if (theme === 'rehearsal' && random.chance(0.4)) this.#link.submit(group, { step: 'disable' });
   }
 
-  /** The targets that were not chosen decline, and their movers see that before the split closes. */
+  /** The targets that were not chosen decline, and their replicators see that before the split closes. */
   #declineAtRivals({ status }: Group): void {
     if (status?.handover?.phase !== 'given' || this.#random.chance(0.5)) return;
     const { number, to } = status.handover;

@@ -36,7 +36,7 @@ export function drawShardRunOptions(random: Random, gatewaysShare = GATEWAYS_SHA
     duplicateShare: random.pick([0, 0, 0.6]),
     cancelShare: random.pick([0, 0.1, 0.3]),
     largeGroupShare: random.chance(0.15) ? 0.5 : 0,
-    moversPerGroup: random.pick([1, 1, 2]),
+    replicatorsPerGroup: random.pick([1, 1, 2]),
     delayMeanMs: random.pick([0.3, 1, 2]),
     messageFaultShare: random.pick([0, 0.02, 0.08]),
     faultGapMeanMs: random.pick([100, 250, 1_000]),

@@ -1,4 +1,4 @@
-/** A client whose TTLs come and go, so that one is often set between a mover's observation and its `give`. */
+/** A client whose TTLs come and go, so that one is often set between a replicator's observation and its `give`. */
 import { Violation } from '../violation.ts';
 import { call } from '../clients/collection-calls.ts';
 import type { Call } from '../clients/session-client.ts';

@@ -16,7 +16,7 @@ import { Administrator } from './administrator.ts';
 import { BriefTtls } from './brief-ttls.ts';
 import { Lineage } from './lineage.ts';
 import { restartOldPrimary } from './returning-primary.ts';
-import { SwitchoverMover } from './switchover-mover.ts';
+import { SwitchoverReplicator } from './switchover-replicator.ts';
 import { drawStandbyRunOptions, type StandbyWorld } from './world.ts';
 
 const FAULTS_MS = 400;
@@ -45,7 +45,7 @@ class StandbyRun {
   readonly #searchers: Searchers | undefined;
   readonly #faults: Faults;
   readonly #administrator: Administrator;
-  readonly #movers: SwitchoverMover[] = [];
+  readonly #replicators: SwitchoverReplicator[] = [];
   #briefTtls: BriefTtls | undefined;
 
   constructor(random: Random, world: StandbyWorld) {
@@ -60,15 +60,15 @@ class StandbyRun {
     this.#faults = new Faults(random.fork('faults'), world, groups);
     this.#administrator = new Administrator(random.fork('administrator'), world, groups, this.#link);
     groups.onChange = (group) => this.#disturb(group);
-    groups.onAdded = (group) => this.#startMovers(group);
+    groups.onAdded = (group) => this.#startReplicators(group);
   }
 
-  #startMovers(group: Group): void {
-    for (let number = 1; number <= this.#world.options.moversPerGroup; number += 1) {
+  #startReplicators(group: Group): void {
+    for (let number = 1; number <= this.#world.options.replicatorsPerGroup; number += 1) {
       const random = this.#random.fork(`mover ${number} of ${group.name}`);
-      const mover = new SwitchoverMover(group, random, this.#world, this.#groups, this.#link);
-      this.#movers.push(mover);
-      mover.start();
+      const replicator = new SwitchoverReplicator(group, random, this.#world, this.#groups, this.#link);
+      this.#replicators.push(replicator);
+      replicator.start();
     }
   }
 
@@ -118,12 +118,12 @@ class StandbyRun {
     const { time } = this.#world;
     const groups = this.#groups;
     haveClockAccident(this.#world, this.#random.fork('victim').pick(groups.running));
-    for (const mover of this.#movers.splice(0)) mover.stop();
-    // A late message continues the round of a stopped mover, which then delivers a current run.
+    for (const replicator of this.#replicators.splice(0)) replicator.stop();
+    // A late message continues the round of a stopped replicator, which then delivers a current run.
     time.runUntil(Math.max(time.now, this.#link.lastArrivalMs) + 2 * ACCIDENT_STAGE_MS);
     for (const group of groups.running) {
       this.#checkLagIsVisible(group);
-      this.#startMovers(group);
+      this.#startReplicators(group);
     }
     this.#briefTtls = new BriefTtls(this.#random.fork('brief TTLs'), this.#world, groups);
     this.#briefTtls.start();

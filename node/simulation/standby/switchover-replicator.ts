@@ -1,9 +1,9 @@
 /** The replicator of a primary or a standby. It logs steps only in its own group. */
 import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { nextStep } from '../../src/replication/plan/next-step.ts';
-import { Mover, type Observed, type PlannedStep } from '../groups/mover.ts';
+import { Replicator, type Observed, type PlannedStep } from '../groups/replicator.ts';
 
-export class SwitchoverMover extends Mover {
+export class SwitchoverReplicator extends Replicator {
   protected peerOf({ following, handover }: ReplicationStatus): string | undefined {
     return following?.primary ?? (isInProgress(handover) ? handover.to : undefined);
   }

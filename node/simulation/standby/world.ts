@@ -22,7 +22,7 @@ export function drawStandbyRunOptions(random: Random): StandbyRunOptions {
     firstVersion: random.chance(0.1)
       ? random.fork('version').integer(FOLLOWED_VERSION_OLDEST, VERSION - 1)
       : VERSION,
-    moversPerGroup: random.pick([1, 1, 2]),
+    replicatorsPerGroup: random.pick([1, 1, 2]),
     delayMeanMs: random.pick([0.3, 1, 2]),
     messageFaultShare: random.pick([0, 0.02, 0.08]),
     faultGapMeanMs: random.pick([100, 250, 1_000]),

@@ -114,7 +114,7 @@ test('a batch takes what fits, and at least one bundle', () => {
   assert.deepEqual(forwardedWrites.take(1), []);
 });
 
-test('what is too much is dropped and taken when it comes again', () => {
+test('a forwarded write above the byte limit is dropped, and accepted when it is resent', () => {
   const forwardedWrites = opened();
   const large = 16 * 1024 * 1024;
   const offer = (first: number) =>
