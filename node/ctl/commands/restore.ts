@@ -11,7 +11,7 @@ import { Corruption, InvalidInput } from '../../lib/errors.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
 import { DiskFiles } from '../../src/storage/files/disk-files.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
-import { type RestoreTarget, TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
+import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
@@ -38,6 +38,7 @@ import {
   holdsReplica,
   requireRestorable,
 } from '../offline/restore-directory.ts';
+import { restoreModeOf } from '../offline/restore-mode.ts';
 import { writeSeed } from '../offline/seed.ts';
 import {
   chosenLineage,
@@ -165,20 +166,18 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
   const rules = skipRulesOf(line);
   const shard = chosenShard(line) ?? 0;
   const lone = { shard, lineage: chosenLineage(line) };
-  const isWhole = line.has('shard') && !line.has('alone');
-  const given = targetOf(line);
-  // The other shards get the log time that the restore of shard 0 has printed. That restore has already
-  // refused to align the shards by the archivers' clocks, unless the person chose them.
-  const followsFirst = isWhole && shard > 0 && given.clock === undefined && given.timeMs !== undefined;
-  const target: RestoreTarget = followsFirst ? { ...given, clock: 'cluster' } : given;
-  const alignment = followsFirst ? 'archiver' : given.clock;
+  const mode = restoreModeOf(line, targetOf(line));
   const warn = (message: string): void => output.warn(message);
   return async () => {
     const { stateAt } = await import('../archive/point-in-time.ts');
     const { loneSource, requireAllShards, shardSources } =
       await import('../archive/shards/archived-shards.ts');
-    const sources = isWhole ? await shardSources(destination, target, warn, alignment) : undefined;
-    const source = sources === undefined ? await loneSource(destination, lone, target, warn) : sources[shard];
+    const sources =
+      mode.kind === 'allShards'
+        ? await shardSources(destination, mode.target, warn, mode.alignment)
+        : undefined;
+    const source =
+      sources === undefined ? await loneSource(destination, lone, mode.target, warn) : sources[shard];
     if (source === undefined)
       throw refused(
         `the archive has no shard ${shard} at that time`,
@@ -191,7 +190,7 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
       (text) => progress.show(undefined, text),
       rules,
     );
-    if (line.has('alone')) {
+    if (mode.kind === 'oneShard') {
       requireJoinable(state.applier.replication, lone.lineage);
       for (const note of stalenessNotes(state.applier.replication)) warn(note);
     }
