@@ -89,7 +89,8 @@ function listen({ store }: Caller): unknown[][] {
   store.changes.setListener({
     forgottenThrough: 0,
     beforeFlush: () => undefined,
-    put: note,
+    put: ({ key, value, previous, revision, createRevision, version, expiresAtMs, type, database }) =>
+      note(key, value, previous, revision, createRevision, version, expiresAtMs, type, database),
     removed: note,
     cleared: note,
     swapped: note,

@@ -137,7 +137,7 @@ test('keys that expire together are all absent at once, however many remain to b
   store.changes.setListener({
     forgottenThrough: 0,
     beforeFlush: () => undefined,
-    put: (key, _value, previous, at) =>
+    put: ({ key, previous, revision: at }) =>
       heard.push(`put ${key} at ${at} over ${previous as string | undefined}`),
     removed: (key, _previous, at, reason) => heard.push(`${reason} ${key} at ${at}`),
     cleared: () => heard.push('cleared'),

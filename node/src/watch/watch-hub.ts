@@ -19,7 +19,7 @@
 import {
   type ChangeListener,
   lasting,
-  type PreviousValue,
+  type PutChange,
   type RemovalReason,
   type ReportedValue,
 } from '../kv/database/changes/change-listener.ts';
@@ -135,17 +135,8 @@ export class WatchHub implements ChangeListener, StoreListener {
     this.#flushTouched();
   }
 
-  put(
-    key: string,
-    value: ReportedValue,
-    previous: PreviousValue,
-    revision: number,
-    createRevision: number,
-    version: number,
-    expiresAtMs: number,
-    type: ValueType,
-    database: number,
-  ): void {
+  put(change: Readonly<PutChange>): void {
+    const { key, value, previous, revision, createRevision, version, expiresAtMs, type, database } = change;
     if (typeof value === 'string' && (typeof previous !== 'object' || previous instanceof Uint8Array))
       return this.#note(
         'put',

@@ -13,7 +13,14 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { WorkMeter } from '../metering/work-meter.ts';
 import type { AtomicUnits } from './rollback/atomic-units.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
-import type { ChangeSink, PreviousValue, RemovalReason, ReportedValue } from './changes/change-listener.ts';
+import {
+  type ChangeSink,
+  emptyPut,
+  type PreviousValue,
+  type PutChange,
+  type RemovalReason,
+  type ReportedValue,
+} from './changes/change-listener.ts';
 import type { Effects } from './changes/effects.ts';
 import { isAbsent } from './record-expiry.ts';
 import type { SharedParts } from './shared-parts.ts';
@@ -27,6 +34,9 @@ import { StoredIndexes } from './stored-indexes.ts';
 
 /** `detached` means that the elements of the collection are gone already, or belong to another key now. */
 type Removal = RemovalReason | 'detached';
+
+/** Sinks copy what they need during the call, so all writers share this object. */
+const PUT: PutChange = emptyPut();
 
 export class RecordWriter {
   readonly indexes: StoredIndexes;
@@ -85,7 +95,13 @@ export class RecordWriter {
     });
     if (this.#effects.recordsKeys) this.#effects.add({ kind: 'created', database, key, type });
     const reported = text ?? this.#reported(stored, value);
-    this.#changes.sink?.put(key, reported, undefined, revision, revision, 1, expiresAtMs, type, database);
+    const { sink } = this.#changes;
+    if (sink !== undefined) {
+      PUT.key = key;
+      PUT.revision = PUT.createRevision = revision;
+      PUT.version = 1;
+      this.#reportPut(sink, type, reported, undefined, expiresAtMs);
+    }
     this.#index(type, key, state.createSequence, 'value');
   }
 
@@ -271,16 +287,31 @@ export class RecordWriter {
     const { index: database } = this.#storage;
     if (this.#effects.recordsKeys) this.#effects.add({ kind: 'changed', database, key, type });
     const revision = this.#state.takeRevision();
-    this.#sinkFor(key)?.put(
-      key,
-      value,
-      previous,
-      revision,
-      createRevision,
-      version + 1,
-      expiresAtMs,
-      type,
-      database,
-    );
+    const sink = this.#sinkFor(key);
+    if (sink === undefined) return;
+    PUT.key = key;
+    PUT.revision = revision;
+    PUT.createRevision = createRevision;
+    PUT.version = version + 1;
+    this.#reportPut(sink, type, value, previous, expiresAtMs);
+  }
+
+  /** Completes `PUT`, which already has the key and its revisions, and passes it to the sink. */
+  #reportPut(
+    sink: ChangeSink,
+    type: ValueType,
+    value: ReportedValue,
+    previous: PreviousValue,
+    expiresAtMs: number,
+  ): void {
+    PUT.type = type;
+    PUT.value = value;
+    PUT.previous = previous;
+    PUT.expiresAtMs = expiresAtMs;
+    PUT.database = this.#storage.index;
+    sink.put(PUT);
+    // The values may be long, and must not stay in memory.
+    PUT.value = '';
+    PUT.previous = undefined;
   }
 }

@@ -246,7 +246,7 @@ test('deleting more than the JavaScript heap could hold is reversible, and watch
   caller.store.changes.setListener({
     forgottenThrough: 0,
     beforeFlush: () => undefined,
-    put: note,
+    put: (change) => note({ ...change }),
     removed: note,
     cleared: note,
     swapped: note,

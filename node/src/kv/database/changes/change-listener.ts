@@ -41,23 +41,38 @@ export function reportedBytes(value: ReportedValue, previous: ReportedValue | un
   return previous === value ? 0 : valueBytes + previous.heldBytes;
 }
 
+/** A key that was created, or whose value or expiry time has changed. The store reuses one such object. */
+export interface PutChange {
+  key: string;
+  /** It is empty for a collection. */
+  value: ReportedValue;
+  /** Undefined if the key was absent or held a collection. */
+  previous: PreviousValue;
+  revision: number;
+  createRevision: number;
+  version: number;
+  expiresAtMs: number;
+  type: ValueType;
+  database: number;
+}
+
+export function emptyPut(): PutChange {
+  return {
+    key: '',
+    value: '',
+    previous: undefined,
+    revision: 0,
+    createRevision: 0,
+    version: 0,
+    expiresAtMs: 0,
+    type: 'string',
+    database: 0,
+  };
+}
+
 /** It is called in the middle of a command, so it must copy what it needs and must not touch the store. */
 export interface ChangeSink {
-  /**
-   * A key was created, or its value or expiry time has changed. `previous` is undefined if the key was absent
-   * or held a collection. The value of a collection is empty.
-   */
-  put(
-    key: string,
-    value: ReportedValue,
-    previous: PreviousValue,
-    revision: number,
-    createRevision: number,
-    version: number,
-    expiresAtMs: number,
-    type: ValueType,
-    database: number,
-  ): void;
+  put(change: Readonly<PutChange>): void;
   /** A key was deleted or evicted, or has expired; `previous` is the value that it had. */
   removed(
     key: string,

@@ -7,23 +7,16 @@ import {
   type ChangeListener,
   type ChangeSink,
   lasting,
-  type PreviousValue,
+  type PutChange,
   type RemovalReason,
   type ReportedValue,
   reportedBytes,
 } from './change-listener.ts';
 
-/** The arguments of a call of `ChangeSink`. Those that the call does not have are empty. */
-interface Change {
+/** A call of `ChangeSink`. The fields that the call does not have are empty. */
+interface Change extends Readonly<PutChange> {
   readonly kind: 'put' | RemovalReason | 'cleared' | 'swapped';
-  readonly key: string;
-  readonly value: ReportedValue;
   readonly previous: ReportedValue | undefined;
-  readonly createRevision: number;
-  readonly version: number;
-  readonly expiresAtMs: number;
-  readonly type: ValueType;
-  readonly database: number;
 }
 
 /** The memory of a buffered change without its key and values. */
@@ -48,31 +41,21 @@ export class DeferredChanges implements ChangeSink {
     return this.#keys !== undefined;
   }
 
-  put(
-    key: string,
-    value: ReportedValue,
-    previous: PreviousValue,
-    revision: number,
-    createRevision: number,
-    version: number,
-    expiresAtMs: number,
-    type: ValueType,
-    database: number,
-  ): void {
-    this.#add(
-      {
-        kind: 'put',
-        key,
-        value,
-        previous: lasting(previous),
-        createRevision,
-        version,
-        expiresAtMs,
-        type,
-        database,
-      },
+  put(change: Readonly<PutChange>): void {
+    const { key, value, revision, createRevision, version, expiresAtMs, type, database } = change;
+    const previous = lasting(change.previous);
+    this.#add({
+      kind: 'put',
+      key,
+      value,
+      previous,
       revision,
-    );
+      createRevision,
+      version,
+      expiresAtMs,
+      type,
+      database,
+    });
   }
 
   /** The pieces of a long string stay in the heap until the commit, whether they are reported or not. */
@@ -84,15 +67,15 @@ export class DeferredChanges implements ChangeSink {
     type: ValueType,
     database: number,
   ): void {
-    this.#add(withoutValue(reason, key, previous, type, database), revision);
+    this.#add(withoutValue(reason, key, previous, revision, type, database));
   }
 
   cleared(revision: number, database: number): void {
-    this.#add(withoutValue('cleared', '', '', 'string', database), revision);
+    this.#add(withoutValue('cleared', '', '', revision, 'string', database));
   }
 
   swapped(revision: number, database: number): void {
-    this.#add(withoutValue('swapped', '', '', 'string', database), revision);
+    this.#add(withoutValue('swapped', '', '', revision, 'string', database));
   }
 
   deliver(): void {
@@ -100,17 +83,16 @@ export class DeferredChanges implements ChangeSink {
     const revision = this.#revision;
     this.#keys?.forEach((keys, database) => listener.skipped(revision, [...keys], database));
     for (const change of this.#changes) {
-      const { kind, key, value, previous, createRevision, version, expiresAtMs, type, database } = change;
-      if (kind === 'put')
-        listener.put(key, value, previous, revision, createRevision, version, expiresAtMs, type, database);
+      const { kind, key, previous, type, database } = change;
+      if (kind === 'put') listener.put(change);
       else if (kind === 'cleared' || kind === 'swapped') listener[kind](revision, database);
       else listener.removed(key, previous ?? '', revision, kind, type, database);
     }
   }
 
   /** All changes of a transaction or a script have the same revision. */
-  #add(change: Change, revision: number): void {
-    this.#revision = revision;
+  #add(change: Change): void {
+    this.#revision = change.revision;
     this.#bytes += CHANGE_BYTES + change.key.length + reportedBytes(change.value, change.previous);
     this.#changes.push(change);
     if (this.#bytes > this.#listener.revisionBytesMax) this.#dropValues();
@@ -129,8 +111,20 @@ function withoutValue(
   kind: Change['kind'],
   key: string,
   previous: ReportedValue,
+  revision: number,
   type: ValueType,
   database: number,
 ): Change {
-  return { kind, key, value: '', previous, createRevision: 0, version: 0, expiresAtMs: 0, type, database };
+  return {
+    kind,
+    key,
+    value: '',
+    previous,
+    revision,
+    createRevision: 0,
+    version: 0,
+    expiresAtMs: 0,
+    type,
+    database,
+  };
 }
