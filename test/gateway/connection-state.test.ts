@@ -69,32 +69,30 @@ test('the state of a connection moves with it', async (t) => {
     },
   );
 
+  await scene.test('a WATCH survives with its revisions, so only a change aborts EXEC', async (client) => {
+    await client.ask(lines('WATCH n'), lines('+OK'));
+    links.cut();
+    await client.ask(lines('MULTI', 'INCR n'), lines('+OK', '+QUEUED'));
+    links.cut();
+    await client.ask(lines('EXEC', 'WATCH n', 'INCR n'), lines('*1', ':1', '+OK', ':2'));
+    links.cut();
+    await client.ask(lines('MULTI', 'INCR n', 'EXEC'), lines('+OK', '+QUEUED', '*-1'));
+  });
+
   await scene.test(
-    'EXEC returns nil after its WATCH was lost, and the next attempt succeeds',
+    'an EXEC that had run returns its result although it has changed its watched key',
     async (client) => {
       await client.ask(lines('WATCH n'), lines('+OK'));
+      await scene.loseReplies(client, lines('MULTI', 'INCR n', 'EXEC'), ':1');
       links.cut();
-      await client.ask(lines('MULTI', 'INCR n'), lines('+OK', '+QUEUED'));
-      links.cut();
-      await client.ask(lines('EXEC'), lines('*-1'));
-      await client.ask(
-        lines('WATCH n', 'MULTI', 'INCR n', 'EXEC'),
-        lines('+OK', '+OK', '+QUEUED', '*1', ':1'),
-      );
+      await client.ask(lines('INCR n'), lines('+OK', '+QUEUED', '*1', ':1', ':2'));
     },
   );
 
-  await scene.test('an EXEC that had run returns its result although its WATCH was lost', async (client) => {
-    await client.ask(lines('WATCH n'), lines('+OK'));
-    await scene.loseReplies(client, lines('MULTI', 'INCR n', 'EXEC'), ':1');
-    links.cut();
-    await client.ask(lines('INCR n'), lines('+OK', '+QUEUED', '*1', ':1', ':2'));
-  });
-
-  await scene.test('a WATCH behind a write is lost too', async (client) => {
+  await scene.test('a WATCH behind a write survives too', async (client) => {
     await scene.loseReplies(client, lines('INCR n', 'WATCH n'), '+OK');
     links.cut();
-    await client.ask(lines('MULTI', 'INCR n', 'EXEC'), lines(':1', '+OK', '+OK', '+QUEUED', '*-1'));
+    await client.ask(lines('MULTI', 'INCR n', 'EXEC'), lines(':1', '+OK', '+OK', '+QUEUED', '*1', ':2'));
   });
 
   await scene.test('a tracking client gets a full invalidation, and goes on tracking', async (client) => {

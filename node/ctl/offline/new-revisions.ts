@@ -43,6 +43,7 @@ export function withRevisions(view: ViewContent, { certain, next }: Revisions): 
       header: { ...database.header, replacedAt: moved(database.header.replacedAt) },
     })),
     deletions: view.deletions,
+    recentDeletions: view.recentDeletions,
     sessions: view.sessions,
     definitions: view.definitions,
     // Blocked clients, unfinished requests and resumable connections belonged to the old cluster.

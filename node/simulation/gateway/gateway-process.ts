@@ -21,7 +21,6 @@ const LOOPBACK_DELAY_MEAN_MS = 0.3;
 /** What has happened to a connection at its gateway. Only checkers use it. */
 export interface ConnectionRecord {
   readonly wire: WireEnd;
-  moves: number;
   /** Set if the input ended at the gateway during an outage of a cluster without shards. */
   endedInOutage?: { readonly sinceMs: number; readonly isLong: boolean };
   end?: { readonly reason: CloseReason | 'killed'; readonly detail: string };
@@ -67,7 +66,7 @@ export class SimulatedGateway {
     const { time } = this.#world;
     const options = { time, random: this.#random, delayMeanMs: LOOPBACK_DELAY_MEAN_MS };
     const own = new WireEnd(this.process, new Process(time), options);
-    const record = { wire: own.peer, moves: 0 };
+    const record = { wire: own.peer };
     this.#records.set(name, record);
     this.process.run(() => this.#accept(own, name));
     return record;
@@ -167,8 +166,6 @@ export class SimulatedGateway {
     if (event.kind === 'divided') this.#world.count('command divided');
     if (event.kind !== 'moved' && event.kind !== 'closed') return;
     this.#world.count(`connection ${event.kind} (${event.reason})`);
-    const record = this.#records.get(event.client) as ConnectionRecord;
-    if (event.kind === 'moved') record.moves += 1;
-    else record.end = event;
+    if (event.kind === 'closed') (this.#records.get(event.client) as ConnectionRecord).end = event;
   }
 }

@@ -223,13 +223,9 @@ export class Program {
     ];
   }
 
-  /** It must fail if the key has changed, and may otherwise fail only if the connection or key has moved. */
+  /** It must fail if and only if the key has changed, wherever the connection or the key has moved. */
   #watchedTransaction(): Request[] {
     const keys = this.#keys;
-    const { record } = this.#connection;
-    const { moves } = record;
-    const { cluster } = this.#world;
-    const { splits } = cluster;
     /** It stays undefined if `WATCH` is refused. */
     let watched: number | undefined;
     const watch = (): Value => {
@@ -240,8 +236,8 @@ export class Program {
       { ...fixed(['WATCH', keys.counterKey]), expect: watch },
       this.#random.chance(0.4) ? this.increment() : this.#readCounter(),
       ...this.#transaction((reply) => {
-        if (reply === null && (record.moves > moves || cluster.splits !== splits)) return null;
-        if (watched === undefined) return ABORTED;
+        // After a move, the refusal of `WATCH` shows as nil.
+        if (watched === undefined) return reply === null ? null : ABORTED;
         return keys.counter === watched ? undefined : null;
       }),
     ];

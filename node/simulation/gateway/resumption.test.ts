@@ -58,13 +58,43 @@ test('a read that followed a write into the log gets its kept reply, although th
   assert.equal(connection.move().read(), '$1 1 :1');
 });
 
-test('a WATCH that is sent again counts as lost, so that its transaction fails', () => {
+test('a WATCH that is sent again has the revisions of its first attempt', () => {
+  for (const [other, expected] of [
+    ['SET unrelated 1', '*1 :2'],
+    ['SET k 1', '*-1'],
+  ] as const) {
+    const lone = new LoneReplica();
+    const connection = lone.connectWithSession();
+    connection.losesOutput = true;
+    connection.send('SET k 1', 'WATCH k');
+    lone.connect().send(other);
+    assert.equal(connection.move().read(), '+OK +OK');
+    assert.equal(connection.send('MULTI', 'INCR k', 'EXEC'), `+OK +QUEUED ${expected}`);
+  }
+});
+
+test('watches survive moves, and still detect a key that has come and gone meanwhile', () => {
+  for (const [other, expected] of [
+    [['SET k 1', 'DEL k'], '*1 :1'],
+    [['SELECT 1', 'SET k 1', 'DEL k'], '*-1'],
+  ] as const) {
+    const lone = new LoneReplica();
+    const connection = lone.connectWithSession();
+    assert.equal(connection.send('WATCH a', 'SELECT 1', 'WATCH k', 'GET k'), '+OK +OK +OK $-1');
+    lone.connect().send(...other);
+    assert.equal(connection.move().send('MULTI', 'INCR k'), '+OK +QUEUED');
+    assert.equal(connection.move().send('EXEC'), expected);
+  }
+});
+
+test('more watches than a gateway keeps count as changed after a move', () => {
   const lone = new LoneReplica();
   const connection = lone.connectWithSession();
-  connection.losesOutput = true;
-  connection.send('SET k 1', 'WATCH k');
-  assert.equal(connection.move().read(), '+OK +OK');
-  assert.equal(connection.send('MULTI', 'INCR k', 'EXEC'), '+OK +QUEUED *-1');
+  const keys = Array.from({ length: 2_100 }, (_, index) => index).join(' ');
+  const early = connection.send(`WATCH ${keys}`);
+  lone.pass(500);
+  assert.equal(early + connection.read(), '+OK');
+  assert.equal(connection.move().send('MULTI', 'INCR k', 'EXEC'), '+OK +QUEUED *-1');
 });
 
 test('a SELECT that went through the log gets its kept reply, although its database exists by now', () => {
@@ -76,7 +106,7 @@ test('a SELECT that went through the log gets its kept reply, although its datab
   assert.equal(connection.move().read(), '+OK -ERR DB index is out of range :2');
 });
 
-test('an EXEC that has run gets its kept reply, although the move has lost its watches', () => {
+test('an EXEC that has run gets its kept reply, although it has changed its own watched key', () => {
   const connection = new LoneReplica().connectWithSession();
   assert.equal(connection.send('WATCH k', 'MULTI', 'INCR k'), '+OK +OK +QUEUED');
   connection.losesOutput = true;

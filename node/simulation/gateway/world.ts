@@ -58,8 +58,6 @@ export function drawGatewayRunOptions(random: Random): GatewayRunOptions {
 export interface ServingMachines {
   readonly machines: readonly Machine[];
   readonly leader: Machine | undefined;
-  /** The number of splits that have moved keys so far. */
-  readonly splits?: number;
   readonly copies: { readonly wereAllCopies: boolean };
 }
 

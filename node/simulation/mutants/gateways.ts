@@ -192,9 +192,16 @@ const SERVER: readonly Mutant[] = [
   {
     name: 'lost WATCH forgotten',
     file: 'src/servers/gateway/resumable/connection-state.ts',
-    replace: 'transaction.hasLostWatches = state.isWatching;',
-    by: '',
+    replace: 'if (!state.isWatching) return;',
+    by: 'return;',
     why: 'a transaction runs although its watched key has changed',
+  },
+  {
+    name: 'revisions of WATCH not carried',
+    file: 'src/servers/gateway/resumable/connection-state.ts',
+    replace: 'watches: saved?.length === 0 ? undefined : saved,',
+    by: 'watches: undefined,',
+    why: 'a failover aborts a transaction whose watched key has not changed',
   },
 ];
 

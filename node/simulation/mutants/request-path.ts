@@ -161,12 +161,12 @@ const REPLAYS: readonly Mutant[] = [
     ),
   },
   {
-    name: 'kept WATCH counts as new',
-    file: ROUTER,
-    replace: 'this.#resumption.isKept\n        ? this.#parts.transaction.repeatWatch()',
-    by: 'false\n        ? this.#parts.transaction.repeatWatch()',
-    why: 'a transaction relies on revisions that nothing ties to its keys',
-    seenBy: resumptionTest('a WATCH that is sent again counts as lost, so that its transaction fails'),
+    name: 'kept revisions of WATCH ignored',
+    file: 'src/servers/resp/commands/transaction/transaction.ts',
+    replace: 'if (!isArrayReply(outcome)) {',
+    by: 'if (!Array.isArray(outcome)) {',
+    why: 'a failover aborts a transaction whose WATCH has followed a write',
+    seenBy: resumptionTest('a WATCH that is sent again has the revisions of its first attempt'),
   },
   {
     name: 'kept SELECT runs again',

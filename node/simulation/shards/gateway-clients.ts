@@ -71,10 +71,6 @@ export class GatewayClients implements ServingMachines, PortOwner {
     return this.#shards.all.flatMap(({ machines }) => machines);
   }
 
-  get splits(): number {
-    return this.#shards.handovers;
-  }
-
   get leader(): Machine | undefined {
     return newestLeader((this.#shards.source ?? this.#random.pick(this.#shards.running)).machines);
   }

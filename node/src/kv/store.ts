@@ -28,6 +28,7 @@ import { ScriptEnvironment } from './scope/script-environment.ts';
 import type { StoreRules, StoreScope } from './scope/store-scope.ts';
 import { gatewaysImage } from './state/gateway-images.ts';
 import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
+import { Tallies } from './metering/tallies.ts';
 import { WorkMeter } from './metering/work-meter.ts';
 import { purgeDeletedRows } from './search/storage/deleted-rows.ts';
 import { updateIndexes } from './search/storage/index-updates.ts';
@@ -52,6 +53,7 @@ export class Store implements StoreScope {
   readonly expiry: ActiveExpiry;
   readonly evictor: Evictor;
   readonly usage: UsageTracker;
+  tallies = new Tallies();
   longArgument: SharedParts['longArgument'];
 
   readonly #hashSeed: number;
@@ -133,6 +135,7 @@ export class Store implements StoreScope {
       definitions: state.definitions.image(),
       uploads: state.uploads.image(),
       gateways: gatewaysImage(state.gateways),
+      recentDeletions: state.recentDeletions.image(),
     };
     this.#openViews += 1;
     return new StoreView(header, images, databases, () => {

@@ -117,6 +117,7 @@ export class StatusGauges {
   readonly #search: SearchGauges;
   readonly #evicted: Counter;
   readonly #evictedKeys: Counter;
+  readonly #outdatedWatches: Counter;
   readonly #plain: readonly (readonly [Gauge, (status: ReplicaStatus) => number])[];
   readonly #keysByType: Gauge;
   readonly #databaseKeys: Gauge;
@@ -139,6 +140,11 @@ export class StatusGauges {
     this.#evictedKeys = new Counter({
       name: 'paxoskv_keys_evicted_total',
       help: 'Keys evicted by an eviction policy',
+      registers,
+    });
+    this.#outdatedWatches = new Counter({
+      name: 'paxoskv_transactions_outdated_total',
+      help: 'Transactions aborted because too many keys were deleted after WATCH of an absent key',
       registers,
     });
     this.#plain = PLAIN.map(([name, help, numberOf]) => [new Gauge({ name, help, registers }), numberOf]);
@@ -202,6 +208,8 @@ export class StatusGauges {
     this.#evicted.inc(status.sessions.evicted);
     this.#evictedKeys.reset();
     this.#evictedKeys.inc(status.evictedKeys);
+    this.#outdatedWatches.reset();
+    this.#outdatedWatches.inc(status.tallies.outdatedWatches);
     const voters = status.members.filter((member) => member.voter).length;
     this.#members.set({ role: 'voter' }, voters);
     this.#members.set({ role: 'learner' }, status.members.length - voters);

@@ -105,6 +105,9 @@ export const SINCE = {
   announcedVotes: 6,
   /** There are JSON documents and search indexes, which snapshots hold too. */
   documents: 6,
+
+  /** Snapshots list the recent deletions, and a transaction says when each absent key was watched. */
+  exactWatches: 7,
 } as const;
 
 /**

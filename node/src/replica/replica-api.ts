@@ -24,6 +24,7 @@ import type { PausedRead } from '../kv/execution/paused-command.ts';
 import type { ScriptFinding } from '../kv/execution/script-rehearsal.ts';
 import type { SnapshotFigures } from '../storage/snapshot/keeper.ts';
 import type { PendingPops } from './blocking/pending-pops.ts';
+import type { Tallies } from '../kv/metering/tallies.ts';
 import type { Rules } from '../kv/keyspace/keyspace.ts';
 import type { SearchIndexStatus } from '../../lib/admin-api/replica-status.ts';
 
@@ -426,6 +427,7 @@ export interface ReplicaStatus {
   readonly expiredKeys: number;
   /** The keys that this process has evicted. */
   readonly evictedKeys: number;
+  readonly tallies: Readonly<Tallies>;
   /** The scripts of `EVAL` that this process has evicted. */
   readonly evictedScripts: number;
   readonly data: DataStatus;

@@ -150,7 +150,7 @@ export class Router {
     const repetitions = this.#redirection?.after === after ? this.#redirection.repetitions + 1 : 0;
     const delayMs = repetitions === 0 ? 0 : backoffMs(repetitions - 1, RESUME_BACKOFF);
     this.#redirection = { after, slot, repetitions, delayMs };
-    // Like any other move, this ends all watches.
+    // The next shard continues the watches only from the state of the connection.
     this.upstreams.watching = connection.upstream.shard;
     this.upstreams.leave(after);
     this.#unroutedEnd = after;

@@ -1,17 +1,13 @@
 /**
- * Remembers deleted keys for `WATCH`. A key that was absent when it was watched and is absent now may have
- * been created and deleted in between, in which case `EXEC` must fail. That is the case if the key was
- * created after the watch, so the history stores its creation revision.
+ * Remembers deleted keys for `WATCH` up to cluster version 6. `state/recent-deletions.ts` replaces it, and
+ * explains its purpose. The table is still read afterwards, because a `WATCH` may outlast the upgrade.
  *
- * The history is a fixed-size table, so its memory never grows. A bucket holds the hash and revision of the
- * last deleted key that mapped to it, and the newest revision of all its other keys. A deletion is never
- * missed, but a false positive occurs if two other keys of the same bucket are created and deleted during the
- * watch (a probability of 1 in 10^8 with ten such keys in the store). `EXEC` then returns nil unnecessarily,
- * which is allowed because clients retry.
+ * The table has a fixed size. A bucket holds the hash and revision of the last deleted key that mapped to it,
+ * and the newest revision of all its other keys. A deletion is never missed, but a transaction is aborted
+ * needlessly if two other keys of the same bucket are created and deleted during its watch.
  *
- * One table serves all databases, because the hashes are those of qualified keys.
- *
- * It is part of the state, and of every snapshot: replicas must agree on which transactions fail.
+ * One table serves all databases, because the hashes are those of qualified keys. It is part of the state, and
+ * of every snapshot: replicas must agree on which transactions fail.
  */
 
 /**

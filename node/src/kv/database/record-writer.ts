@@ -183,9 +183,7 @@ export class RecordWriter {
     const previous = (sink && this.#previousOf(record)) ?? '';
     if (removal !== 'detached') storage.releaseElements(record);
     const revision = state.takeRevision();
-    const existedAt = state.rules.revisionForWatch(record, revision);
-    const hash = storage.hashOf(key);
-    storage.afterCommit(() => this.#deletions.add(hash, existedAt));
+    this.#rememberForWatches(key, state.rules.revisionForWatch(record, revision));
     this.#keepForUndo(record, 'removal');
     if (reason === 'expired') storage.expiredKeys += 1;
     if (this.#effects.recordsKeys) {
@@ -197,6 +195,14 @@ export class RecordWriter {
     sink?.removed(key, previous, revision, reason, type, database);
     storage.records.remove(record.id, key);
     this.#index(type, key, record.createSequence, removal === 'evicted' ? 'eviction' : 'removal');
+  }
+
+  #rememberForWatches(key: string, existedAt: number): void {
+    const storage = this.#storage;
+    const { rules, recentDeletions } = this.#state;
+    const deletions = rules.listsDeletions ? recentDeletions : this.#deletions;
+    const hash = rules.listsDeletions ? storage.wideHashOf(key) : storage.hashOf(key);
+    storage.afterCommit(() => deletions.add(hash, existedAt));
   }
 
   /** Must be the last part of a change, because it may end the command, which is then rolled back. */

@@ -10,7 +10,7 @@
 import { contentsMemory, elementMemory } from '../pages/collection-value.ts';
 import { Pages } from '../pages/pages.ts';
 import { Sequence, type SequenceRoot } from '../pages/sequence.ts';
-import { keyHash } from '../heap/key-hash.ts';
+import { keyHash, wideKeyHash } from '../heap/key-hash.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { Rules } from '../keyspace/keyspace.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -138,7 +138,7 @@ export class DatabaseStorage {
     return records.removeAbandoned(pagesMax, this.openViews.at(-1)?.revision);
   }
 
-  /** Whether a key that is absent now may have existed since a revision. There are no false negatives. */
+  /** Whether a key that is absent now may have existed since a revision, apart from `RecentDeletions`. */
   mayHaveExistedSince(key: string, revision: number): boolean {
     // An expired key enters the deletion history only when its record is deleted.
     const expired = this.#records.get(key);
@@ -149,6 +149,10 @@ export class DatabaseStorage {
   /** Hashes a key together with the number of the database. It is the same on every replica. */
   hashOf(key: string): number {
     return keyHash(qualifiedKey(this.index, key));
+  }
+
+  wideHashOf(key: string): number {
+    return wideKeyHash(qualifiedKey(this.index, key));
   }
 
   readonly #abandon = (page: number, height: number): void => {

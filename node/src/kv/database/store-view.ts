@@ -8,6 +8,7 @@ import type { RecordImage } from '../heap/key-record.ts';
 import type { DefinitionImage } from '../state/definitions.ts';
 import type { DigestState } from '../state/digest.ts';
 import type { GatewayItem } from '../state/gateway-images.ts';
+import type { RecentDeletionsImage } from '../state/recent-deletions.ts';
 import type { SessionImage } from '../state/sessions.ts';
 import type { GrowthBounds } from '../state/space-limits.ts';
 import type { UploadImage } from '../state/uploads.ts';
@@ -38,6 +39,7 @@ interface StateImages {
   readonly definitions: readonly DefinitionImage[];
   readonly uploads: Iterable<UploadImage>;
   readonly gateways: Iterable<GatewayItem>;
+  readonly recentDeletions: RecentDeletionsImage;
 }
 
 /** The part of a view that a snapshot writer reads. Its own records are those of database 0. */
@@ -55,6 +57,7 @@ export class StoreView implements ViewContent {
   readonly definitions: readonly DefinitionImage[];
   readonly uploads: Iterable<UploadImage>;
   readonly gateways: Iterable<GatewayItem>;
+  readonly recentDeletions: RecentDeletionsImage;
   readonly otherDatabases: readonly DatabaseView[];
   readonly searchIndexes: readonly StoredIndex[];
   readonly #first: DatabaseView;
@@ -68,6 +71,7 @@ export class StoreView implements ViewContent {
     this.definitions = images.definitions;
     this.uploads = images.uploads;
     this.gateways = images.gateways;
+    this.recentDeletions = images.recentDeletions;
     this.#first = new DatabaseView(databases.open(0).storage, header.revision);
     this.searchIndexes = this.#first.searchIndexes;
     this.otherDatabases = databases.all

@@ -40,7 +40,6 @@ interface ExecutorScope extends StoreScope {
 type Begun = Reply | PausedRead | PausedWrite;
 
 export class Executor implements NestedExecutor {
-  /** Whether a client of this replica waits for the reply to the current request. */
   isRequestLocal = true;
   isOnce = false;
   readonly #store: ExecutorScope;

@@ -23,8 +23,10 @@ export interface DataRules<Keyspace> {
   readonly hidesExpiredKeys: boolean;
   /** The expired keys that one batch deletes. */
   readonly expireKeysMax: number;
-  /** Returns the revision that `DeletionHistory` stores for a deleted key. */
+  /** Returns the revision that is remembered for a deleted key. */
   readonly revisionForWatch: (record: KeyRecord, deletedAt: number) => number;
+  /** Whether deletions enter `RecentDeletions` instead of `DeletionHistory`. */
+  readonly listsDeletions: boolean;
   readonly diskFull: ErrorReply;
   /** Whether a lack of space stops a command with `onlyMoves`. `refusesMoves` is that of `Quota`. */
   readonly isMoveGrowth: (move: { readonly grows: boolean }, refusesMoves: boolean) => boolean;

@@ -68,6 +68,7 @@ export const CURRENT_RULES: StoreRules = {
   // A client that watches an absent key needs to know whether the key has existed since. That is the case if
   // it was created later, but not if it had expired already and was merely deleted later.
   revisionForWatch: (record) => record.createRevision,
+  listsDeletions: true,
   diskFull: DISK_FULL,
   isMoveGrowth: (_move, refusesMoves) => refusesMoves,
   movesMarginShare: CEILING_MARGINS.workers,

@@ -13,6 +13,7 @@ import type { ArgumentsOf } from '../declaration/syntax.ts';
 import type { Keyspace, Rules } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import type { Tallies } from '../metering/tallies.ts';
 import type { WorkMeter } from '../metering/work-meter.ts';
 import type { ExecutionRules } from './execution-rules.ts';
 import type { ScriptEnvironment } from './script-environment.ts';
@@ -30,6 +31,7 @@ export interface StoreScope {
   readonly databases: Databases;
   readonly state: ClusterState;
   readonly work: WorkMeter;
+  readonly tallies: Tallies;
   readonly quota: Quota;
   readonly units: AtomicUnits;
   readonly scripts: ScriptEnvironment;
@@ -78,6 +80,8 @@ export interface NestedExecutor {
    * the digest needs it. It differs between replicas, and must never decide a result.
    */
   readonly neededReplyBytes: number;
+  /** Whether a client of this replica waits for the reply. It must never decide a result either. */
+  readonly isRequestLocal: boolean;
   /** Whether `kv.once` keeps the reply to the current request, and wraps it. */
   readonly isOnce: boolean;
   /** Executes a command as part of the current one, without pausing. Their changes share one revision. */

@@ -5,6 +5,7 @@ import { Definitions } from './definitions.ts';
 import { Digest } from './digest.ts';
 import type { EvictionCandidates } from './eviction-candidates.ts';
 import { Gateways } from './gateways.ts';
+import { RecentDeletions } from './recent-deletions.ts';
 import type { SessionLimits } from './session-limits.ts';
 import { Sessions } from './sessions.ts';
 import { type GrowthBounds, NO_BOUNDS } from './space-limits.ts';
@@ -32,6 +33,7 @@ export abstract class ClusterState {
   readonly subscribers = new LoggedSubscriberCounts(this.definitions);
   readonly sessions: Sessions;
   readonly waits = new Waits();
+  readonly recentDeletions = new RecentDeletions();
   readonly uploads = new Uploads();
   readonly gateways: Gateways;
   #revision = 0;

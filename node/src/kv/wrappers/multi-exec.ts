@@ -4,6 +4,7 @@
  *     store revision at WATCH, n, n × (key, its revision), then for each command: code, m, m × argument
  *
  * Since version 4, the revision of a watched key outside of database 0 is followed by `@` and its database.
+ * Since version 7, an absent key may have the negated store revision of its own `WATCH` instead of 0.
  *
  * Also since version 4, many commands can be *packed* into one entry, which takes a fraction of their memory:
  *
@@ -21,6 +22,8 @@ export interface Watch {
   readonly revision: number;
   /** The default is 0. It need not be the database in which the transaction begins. */
   readonly database?: number;
+  /** The store's revision when an absent key was watched, if that is later than `storeRevision`. */
+  readonly absentAt?: number;
 }
 
 export interface QueuedCommand {
@@ -167,8 +170,10 @@ export function encodeTransaction(
   commands: readonly QueuedCommand[],
 ): string[] {
   const args = [String(storeRevision), String(watches.length)];
-  for (const { key, revision, database = 0 } of watches)
-    args.push(key, database === 0 ? String(revision) : `${revision}${DATABASE_MARK}${database}`);
+  for (const { key, revision, database = 0, absentAt } of watches) {
+    const number = absentAt === undefined ? revision : -absentAt;
+    args.push(key, database === 0 ? String(number) : `${number}${DATABASE_MARK}${database}`);
+  }
   for (const { code, args: own } of commands) {
     assert(code !== INTERNAL.exec, 'transactions-do-not-nest: a transaction holds no transaction');
     args.push(String(code), String(own.length));
@@ -186,7 +191,8 @@ export function decodeTransaction(args: readonly string[]): Transaction {
       number,
       number?,
     ];
-    watches.push(database === undefined ? { key, revision } : { key, revision, database });
+    const watch = revision < 0 ? { key, revision: 0, absentAt: -revision } : { key, revision };
+    watches.push(database === undefined ? watch : { ...watch, database });
   }
   return { watches, storeRevision: Number(args[0]), commands: commandsOf(decodeCommands(args, watchesEnd)) };
 }

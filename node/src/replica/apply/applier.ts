@@ -170,6 +170,7 @@ export class Applier {
     store.state.timeMs = saved?.data.timeMs ?? state.stampMs;
     store.state.shard = saved && ownedSlotsOf(saved);
     store.evictor.evictedKeys = previous.evictor.evictedKeys;
+    store.tallies = previous.tallies;
     store.scripts.evictedScripts = previous.scripts.evictedScripts;
     store.scripts.onLog = previous.scripts.onLog;
     store.scripts.host = previous.scripts.host;

@@ -42,7 +42,14 @@ export function keyCounts(
   store: Store,
 ): Pick<
   ReplicaStatus,
-  'keys' | 'keysByType' | 'expiringKeys' | 'expiredKeys' | 'evictedKeys' | 'evictedScripts' | 'databases'
+  | 'keys'
+  | 'keysByType'
+  | 'expiringKeys'
+  | 'expiredKeys'
+  | 'evictedKeys'
+  | 'evictedScripts'
+  | 'tallies'
+  | 'databases'
 > {
   const keysByType: Record<string, number> = {};
   const databases: DatabaseStatus[] = [];
@@ -72,6 +79,7 @@ export function keyCounts(
     expiredKeys,
     evictedKeys,
     evictedScripts,
+    tallies: store.tallies,
     databases,
   };
 }

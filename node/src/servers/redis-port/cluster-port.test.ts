@@ -23,6 +23,16 @@ test('a follower redirects commands with keys to the leader, and serves the othe
   await client.ask('dbsize\r\nping\r\n', ':0\r\n+PONG\r\n');
 });
 
+test('a transaction does not run unwatched after a follower has redirected its WATCH', async (context) => {
+  const { replica, client } = await follower(context);
+  await client.ask('watch foo\r\n', MOVED_FOO);
+  replica.statusChanges = {};
+  await client.ask(
+    'multi\r\nset foo 1\r\nexec\r\nget foo\r\n',
+    '+OK\r\n+QUEUED\r\n-EXECABORT Transaction discarded because of previous errors.\r\n$-1\r\n',
+  );
+});
+
 test('the leader serves everything, whichever slots the keys are in', async (context) => {
   const server = await runServer(context, new StoreReplica(), { mode: 'cluster' });
   const client = await RawClient.open(server.port);

@@ -66,7 +66,7 @@ export class DirectSlotCheck implements SlotCheck {
 
   #checkWithoutShards(entry: CommandEntry, args: readonly string[], arrivedMs: number): CheckedArguments {
     this.#readiness.note(entry, args);
-    return this.#refusalOfPort(entry, args, arrivedMs) ?? args;
+    return this.#refusedOr(entry, args, this.#refusalOfPort(entry, args, arrivedMs));
   }
 
   #checkInShard(
@@ -78,7 +78,14 @@ export class DirectSlotCheck implements SlotCheck {
     this.#ownership ??= new OwnershipCheck(this.#caller, this.#parts, shards, this.#readiness);
     const verdict = this.#ownership.check(entry, args, arrivedMs);
     if (verdict === 'later') return verdict;
-    const refusal = verdict ?? this.#refusalOfPort(entry, args, arrivedMs);
+    return this.#refusedOr(entry, args, verdict ?? this.#refusalOfPort(entry, args, arrivedMs));
+  }
+
+  #refusedOr(
+    entry: CommandEntry,
+    args: readonly string[],
+    refusal: ErrorReply | undefined,
+  ): CheckedArguments {
     // This replica may serve the next request for the key.
     if (refusal !== undefined && entry.transaction === 'watch') this.#parts.transaction.missWatch(args);
     return refusal ?? args;

@@ -138,8 +138,8 @@ test('a trial load finds the digest of the store, even if collections span sever
 
 function bytesWith(changes: Partial<ViewContent>): Buffer {
   const view = filled(600).store.openView();
-  const { header, deletions, sessions, waits, definitions, uploads, gateways } = view;
-  const parts = { header, deletions, sessions, waits, definitions, uploads, gateways };
+  const { header, deletions, sessions, waits, definitions, uploads, gateways, recentDeletions } = view;
+  const parts = { header, deletions, sessions, waits, definitions, uploads, gateways, recentDeletions };
   const writer = writerOf({
     ...parts,
     otherDatabases: [],

@@ -167,7 +167,7 @@ class Part extends StoreRestorer {
 
   /** The view, in which large collections have their announced lengths and no elements. */
   #announcing(view: StoreView): ViewContent {
-    const { header, deletions, sessions, waits, definitions } = view;
+    const { header, deletions, sessions, waits, definitions, recentDeletions } = view;
     return {
       header,
       deletions,
@@ -176,6 +176,7 @@ class Part extends StoreRestorer {
       definitions,
       uploads: this.#uploads,
       gateways: this.#gateways,
+      recentDeletions,
       otherDatabases: [],
       searchIndexes: [],
       next: () => {

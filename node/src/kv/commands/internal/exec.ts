@@ -17,6 +17,7 @@ import { chargeTransaction } from './transaction-bounds.ts';
 import { command } from '../../declaration/declaration.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { isShardRefusal } from '../../sharding/refusals.ts';
+import type { AbsentKey } from '../../state/recent-deletions.ts';
 import { textBytes } from '../../replies/reply-bytes.ts';
 import { TransactionReplies } from './transaction-replies.ts';
 import { heldRepliesBytesMax } from '../../replies/held-limit.ts';
@@ -29,10 +30,11 @@ export const EXEC: Command = storeCommand({
   code: INTERNAL.exec,
   since: 1,
   flags: ['write'],
-  versionOfArguments: (args) =>
-    decodeTransaction(args).watches.some(({ database }) => database !== undefined)
-      ? SINCE.databases
-      : VERSION_OLDEST,
+  versionOfArguments(args) {
+    const { watches } = decodeTransaction(args);
+    if (watches.some(({ absentAt }) => absentAt !== undefined)) return SINCE.exactWatches;
+    return watches.some(({ database }) => database !== undefined) ? SINCE.databases : VERSION_OLDEST;
+  },
   run: execute,
 });
 
@@ -74,6 +76,8 @@ export const ROLLBACK_ON_ERROR: Command = command({
 
 /** What each reply is charged against the memory budget, in addition to its bulk strings. */
 const REPLY_BYTES = 32;
+/** Comparing this many deletions with the watched keys counts as one unit of work. */
+const DELETIONS_PER_WORK = 64;
 
 export const STOPPED = new ErrorReply(
   'ERR an earlier command of the transaction failed: this command was not executed',
@@ -120,13 +124,20 @@ export function runTransaction(
 }
 
 function watchesHold(store: StoreScope, { watches, storeRevision }: Transaction): boolean {
-  for (const { key, revision, database = 0 } of watches) {
+  const absent: AbsentKey[] = [];
+  for (const { key, revision, database = 0, absentAt = storeRevision } of watches) {
     const { keyspace, storage } = store.databases.open(database);
     const record = keyspace.find(key);
     if (keyspace.revisionOf(record) !== revision) return false;
-    if (record === undefined && storage.mayHaveExistedSince(key, storeRevision)) return false;
+    if (record !== undefined) continue;
+    if (storage.mayHaveExistedSince(key, absentAt)) return false;
+    absent.push({ hash: storage.wideHashOf(key), revision: absentAt });
   }
-  return true;
+  if (absent.length === 0) return true;
+  const visit = (deletions: number): void => store.work.charge(deletions / DELETIONS_PER_WORK);
+  const existence = store.state.recentDeletions.existenceOf(absent, visit);
+  if (existence === 'unknown' && store.executor.isRequestLocal) store.tallies.outdatedWatches += 1;
+  return existence === 'absent';
 }
 
 /** Returns an error as soon as any limit is reached, and leaves the rollback to the caller. */

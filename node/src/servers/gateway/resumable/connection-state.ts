@@ -5,6 +5,7 @@
 import { containsSlot } from '../../../../lib/sharding/ownership.ts';
 import type { StateFields } from '../../../../lib/gateway-protocol/shard-rules.ts';
 import { usersOf } from '../../../kv/acl/users.ts';
+import { databaseCountOf } from '../../../kv/state/settings.ts';
 import { isSavedSubscriptions, type SavedSubscriptions } from '../../../pubsub/saved-subscriptions.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
@@ -16,6 +17,7 @@ import type { Caller } from '../../resp/client/caller.ts';
 import { commandEntry } from '../../resp/commands/command-table.ts';
 import { selectAtOnce } from '../../resp/commands/select-command.ts';
 import type { Transaction } from '../../resp/commands/transaction/transaction.ts';
+import { fitsSavedState, type KeyWatch } from '../../resp/commands/transaction/watched-keys.ts';
 import type { Protocol } from '../../resp/wire/client-reply.ts';
 
 /** What the requests up to some position have done to their connection. */
@@ -36,6 +38,8 @@ export interface ConnectionState {
   /** `CLIENT CACHING` applies to the next command. */
   readonly isCachingException: boolean;
   readonly isWatching: boolean;
+  /** See `WatchedKeys.saved`. Without them, the watches of a client that `isWatching` are lost in a move. */
+  readonly watches: readonly KeyWatch[] | undefined;
   /** A command of the open transaction was refused. */
   readonly isTransactionFailed: boolean;
   readonly isResumable: boolean;
@@ -53,6 +57,7 @@ export interface SavedState extends ConnectionState, StateFields {
 
 export function captureState(client: Client, transaction: Transaction): ConnectionState {
   const { tracking } = client;
+  const { saved } = transaction.watches;
   return {
     user: client.authenticated ? client.login.user : null,
     password: client.password ?? null,
@@ -67,6 +72,7 @@ export function captureState(client: Client, transaction: Transaction): Connecti
     tracking: tracking === undefined ? null : trackingWords(tracking),
     isCachingException: tracking?.isException === true,
     isWatching: transaction.isWatching,
+    watches: saved?.length === 0 ? undefined : saved,
     isTransactionFailed: transaction.isFailed,
     isResumable: client.endMonitor === undefined,
   };
@@ -100,8 +106,28 @@ export function restoreState(
   transaction: Transaction,
   state: SavedState,
 ): string | undefined {
-  transaction.hasLostWatches = state.isWatching;
+  restoreWatches(caller, transaction, state);
   return restoreModes(caller, state) ?? restoreTracking(caller, state) ?? restoreSubscriptions(caller, state);
+}
+
+/**
+ * Revisions are the same on all replicas. They are valid at whichever shard serves the key, because a new shard
+ * has replayed the history of its hash slots.
+ */
+export function restoreWatches(caller: Caller, transaction: Transaction, state: ConnectionState): void {
+  if (!state.isWatching) return;
+  const { replica, sharding } = caller.server;
+  const ownership = sharding?.replication.ownership ?? null;
+  const isServed = (key: string, database: number): boolean =>
+    ownership === null ||
+    (database === 0 ? containsSlot(ownership.slots, keySlot(key)) : ownership.shard === 0);
+  transaction.watches.restore(
+    state.watches,
+    ([key, database]) =>
+      database < databaseCountOf(replica.definitions) &&
+      isServed(key, database) &&
+      mayRun(caller, 'watch', [key], database),
+  );
 }
 
 /** Restores what may change while a stream is parked. Returns the reason if it cannot. */
@@ -156,10 +182,9 @@ function restoreTracking(caller: Caller, state: ConnectionState): string | undef
   return undefined;
 }
 
-function mayRun({ client, server }: Caller, name: string, args: readonly string[]): boolean {
-  return (
-    client.authenticated && usersOf(server.replica).denialOf(client.login, [{ name, args }]) === undefined
-  );
+function mayRun({ client, server }: Caller, name: string, args: readonly string[], database = 0): boolean {
+  const request = { name, args, database };
+  return client.authenticated && usersOf(server.replica).denialOf(client.login, [request]) === undefined;
 }
 
 const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
@@ -169,6 +194,16 @@ const isWords = (value: unknown): boolean => Array.isArray(value) && value.every
 const isName = (value: unknown): boolean => isText(value) && refuseName('', value) === undefined;
 const isChoice = (value: unknown): boolean =>
   Array.isArray(value) && value.length === 2 && Number.isSafeInteger(value[0]) && isWords(value[1]);
+
+const isAtLeast = (value: unknown, min: number): boolean =>
+  Number.isSafeInteger(value) && (value as number) >= min;
+const isKeyWatch = (value: unknown): value is KeyWatch =>
+  Array.isArray(value) &&
+  value.length === 4 &&
+  isText(value[0]) &&
+  isAtLeast(value[1], 0) &&
+  isAtLeast(value[2], -1) &&
+  isAtLeast(value[3], Math.min(0, value[2] as number));
 
 const FIELD_CHECKS: Readonly<Record<keyof SavedState, (value: unknown) => boolean>> = {
   user: (value) => value === null || isText(value),
@@ -184,6 +219,9 @@ const FIELD_CHECKS: Readonly<Record<keyof SavedState, (value: unknown) => boolea
   tracking: (value) => value === null || isWords(value),
   isCachingException: isBoolean,
   isWatching: isBoolean,
+  watches: (value) =>
+    value === undefined ||
+    (Array.isArray(value) && value.length > 0 && value.every(isKeyWatch) && fitsSavedState(value)),
   isTransactionFailed: isBoolean,
   isResumable: (value) => value === true,
   isAnchored: (value) => value === undefined || value === true,

@@ -30,6 +30,7 @@ import {
   isSameState,
   restoreModes,
   restoreState,
+  restoreWatches,
   type SavedState,
 } from './connection-state.ts';
 import { HARMLESS_COMMANDS, UNREPEATABLE_COMMANDS } from './repetition.ts';
@@ -321,7 +322,7 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
     }
     if (!keepsWatches || transaction.open) {
       transaction.reset();
-      transaction.hasLostWatches = state.isWatching;
+      restoreWatches(this.#caller, transaction, state);
     }
     this.#start = { answered, blockedMs };
     this.#skippedBytes = replayFrom - parser.offset;

@@ -125,7 +125,7 @@ function submitExec(
   { caller, transaction }: SubmitContext,
 ): Submission | ErrorReply {
   if (own.length > 0) return transaction.abort(wrongArity('exec'));
-  if (transaction.watchedKeys > 0 || transaction.hasLostWatches) return transaction.abort(WATCHED);
+  if (transaction.watchedKeys > 0 || transaction.watches.areLost) return transaction.abort(WATCHED);
   const execution = transaction.take(caller);
   if (execution instanceof ErrorReply) return execution;
   const args = execution.args ?? encodeTransaction([], 0, []);

@@ -265,9 +265,7 @@ export class RequestRouter {
     this.#ask(
       'watch',
       inDatabase(database, 'read', INTERNAL.watch, keys),
-      this.#resumption.isKept
-        ? this.#parts.transaction.repeatWatch()
-        : this.#parts.transaction.watch(database, keys, bytes),
+      this.#parts.transaction.watch(database, keys, bytes),
     );
   }
 

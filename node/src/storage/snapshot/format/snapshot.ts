@@ -3,7 +3,7 @@
  * every replica that has applied the slot, and are used for restarts, lagging replicas and backups.
  *
  *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · uploads … ·
- *     gateways … · end
+ *     gateways … · recent deletions … · end
  *
  * Each part takes one or more chunks (`chunk.ts`). Those records and elements belong to database 0. If other
  * databases are in use, they come first, in ascending order, and a marker for database 0 follows them:
@@ -36,6 +36,11 @@ import { decodeMarker, KIND_DATABASE, MarkerWriter } from './database-marker.ts'
 import { DeletionsWriter, KIND_DELETIONS, readDeletions } from './deletions-section.ts';
 import { decodeHeader, encodeHeader, KIND_HEADER, type SnapshotHeader } from './header.ts';
 import { ElementsWriter, KIND_ELEMENTS, readElements } from './elements-section.ts';
+import {
+  KIND_RECENT_DELETIONS,
+  readRecentDeletions,
+  RecentDeletionsWriter,
+} from './recent-deletions-section.ts';
 import { KIND_RECORDS, type LargeCollection, readRecords, RecordsWriter } from './records-section.ts';
 import { KIND_SESSIONS, readSessions, SessionsWriter } from './sessions-section.ts';
 import {
@@ -68,6 +73,7 @@ export function sectionsOf(view: ViewContent, agreedVersion: number | undefined)
     new TextsWriter(KIND_DEFINITIONS, view.definitions),
     new TextsWriter(KIND_UPLOADS, view.uploads),
     new TextsWriter(KIND_GATEWAYS, view.gateways),
+    new RecentDeletionsWriter(view.recentDeletions),
   ];
 }
 
@@ -96,6 +102,7 @@ const SECTION_READERS: ReadonlyMap<number, SectionReader> = new Map<number, Sect
   [KIND_DEFINITIONS, readDefinitions],
   [KIND_UPLOADS, readUploads],
   [KIND_GATEWAYS, readGateways],
+  [KIND_RECENT_DELETIONS, readRecentDeletions],
 ]);
 
 /** Yields a snapshot one chunk at a time. The caller must close the view. */

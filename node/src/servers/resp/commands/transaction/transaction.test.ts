@@ -121,6 +121,13 @@ test('a key that was deleted before it was watched does not abort EXEC, even if 
   await client.ask('multi\r\nset b 2\r\nexec\r\n', '+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n');
 });
 
+test('a key that came and went between two WATCH commands does not abort EXEC', async (context) => {
+  const { client, other } = await clients(context);
+  await client.ask('watch a\r\n', '+OK\r\n');
+  await other.ask('set b 1\r\ndel b\r\n', '+OK\r\n:1\r\n');
+  await client.ask('watch b\r\nmulti\r\nincr b\r\nexec\r\n', '+OK\r\n+OK\r\n+QUEUED\r\n*1\r\n:1\r\n');
+});
+
 test('UNWATCH, DISCARD and EXEC end all watches; in RESP3 an aborted EXEC returns nil', async (context) => {
   const { client, other } = await clients(context);
   for (const forget of ['unwatch\r\n', 'multi\r\ndiscard\r\n', 'multi\r\nexec\r\n']) {

@@ -5,12 +5,12 @@
 import type { Request } from '../../../../kv/acl/selector.ts';
 import { VERSION_3_COMMAND_KEYS_MAX } from '../../../../kv/limits.ts';
 import { keysOfRequest } from '../../../../kv/declaration/command-keys.ts';
-import { qualifiedKey } from '../../../../kv/keyspace/qualified-key.ts';
 import { isRerouted, isShardRefusal } from '../../../../kv/sharding/refusals.ts';
 import { INTERNAL, runsScript } from '../../../../kv/wrappers/internal-codes.ts';
-import { encodeTransaction, type Watch } from '../../../../kv/wrappers/multi-exec.ts';
+import { encodeTransaction } from '../../../../kv/wrappers/multi-exec.ts';
 import { keySlot } from '../../../../../lib/redis/key-slot.ts';
-import { ErrorReply, isArrayReply, NULL_ARRAY, OK } from '../../../../../lib/redis/reply.ts';
+import { SINCE } from '../../../../paxos/cluster-version.ts';
+import { eachMember, ErrorReply, isArrayReply, NULL_ARRAY, OK } from '../../../../../lib/redis/reply.ts';
 import type { ReplicaApi } from '../../../../replica/replica-api.ts';
 import type { ClientReply, CommandResult } from '../../wire/client-reply.ts';
 import type { Caller } from '../../client/caller.ts';
@@ -22,10 +22,9 @@ import {
   requestLimitsOf,
 } from '../../../../replica/request-limits.ts';
 import { execReply } from './exec-reply.ts';
+import { WatchedKeys } from './watched-keys.ts';
 
 const EXEC_ABORT = new ErrorReply('EXECABORT Transaction discarded because of previous errors.');
-/** The memory of a watched key beyond its name. */
-const WATCH_BYTES = 64;
 
 /** What EXEC executes. */
 export interface Execution {
@@ -36,7 +35,7 @@ export interface Execution {
    * the outcome.
    */
   readonly local: boolean;
-  /** See `Transaction.hasLostWatches`. */
+  /** See `WatchedKeys.areLost`. */
   readonly hasLostWatches: boolean;
   /** Makes the client's reply from the outcome. */
   readonly finish: (outcome: ClientReply) => CommandResult;
@@ -45,18 +44,12 @@ export interface Execution {
 export class Transaction {
   /** True between MULTI and EXEC. */
   open = false;
-  /** The connection has moved since WATCH, so the next EXEC must act as if a key had changed. */
-  hasLostWatches = false;
+  readonly watches = new WatchedKeys();
   readonly #replica: ReplicaApi;
   #failed = false;
   #queue = new CommandQueue();
   #queueKeys = 0;
-  /** The watches by qualified key, each as it was when the key was first watched. */
-  #watches = new Map<string, Watch>();
-  #watchBytes = 0;
   #unansweredWatches = 0;
-  /** The store's revision when a missing key was first watched. EXEC checks for deletions after it. */
-  #storeRevision = Number.MAX_SAFE_INTEGER;
   /** A WATCH has failed: the next EXEC must fail, too. */
   #watchFailed = false;
   /** The key of a WATCH that was redirected, and has not been repeated here. See `missWatch`. */
@@ -72,8 +65,7 @@ export class Transaction {
 
   /** The approximate memory that the queue and the watched keys use. */
   get bytes(): number {
-    const watchBytes = this.#watchBytes + this.#watches.size * WATCH_BYTES + (this.#missedKey?.length ?? 0);
-    return this.#queue.memoryBytes + watchBytes;
+    return this.#queue.memoryBytes + this.watches.memoryBytes + (this.#missedKey?.length ?? 0);
   }
 
   /** Yields `first`, and then the queued commands that need a permission. They begin in `firstDatabase`. */
@@ -99,7 +91,7 @@ export class Transaction {
   /** Returns the watched keys, and the keys of queued commands, for which `test` holds. */
   findKeys(test: (key: string) => boolean): string[] {
     const found = new Set<string>();
-    for (const { key } of this.#watches.values()) if (test(key)) found.add(key);
+    for (const key of this.watches.keys()) if (test(key)) found.add(key);
     for (const { entry, args } of this.#queue) {
       if (entry.data === undefined) continue;
       for (const { key } of keysOfRequest(entry.data, args)) if (test(key)) found.add(key);
@@ -108,7 +100,7 @@ export class Transaction {
   }
 
   get watchedKeys(): number {
-    return this.#watches.size;
+    return this.watches.size;
   }
 
   /** The replica has not answered a WATCH yet. */
@@ -118,7 +110,7 @@ export class Transaction {
 
   /** Whether a WATCH affects the next EXEC. */
   get isWatching(): boolean {
-    return this.#watches.size > 0 || this.awaitsWatch || this.#watchFailed || this.hasLostWatches;
+    return this.watches.size > 0 || this.awaitsWatch || this.#watchFailed || this.watches.areLost;
   }
 
   get isFailed(): boolean {
@@ -160,7 +152,7 @@ export class Transaction {
   }
 
   #refuseBytes(furtherBytes: number): ErrorReply | undefined {
-    const bytes = this.#queue.bytes + this.#watchBytes + furtherBytes;
+    const bytes = this.#queue.bytes + this.watches.requestBytes + furtherBytes;
     if (bytes <= OLDER_REQUEST_BYTES_MAX) return undefined;
     const { max, text } = requestLimitsOf(this.#replica).requestBytes;
     if (bytes <= max) return undefined;
@@ -172,7 +164,7 @@ export class Transaction {
   /** Returns an error if the keys may not be watched. */
   refuseWatch(keys: number, bytes: number): ErrorReply | undefined {
     if (this.open) return new ErrorReply('ERR WATCH inside MULTI is not allowed');
-    const refusal = refuseKeyCount('the connection watches', this.#watches.size + keys, this.#replica);
+    const refusal = refuseKeyCount('the connection watches', this.watches.size + keys, this.#replica);
     if (refusal !== undefined) return refusal;
     return this.#refuseBytes(bytes);
   }
@@ -183,16 +175,20 @@ export class Transaction {
    */
   watch(database: number, keys: readonly string[], bytes: number): (outcome: ClientReply) => ClientReply {
     this.#unansweredWatches += 1;
+    const noteRevisions = this.watches.begin(database, keys, bytes);
     return (outcome) => {
       this.#unansweredWatches -= 1;
-      if (Array.isArray(outcome)) {
-        this.#noteRevisions(database, keys, outcome as readonly number[]);
-        this.#watchBytes += bytes;
-        return OK;
+      if (!isArrayReply(outcome)) {
+        if (isRerouted(outcome)) this.missWatch(keys);
+        else this.#watchFailed = true;
+        return outcome;
       }
-      if (isRerouted(outcome)) this.missWatch(keys);
+      // After a move, this is a kept reply, and nothing proves that it belongs to this request.
+      const revisions = [...eachMember(outcome)];
+      if (revisions.length === keys.length + 1 && revisions.every(isRevision)) noteRevisions(revisions);
       else this.#watchFailed = true;
-      return outcome;
+      if (this.#missedKey !== undefined && keys.includes(this.#missedKey)) this.#missedKey = undefined;
+      return OK;
     };
   }
 
@@ -205,31 +201,10 @@ export class Transaction {
     if (this.#missedKey === undefined || keySlot(this.#missedKey) !== keySlot(key)) this.#missedKey = key;
   }
 
-  /** Like `watch`, for a WATCH that had run before the connection moved. */
-  repeatWatch(): (outcome: ClientReply) => ClientReply {
-    this.hasLostWatches = true;
-    return (outcome) => (isArrayReply(outcome) ? OK : outcome);
-  }
-
-  #noteRevisions(database: number, keys: readonly string[], revisions: readonly number[]): void {
-    keys.forEach((key, index) => {
-      if (key === this.#missedKey) this.#missedKey = undefined;
-      // Keep the first revision: the client relies on everything it has read since the first WATCH.
-      const name = qualifiedKey(database, key);
-      if (this.#watches.has(name)) return;
-      const revision = revisions[index + 1] as number;
-      this.#watches.set(name, { key, revision, database });
-      if (revision === 0) this.#storeRevision = Math.min(this.#storeRevision, revisions[0] as number);
-    });
-  }
-
   unwatch(): void {
-    this.#watches.clear();
-    this.#watchBytes = 0;
-    this.#storeRevision = Number.MAX_SAFE_INTEGER;
+    this.watches.clear();
     this.#watchFailed = false;
     this.#missedKey = undefined;
-    this.hasLostWatches = false;
   }
 
   discard(): ClientReply {
@@ -257,9 +232,10 @@ export class Transaction {
     if (!this.open) return new ErrorReply('ERR EXEC without MULTI');
     const queue = this.#queue;
     const refused = this.#failed || this.#watchFailed;
-    const watches = [...this.#watches.values()];
-    const { hasLostWatches } = this;
-    const storeRevision = this.#storeRevision;
+    const isExact =
+      this.watches.size > 1 && this.#replica.appliedRules.supports({ since: SINCE.exactWatches });
+    const { watches, storeRevision } = this.watches.forExec(isExact);
+    const hasLostWatches = this.watches.areLost;
     this.reset();
     if (refused) return EXEC_ABORT;
     const commands = queue.logEntries();
@@ -272,6 +248,10 @@ export class Transaction {
       finish: (outcome) => replyOfOutcome(queue, outcome, caller, database),
     };
   }
+}
+
+function isRevision(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
 /** A script that declares no keys may use any hash slot. */
