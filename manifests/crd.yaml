@@ -3104,7 +3104,7 @@ spec:
                       description: Whether clients can use JSON documents and search. The default is true, unless the data comes from a release before 0.5.0. Removing the field does not disable them.
                       type: boolean
                     overrides:
-                      description: Quotas and eviction policies of individual databases.
+                      description: The settings of individual databases.
                       type: array
                       maxItems: 1024
                       x-kubernetes-list-type: map
@@ -3145,6 +3145,12 @@ spec:
                               - volatile-lrm
                               - volatile-random
                               - volatile-ttl
+                          unconfirmedPops:
+                            description: What happens to an element of a blocking pop if its gateway or replica dies before confirming the reply. The default, drop, may lose the element, and return may deliver it twice.
+                            type: string
+                            enum:
+                              - drop
+                              - return
                   x-kubernetes-validations:
                     - rule: '!has(self.count) || !has(self.overrides) || self.overrides.all(each, each.index < self.count)'
                       message: must use only indexes lower than count, because databases are numbered from 0

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: b1135921908c9d5fb658ac6987267829b1959b10e3c53a766e9395085889f5dd
+# sha256 of the chart's files: 7684bab96bd84528ef06ca9b1a3fc881c52ab43755ac8083f3f321b564a0e3a7
 ---
 apiVersion: v1
 kind: Namespace
@@ -3178,7 +3178,7 @@ spec:
                       description: Whether clients can use JSON documents and search. The default is true, unless the data comes from a release before 0.5.0. Removing the field does not disable them.
                       type: boolean
                     overrides:
-                      description: Quotas and eviction policies of individual databases.
+                      description: The settings of individual databases.
                       type: array
                       maxItems: 1024
                       x-kubernetes-list-type: map
@@ -3219,6 +3219,12 @@ spec:
                               - volatile-lrm
                               - volatile-random
                               - volatile-ttl
+                          unconfirmedPops:
+                            description: What happens to an element of a blocking pop if its gateway or replica dies before confirming the reply. The default, drop, may lose the element, and return may deliver it twice.
+                            type: string
+                            enum:
+                              - drop
+                              - return
                   x-kubernetes-validations:
                     - rule: '!has(self.count) || !has(self.overrides) || self.overrides.all(each, each.index < self.count)'
                       message: must use only indexes lower than count, because databases are numbered from 0

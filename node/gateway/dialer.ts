@@ -10,6 +10,7 @@ import type { Gateway } from './core/gateway.ts';
 import type { Link } from './core/link.ts';
 import { isHealthy } from './core/replicas.ts';
 import type { Discovery, Target } from './discovery.ts';
+import type { PauseGuard } from './pause-guard.ts';
 import { ReplicaSocket } from './replica-socket.ts';
 
 /** A restarted replica is linked again before a rolling restart stops the next one. */
@@ -23,6 +24,7 @@ export interface DialerOptions {
   readonly request: LinkRequest;
   readonly tls: ClusterTls | undefined;
   readonly buffers: SocketBuffers;
+  readonly pauses: PauseGuard;
   readonly logger: Logger;
 }
 
@@ -136,6 +138,7 @@ export class Dialer {
       target,
       request,
       buffers: this.#options.buffers,
+      pauses: this.#options.pauses,
       tls: dial.triesPlaintext ? undefined : tls?.dialOptions(target.hosts),
       onClosed: (reason, mayLackTls) => {
         dial.socket = undefined;

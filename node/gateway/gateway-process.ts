@@ -29,6 +29,7 @@ import { logEvent } from './log-lines.ts';
 import { planMemory } from './memory-plan.ts';
 import { Counters, metricsText } from './metrics.ts';
 import type { Options } from './options.ts';
+import { PauseGuard } from './pause-guard.ts';
 
 /** The file descriptors of the runtime, the links to 16 shards, name lookups and the admin port. */
 const OWN_DESCRIPTORS = 192;
@@ -48,6 +49,7 @@ export class GatewayProcess implements AdminPages {
   readonly #logger: Logger;
   readonly #counters = new Counters();
   readonly #closing = new ClosingSockets();
+  readonly #pauses = new PauseGuard();
   readonly #tls: Tls | undefined;
   readonly #buffers: SocketBuffers;
   readonly #gateway: Gateway;
@@ -100,7 +102,15 @@ export class GatewayProcess implements AdminPages {
       return {
         option,
         tls,
-        dialer: new Dialer({ gateway: this.#gateway, discovery, request, tls, buffers, logger }),
+        dialer: new Dialer({
+          gateway: this.#gateway,
+          discovery,
+          request,
+          tls,
+          buffers,
+          pauses: this.#pauses,
+          logger,
+        }),
       };
     });
     this.#server = createApplicationServer({
@@ -126,6 +136,7 @@ export class GatewayProcess implements AdminPages {
       const nowMs = performance.now();
       for (const { dialer } of this.#clusters) dialer.tick(nowMs);
       this.#buffers.review();
+      this.#pauses.tick(nowMs);
       // The core comes last, because its probes leave only when this callback has returned.
       this.#gateway.tick(nowMs);
     }, TICK_MS);
@@ -140,14 +151,14 @@ export class GatewayProcess implements AdminPages {
   async stop(): Promise<void> {
     if (this.#options.linger.timeMs > 0) await this.#linger();
     const { drainMs, quorumTimeoutMs } = this.#options;
-    const { connections, links } = this.#gateway;
+    const { links } = this.#gateway;
     this.#phase = 'stopping';
     this.#logger.log('info', 'stopping', 'stopping: each connection closes after its outstanding replies');
     await pause(drainMs);
     let hasSockets = true;
     this.#server.close(() => (hasSockets = false));
     this.#gateway.drain();
-    const isDrained = (): boolean => connections.size === 0 && this.#closing.areDelivered;
+    const isDrained = (): boolean => this.#gateway.isDrained && this.#closing.areDelivered;
     await waitUntil(isDrained, quorumTimeoutMs + DELIVERY_MS_MAX);
     if (!isDrained())
       this.#logger.log('warn', 'drain-incomplete', 'closing connections that did not finish in time');

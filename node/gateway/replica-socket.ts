@@ -12,6 +12,7 @@ import type { LinkSocket } from './core/gateway-io.ts';
 import type { Gateway } from './core/gateway.ts';
 import type { Link } from './core/link.ts';
 import type { Target } from './discovery.ts';
+import type { PauseGuard } from './pause-guard.ts';
 
 /** This allows for one lost SYN packet. A new attempt is quicker than further retransmissions. */
 const HANDSHAKE_MS_MAX = 3_000;
@@ -26,6 +27,7 @@ export interface ReplicaSocketOptions {
   readonly request: LinkRequest;
   readonly tls: ConnectionOptions | undefined;
   readonly buffers: SocketBuffers;
+  readonly pauses: PauseGuard;
   /** Called once. `mayLackTls` is true if the replica accepted the connection but showed no certificate. */
   readonly onClosed: (reason: string, mayLackTls: boolean) => void;
 }
@@ -95,7 +97,10 @@ export class ReplicaSocket implements LinkSocket {
   }
 
   #requestLink(): void {
-    readWithSharedBuffer(this.#socket, (chunk) => this.#receive(chunk));
+    const receive = (chunk: Buffer): void => {
+      if (!this.#socket.destroyed) this.#receive(chunk);
+    };
+    readWithSharedBuffer(this.#socket, (chunk) => this.#options.pauses.pass(chunk, receive));
     this.#writer = new DirectWriter(this.#socket);
     this.#writer.write(encodeLinkRequest(this.#options.request));
   }

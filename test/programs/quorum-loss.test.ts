@@ -13,8 +13,8 @@ import { GATEWAY_PROGRAMS } from './testing/program-list.ts';
 import { ProgramRun } from './testing/program-run.ts';
 
 const OUTAGE_MS = 10_000;
-/** A client has one request in flight when the quorum is lost. That one may be in the leader's log. */
-const IN_FLIGHT = queue({ lostPerKill: 1, repeatedPerKill: 1 });
+/** A client has one request in flight when the quorum is lost. It may run beside its retry. */
+const IN_FLIGHT = queue({ lostPerKill: 0, repeatedPerKill: 1 });
 
 const programs = GATEWAY_PROGRAMS.filter(({ name }) =>
   /^(Sidekiq|Celery|BullMQ|go-redis|redis-py)/.test(name),
@@ -50,14 +50,14 @@ for (const route of ['directly', 'through a gateway']) {
     for (const index of paused) cluster.signal(index, 'SIGCONT');
     await Promise.all(runs.map((run) => run.works()));
 
-    // A worker that is connected directly may lose more jobs, which are only reported.
-    await Promise.all(runs.map((run) => run.drain(gateway === undefined ? run.answers.length : 1)));
+    // A worker that is connected directly may exit with a job, which is only reported.
+    await Promise.all(runs.map((run) => run.drain(gateway === undefined ? run.answers.length : 0)));
     for (const run of runs) {
       const { lost, repeated } = damageOf(run);
       const text = `${run.program.name}: ${lost} lost, ${repeated} repeated; ${run.figures}`;
       t.diagnostic(text);
       if (gateway !== undefined)
-        assert.ok(lost <= 1 && repeated <= 1 && run.exits === 0, `${text}\n${run.output}`);
+        assert.ok(lost === 0 && repeated <= 1 && run.exits === 0, `${text}\n${run.output}`);
     }
   });
 }

@@ -80,6 +80,8 @@ function segmentStart(): Uint8Array {
 /** The chunks of a small snapshot. */
 function snapshotChunks(store = new Store()): Buffer[] {
   const context = { nowMs: STAMP_MS, random: 0 };
+  // Only earlier versions add to the section `deletions`.
+  store.state.agreedVersion = 6;
   store.state.growth = { quotaBytes: 1024 * MIB, diskFull: false };
   store.executor.execute(codeOf('SET'), ['gone', 'x'], context);
   store.executor.execute(codeOf('SET'), ['colour', 'blue', 'PX', '60000'], context);
@@ -220,6 +222,12 @@ test('docs/internals/protocol.md lists every kind of chunk with its number', () 
   store.executor.execute(
     INTERNAL.beginWait,
     ['process', '1', '0', String(codeOf('BLPOP')), 'queue', '0'],
+    context,
+  );
+  store.executor.execute(codeOf('RPUSH'), ['jobs', 'job'], context);
+  store.executor.execute(
+    INTERNAL.beginWait,
+    ['process', '2', '0', String(codeOf('BLPOP')), 'jobs', '0'],
     context,
   );
   store.state.definitions.set('setting', 'name', 'text');

@@ -11,6 +11,7 @@ import { Corruption, InvalidInput } from '../../lib/errors.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
 import { DiskFiles } from '../../src/storage/files/disk-files.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
+import { restoreModeOf } from '../archive/restore-mode.ts';
 import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
@@ -38,7 +39,6 @@ import {
   holdsReplica,
   requireRestorable,
 } from '../offline/restore-directory.ts';
-import { restoreModeOf } from '../offline/restore-mode.ts';
 import { writeSeed } from '../offline/seed.ts';
 import {
   chosenLineage,

@@ -1,6 +1,7 @@
 /** The databases of the cluster into which a Redis is followed. */
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
-import { databaseSettingName, POLICY_SETTING } from '../../src/kv/state/eviction-settings.ts';
+import { databaseSettingName } from '../../src/kv/state/database-settings.ts';
+import { POLICY_SETTING } from '../../src/kv/state/eviction-settings.ts';
 import type { DatabaseChoice } from '../records/database-choice.ts';
 import { ClusterDatabases } from '../keys/cluster-databases.ts';
 import { commandIn } from '../redis/database-commands.ts';

@@ -46,6 +46,8 @@ export function withRevisions(view: ViewContent, { certain, next }: Revisions): 
     recentDeletions: view.recentDeletions,
     sessions: view.sessions,
     definitions: view.definitions,
+    // The new cluster expires the holders of these, and then decides as after their death.
+    deliveries: view.deliveries,
     // Blocked clients, unfinished requests and resumable connections belonged to the old cluster.
     waits: [],
     uploads: [],

@@ -3,6 +3,7 @@
  * after it, from which any replica can continue.
  */
 import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
+import { LATE_POP_MS } from '../../lib/redis/late-pop.ts';
 import type { BufferBudget } from './buffer-budget.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import { EndedInput, type Forbidden, NOT_EXECUTED } from './ended-input.ts';
@@ -31,6 +32,9 @@ export interface ConnectionContext {
   readonly orphans: Set<Connection>;
   /** How long memory has been exhausted without any request being answered. */
   stuckMs: number;
+  /** The times of the last two ticks. Input that is read now cannot have arrived before the earlier one. */
+  tickMs: number;
+  previousTickMs: number;
 }
 
 const CLOSED_BY_APPLICATION = 'the application closed it';
@@ -60,6 +64,8 @@ export class Connection implements RoutedConnection, BufferUser {
   readonly #backoff = new ReconnectBackoff();
   readonly #waits = new WaitTimes();
   #ended: EndedInput | undefined;
+  /** The earliest time since which the application can have been waiting for its next reply. */
+  #awaitingSinceMs = 0;
   /** A connection without a stream is *dormant* until it has a request, or until this is set. */
   #wantsStream = true;
   #drainMs: number | undefined;
@@ -149,6 +155,7 @@ export class Connection implements RoutedConnection, BufferUser {
 
   receive(bytes: string): void {
     if (!this.isOpen) return;
+    if (!this.hasUnanswered) this.#awaitingSinceMs = this.#context.previousTickMs;
     this.#buffers.input.add(bytes);
     this.#router?.add(bytes);
     this.sendInput();
@@ -252,6 +259,7 @@ export class Connection implements RoutedConnection, BufferUser {
 
   noteReply(): void {
     this.#waits.answered();
+    this.#awaitingSinceMs = this.#context.tickMs;
     this.#context.stuckMs = 0;
     if (this.lanes !== undefined) this.#context.budget.endTurn(this.#buffers);
   }
@@ -383,6 +391,15 @@ export class Connection implements RoutedConnection, BufferUser {
     return this.hasInputEnded && this.#checkpoint.isBlocked;
   }
 
+  /** Whether the elements of a pop are safer in their list than in a reply, now that the input has ended. */
+  #mayHaveGivenUp(): boolean {
+    if (this.upstream.shard.replicas.preferred?.tracksDeliveries !== true) return false;
+    if (this.#buffers.output.isClosed) return true;
+    const isLate = this.#context.tickMs - this.#awaitingSinceMs >= LATE_POP_MS;
+    // Cutting the input would break off a long reply that the client may still be reading.
+    return (isLate || this.#hasGivenUp()) && this.obstacleToMoving() === undefined;
+  }
+
   /** Drops the requests that must no longer run, and ends the connection if no replica will do so. */
   #reviewEndedInput(): void {
     const router = this.#router;
@@ -391,7 +408,7 @@ export class Connection implements RoutedConnection, BufferUser {
       const mayNeedAnyShard = this.lanes !== undefined || router?.holdsNextRequest === true;
       const outageMs = mayNeedAnyShard ? shards.outageMs : this.upstream.shard.identity.unavailableMs;
       this.#dropInput(Math.max(this.#waits.unservedMs, outageMs) >= ELECTION_MS_MAX ? 'unsent' : 'pops');
-    }
+    } else if (this.#mayHaveGivenUp()) this.#dropInput('listPops');
     // A replica cannot see the end of the input behind a request that is held back.
     const isStuck = router?.holdsRequest === true && this.#hasGivenUp();
     if (isStuck || (!this.hasUnanswered && this.upstream.stream === undefined))
@@ -412,11 +429,10 @@ export class Connection implements RoutedConnection, BufferUser {
       return;
     }
     const end = this.#ended.cut(input, progress, forbidden);
-    if (
-      end === undefined ||
-      (this.upstream.stream !== undefined && !this.#abandonStream('failure', 'it has no quorum'))
-    )
-      return;
+    if (end === undefined) return;
+    const detail =
+      forbidden === 'listPops' ? 'the application has given up a blocking pop' : 'it has no quorum';
+    if (this.upstream.stream !== undefined && !this.#abandonStream('failure', detail)) return;
     input.truncate(end);
     this.#router?.rescan();
   }
@@ -454,7 +470,9 @@ export class Connection implements RoutedConnection, BufferUser {
     }
     output.complete(bytes);
     this.#adopt(checkpoint);
-    if (output.isClosed && !this.#mayOutliveSocket()) this.end('application', CLOSED_BY_APPLICATION);
+    if (!output.isClosed) return;
+    if (this.#mayOutliveSocket()) this.#reviewEndedInput();
+    else this.end('application', CLOSED_BY_APPLICATION);
   }
 
   #adopt(checkpoint: Checkpoint): void {
@@ -510,12 +528,23 @@ export class Connection implements RoutedConnection, BufferUser {
 
   #stopServing(reason: CloseReason, detail: string): void {
     this.#phase = 'ending';
+    this.#leaveNotes();
     this.upstream.close();
     this.#router?.upstreams.close();
     this.#router = undefined;
     this.#buffers.input.clear();
     this.#buffers.output.discardIncomplete();
     this.#context.options.observe({ kind: 'closed', client: this.#socket.remoteAddress, reason, detail });
+  }
+
+  /** A shard returns the elements of the pops that lie beyond the last checkpoint. */
+  #leaveNotes(): void {
+    const { input, output } = this.#buffers;
+    const { answered } = this.#checkpoint;
+    const note = { connection: this.number, written: answered, isUncertain: output.isAheadOfCheckpoint };
+    for (const shard of this.#context.shards.all)
+      if (this.hasReached(shard))
+        shard.notes.add(note, shard === this.upstream.shard && input.sentEnd > answered);
   }
 
   #settle(): void {

@@ -6,7 +6,7 @@ import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
 import { BLOCKING_POPS } from '../../lib/gateway-protocol/route-table.ts';
 import type { KeptInput } from './kept-input.ts';
 import { REFUSALS_MAX } from './limits.ts';
-import { describeRequest, ENDS_TRANSACTION } from './sharding/request-keys.ts';
+import { describeRequest, ENDS_TRANSACTION, type NamedRequest } from './sharding/request-keys.ts';
 import { RequestScanner } from './sharding/request-scanner.ts';
 
 export const NOT_EXECUTED =
@@ -15,10 +15,15 @@ export const NOT_EXECUTED =
 /** After the end of the input, an `XREAD` that blocks ends its connection without a reply. */
 const MAY_END_CONNECTION: ReadonlySet<string> = new Set(['quit', 'xread']);
 
+/** The pops whose elements return to their lists if they reach no client. */
+const LIST_POPS: ReadonlySet<string> = new Set(['blpop', 'brpop', 'blmpop']);
+
 /**
- * The first blocking pop ends the input in both cases. With `unsent`, so does a request that was never sent.
+ * The first request that is forbidden ends the input. Each level includes the earlier ones: the `LIST_POPS`,
+ * all blocking pops, and any request that was never sent.
  */
-export type Forbidden = 'pops' | 'unsent';
+const LEVELS = ['listPops', 'pops', 'unsent'] as const;
+export type Forbidden = (typeof LEVELS)[number];
 
 export type Progress = Pick<Checkpoint, 'replayFrom' | 'answered'>;
 
@@ -36,7 +41,7 @@ export class EndedInput {
 
   /** Whether the input has already been cut for this reason. */
   excludes(forbidden: Forbidden): boolean {
-    return this.#forbidden === forbidden || this.#forbidden === 'unsent';
+    return this.#forbidden !== undefined && LEVELS.indexOf(this.#forbidden) >= LEVELS.indexOf(forbidden);
   }
 
   /**
@@ -47,10 +52,12 @@ export class EndedInput {
     this.#forbidden = forbidden;
     let isQueued = false;
     let mayEndEarlier = false;
+    const pops = forbidden === 'listPops' ? LIST_POPS : BLOCKING_POPS;
     const requests = requestsOf(input, replayFrom);
-    for (const { name, start, end } of requests) {
+    for (const { name, isWrapped, start, end } of requests) {
       const wasSent = end <= input.sentEnd;
-      const isPop = !isQueued && start >= answered && BLOCKING_POPS.has(name);
+      const isPop =
+        !isQueued && start >= answered && pops.has(name) && !(isWrapped && forbidden === 'listPops');
       if (isPop || (!wasSent && forbidden === 'unsent')) {
         this.#refused =
           wasSent || mayEndEarlier ? 0 : this.#refused + 1 + requests.take(REFUSALS_MAX - 1).toArray().length;
@@ -67,14 +74,13 @@ export class EndedInput {
 function* requestsOf(
   input: KeptInput,
   from: number,
-): Generator<{ name: string; start: number; end: number }> {
+): Generator<NamedRequest & { start: number; end: number }> {
   const scanner = new RequestScanner(from);
   for (const bytes of input.from(from)) scanner.add(bytes);
   let head = scanner.next();
   while (head !== undefined) {
     const { start, words } = head;
     head = scanner.next();
-    if (words.length > 0)
-      yield { name: describeRequest(words).name, start, end: head?.start ?? scanner.passed };
+    if (words.length > 0) yield { ...describeRequest(words), start, end: head?.start ?? scanner.passed };
   }
 }

@@ -39,7 +39,17 @@ export class Gateway implements LinkListener {
     this.#prober = options.stopwatch && new Prober(options.stopwatch, options.choicePace ?? CHOICE_PACE);
     const { shards, connections, budget } = this;
     const slowPipelines = new SlowPipelines(options.observe);
-    this.#context = { options, shards, connections, orphans: new Set(), budget, slowPipelines, stuckMs: 0 };
+    this.#context = {
+      options,
+      shards,
+      connections,
+      orphans: new Set(),
+      budget,
+      slowPipelines,
+      stuckMs: 0,
+      tickMs: 0,
+      previousTickMs: 0,
+    };
   }
 
   /** Whether a replica has ever been usable, which proves that the cluster supports gateways. */
@@ -86,7 +96,8 @@ export class Gateway implements LinkListener {
   /** `nowMs` is a monotonic time that is not negative. */
   tick(nowMs: number): void {
     const elapsedMs = Math.min(nowMs - (this.#nowMs ?? nowMs), TICK_GAP_MS_MAX);
-    this.#nowMs = nowMs;
+    this.#context.previousTickMs = this.#nowMs ?? nowMs;
+    this.#context.tickMs = this.#nowMs = nowMs;
     for (const shard of this.shards.all) {
       shard.replicas.tick(elapsedMs);
       this.#reviewReplicas(shard);
@@ -102,7 +113,12 @@ export class Gateway implements LinkListener {
     }
     this.#relieveMemory(elapsedMs);
     this.#context.slowPipelines.tick(elapsedMs, this.shards.first.replicas.preferred);
-    for (const shard of this.shards.all) if (nowMs >= shard.renewAtMs) this.#renew(shard, nowMs);
+    for (const shard of this.shards.all) {
+      const link = shard.replicas.preferred;
+      if (link === undefined) continue;
+      shard.notes.sendIfDue(link, nowMs);
+      if (nowMs >= shard.renewAtMs) this.#renew(shard, link, nowMs);
+    }
     if (nowMs >= this.#pingAtMs) {
       this.#pingAtMs = nowMs + PING_INTERVAL_MS;
       for (const link of this.links.keys()) link.socket.frames.ping();
@@ -111,16 +127,24 @@ export class Gateway implements LinkListener {
     this.#prober?.tick(elapsedMs, this.shards.all);
   }
 
-  /** Closes each connection between two requests. The drain is over when `connections` is empty. */
+  /** Closes each connection between two requests. */
   drain(): void {
     this.#isDraining = true;
     for (const connection of this.connections) connection.drain();
   }
 
+  get isDrained(): boolean {
+    return this.connections.size === 0 && !this.shards.all.some(awaitsNotes);
+  }
+
   /** Closes the remaining connections at once, and ends all sessions. */
   stop(): void {
     for (const connection of this.connections) connection.destroy('shutdown', 'the gateway has stopped');
-    for (const { replicas } of this.shards.all) replicas.preferred?.socket.frames.goodbye();
+    for (const { replicas, notes } of this.shards.all) {
+      if (replicas.preferred === undefined) continue;
+      notes.send(replicas.preferred);
+      replicas.preferred.socket.frames.goodbye();
+    }
   }
 
   statusReceived(link: Link, status: LinkStatus): void {
@@ -140,6 +164,10 @@ export class Gateway implements LinkListener {
 
   echoReceived(link: Link, busyPercent: number): void {
     this.#prober?.echoed(link, busyPercent);
+  }
+
+  notesApplied(link: Link, connections: readonly number[]): void {
+    this.links.get(link)?.notes.remove(connections);
   }
 
   linkClosed(link: Link): void {
@@ -238,6 +266,7 @@ export class Gateway implements LinkListener {
     shard.usedCluster = status.cluster;
     // The last renewal may have been lost with the previous replica.
     shard.renewAtMs = 0;
+    shard.notes.sendSoon();
     for (const connection of this.connections) connection.routeAndSend();
   }
 
@@ -249,12 +278,11 @@ export class Gateway implements LinkListener {
       largestOf(this.connections)?.destroy('memory', 'the buffers are full, and it holds the most');
   }
 
-  #renew(shard: Shard, nowMs: number): void {
-    const link = shard.replicas.preferred;
-    if (link === undefined) return;
+  #renew(shard: Shard, link: Link, nowMs: number): void {
     shard.renewAtMs = nowMs + RENEW_INTERVAL_MS;
     if (!shard.hasSessions) return;
-    const ranges = openRanges(this.connections);
+    const open = [...this.connections].filter(({ isOpen }) => isOpen).map(({ number }) => number);
+    const ranges = rangesOf([...open, ...shard.notes.connections]);
     link.socket.frames.renew(this.#lastConnection, ranges);
     shard.hasSessions = ranges.length > 0;
     if (!link.allowsDormancy) return;
@@ -265,10 +293,14 @@ export class Gateway implements LinkListener {
   }
 }
 
-function openRanges(connections: Iterable<Connection>): ConnectionRange[] {
+/** Without a quorum, a stop waits only for the notes that may return an element. */
+function awaitsNotes({ notes, isAvailable }: Shard): boolean {
+  return isAvailable ? !notes.isEmpty : notes.mayReturnElements;
+}
+
+function rangesOf(numbers: readonly number[]): ConnectionRange[] {
   const ranges: [number, number][] = [];
-  for (const { number, isOpen } of connections) {
-    if (!isOpen) continue;
+  for (const number of numbers.toSorted((one, other) => one - other)) {
     const last = ranges.at(-1);
     if (last?.[1] === number - 1) last[1] = number;
     else ranges.push([number, number]);

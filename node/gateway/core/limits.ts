@@ -64,6 +64,9 @@ export const HELD_BYTES_MAX = 4096 * KIB;
  */
 export const ELECTION_MS_MAX = 1_000;
 
+/** The notes of closed connections are sent again if no replica has confirmed them after this time. */
+export const NOTES_REPEAT_MS = 500;
+
 /** The requests of one connection that the gateway refuses itself. Further ones get no reply. */
 export const REFUSALS_MAX = 10_000;
 

@@ -18,6 +18,7 @@ import { Stream, type StreamOwner } from './stream.ts';
 export interface LinkListener {
   statusReceived(link: Link, status: LinkStatus): void;
   echoReceived(link: Link, busyPercent: number): void;
+  notesApplied(link: Link, connections: readonly number[]): void;
   linkClosed(link: Link): void;
 }
 
@@ -62,6 +63,11 @@ export class Link implements ReplicaFrames, MeasuredLink {
   /** Whether the replica understands `channels` and `unrouted`, and `spreadsChannels` in an opening. */
   get spreadsChannels(): boolean {
     return (this.#lastStatus?.version ?? 0) >= SINCE.spreadChannels;
+  }
+
+  /** Whether the replica understands `notes`, and returns the elements of the pops that they abandon. */
+  get tracksDeliveries(): boolean {
+    return (this.#lastStatus?.version ?? 0) >= SINCE.deliveries;
   }
 
   noteAlive(): void {
@@ -147,6 +153,10 @@ export class Link implements ReplicaFrames, MeasuredLink {
 
   invalidate(stream: number, keys: readonly string[] | null): void {
     this.#streams.get(stream)?.owner.forwardInvalidation(keys);
+  }
+
+  noted(connections: readonly number[]): void {
+    if (!this.#isClosed) this.#listener.notesApplied(this, connections);
   }
 
   status(status: LinkStatus): void {

@@ -3,6 +3,7 @@ import { containsSlot } from '../../lib/sharding/ownership.ts';
 import type { LinkStatus } from '../../lib/gateway-protocol/frames.ts';
 import { CHOICE_PACE } from './choice/limits.ts';
 import { NearestReplica } from './choice/nearest-replica.ts';
+import { CloseNotes } from './close-notes.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import type { GatewayOptions } from './gateway-io.ts';
 import type { Link } from './link.ts';
@@ -14,6 +15,7 @@ export class Shard {
   readonly replicas: Replicas;
   /** The cluster of the last preferred replica. */
   usedCluster: string | undefined;
+  readonly notes = new CloseNotes();
   renewAtMs = 0;
   /** Whether the shard may have sessions of this gateway. */
   hasSessions = false;

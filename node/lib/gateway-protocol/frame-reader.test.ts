@@ -59,6 +59,7 @@ const FROM_GATEWAY: RecordedFrame[] = [
   ...CREDIT,
   ['locate', { ip: '10.0.0.1', port: 6379 }],
   ['slowed'],
+  ['notes', [{ connection: 3, written: 2 ** 40, isUncertain: true }]],
   ['unrouted', 3],
   ['channels', 3, 1_200],
   ['probe'],
@@ -67,6 +68,7 @@ const FROM_GATEWAY: RecordedFrame[] = [
 ];
 const FROM_REPLICA: RecordedFrame[] = [
   ['locations', [{ ip: 'fd00::1', port: 65_535 }]],
+  ['noted', [3, 4]],
   ['output', 1, '+O', undefined],
   ['output', 1, 'K\r\n', CHECKPOINT],
   [

@@ -6,6 +6,7 @@ import { FrameBody, MalformedFrame, NO_BYTES } from './frame-body.ts';
 import {
   type Answer,
   type Checkpoint,
+  type CloseNote,
   CONDITION_FLAG,
   type ConnectionRange,
   type CommonFrames,
@@ -25,7 +26,7 @@ import {
   type ShardStatus,
   STATUS_FLAG,
 } from './frames.ts';
-import { BODY_BYTES_MAX, STATE_BYTES_MAX } from './limits.ts';
+import { BODY_BYTES_MAX, NOTES_MAX, STATE_BYTES_MAX } from './limits.ts';
 
 /** The longest host name, with a port. */
 const NAME_BYTES_MAX = 300;
@@ -136,6 +137,8 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
       }
       case FRAME_TYPE.answers:
         return handler.answers(body.last(body.list((): Answer => [body.number(), body.number()])));
+      case FRAME_TYPE.notes:
+        return handler.notes(body.last(readNotes(body)));
       case FRAME_TYPE.locate:
         return handler.locate(body.last(readLocation(body)));
       case FRAME_TYPE.slowed:
@@ -176,6 +179,8 @@ export class ReplicaFrameReader extends FrameReader<ReplicaFrames> {
         return handler.redirect(body.number(), body.last(readSlot(body)));
       case FRAME_TYPE.covered:
         return handler.covered(body.number(), body.last(readSlot(body)));
+      case FRAME_TYPE.noted:
+        return handler.noted(body.last(body.list(() => body.number())));
       case FRAME_TYPE.locations:
         return handler.locations(body.last(body.list(() => readLocation(body))));
       case FRAME_TYPE.echo:
@@ -286,6 +291,17 @@ function readRanges(body: FrameBody, highestConnection: number): ConnectionRange
     previous = last;
     return [first, last];
   });
+}
+
+function readNotes(body: FrameBody): CloseNote[] {
+  const notes = body.list(() => ({
+    connection: body.number(),
+    written: body.number(),
+    isUncertain: body.byte() !== 0,
+  }));
+  if (notes.length > NOTES_MAX)
+    throw new MalformedFrame(`a frame has ${notes.length} notes, but the limit is ${NOTES_MAX}`);
+  return notes;
 }
 
 function readStatus(body: FrameBody): LinkStatus {

@@ -2,6 +2,7 @@
 import {
   type Answer,
   type Checkpoint,
+  type CloseNote,
   CONDITION_FLAG,
   type ConnectionRange,
   DIVISION_FLAG_VERSION,
@@ -145,6 +146,10 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
     );
   }
 
+  notes(notes: readonly CloseNote[]): void {
+    this.frame(FRAME_TYPE.notes, list(notes, note));
+  }
+
   locate(dialed: MemberLocation): void {
     this.frame(FRAME_TYPE.locate, location(dialed));
   }
@@ -194,6 +199,10 @@ export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
 
   covered(stream: number, lastSlot: number): void {
     this.frame(FRAME_TYPE.covered, number(stream) + number(lastSlot));
+  }
+
+  noted(connections: readonly number[]): void {
+    this.frame(FRAME_TYPE.noted, list(connections, number));
   }
 
   locations(locations: readonly MemberLocation[]): void {
@@ -263,6 +272,10 @@ function checkpointFields(checkpoint: Checkpoint): string {
     (checkpoint.isResumable ? OUTPUT_FLAG.isResumable : 0);
   const fields = String.fromCharCode(flags) + number(checkpoint.replayFrom) + number(checkpoint.answered);
   return state === undefined ? fields : fields + text(state);
+}
+
+function note({ connection, written, isUncertain }: CloseNote): string {
+  return number(connection) + number(written) + String.fromCharCode(Number(isUncertain));
 }
 
 function location({ ip, port }: MemberLocation): string {

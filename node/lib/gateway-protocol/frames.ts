@@ -59,6 +59,15 @@ export type ConnectionRange = readonly [first: number, last: number];
 /** The gateway has the replies of this connection up to this position. */
 export type Answer = readonly [connection: number, answered: number];
 
+/** Reports how far the replies of a closed connection were written to its application. */
+export interface CloseNote {
+  readonly connection: number;
+  /** The position of the last request whose reply was written. */
+  readonly written: number;
+  /** Set if a further reply may have been written, because it did not fit in the gateway's memory. */
+  readonly isUncertain: boolean;
+}
+
 export interface MemberAddress {
   /** It is 0 for a member of another shard. */
   readonly id: number;
@@ -179,6 +188,11 @@ export interface GatewayFrames<Bytes = string> extends CommonFrames {
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
   /** Confirms the replies that were delivered on streams which are lost. It needs cluster version 6. */
   answers(answers: readonly Answer[]): void;
+  /**
+   * Ends the sessions of closed connections, and returns the popped elements that they have not got. The gateway
+   * repeats a note, and renews its connection, until `noted` names it. It needs cluster version 7.
+   */
+  notes(notes: readonly CloseNote[]): void;
   /** Asks for `locations`. `dialed` is the address that the gateway has connected to. */
   locate(dialed: MemberLocation): void;
   /** The order `connection` has recently slowed pipelines down. It needs cluster version 6. */
@@ -206,6 +220,8 @@ export interface ReplicaFrames extends CommonFrames {
   redirect(stream: number, slot: number): void;
   /** Precedes the reply to a visit, which covers the hash slots up to `lastSlot`. */
   covered(stream: number, lastSlot: number): void;
+  /** The notes on these connections have taken effect. */
+  noted(connections: readonly number[]): void;
   status(status: LinkStatus): void;
   /** The replica and its linked peers. It is sent after `locate`, and whenever they change. */
   locations(locations: readonly MemberLocation[]): void;
@@ -256,6 +272,8 @@ export const FRAME_TYPE = {
   probe: 32,
   echo: 33,
   condition: 34,
+  notes: 35,
+  noted: 36,
 } as const;
 
 export const OPENING_FLAG = { isSettled: 1, spreadsChannels: 2 } as const;

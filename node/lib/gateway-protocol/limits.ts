@@ -29,3 +29,6 @@ export const RENEW_INTERVAL_MS = 5000;
 
 /** The longest time for which a gateway may wait for a quorum. */
 export const QUORUM_TIMEOUT_MS_MAX = 3_600_000;
+
+/** The most notes in one frame. They become one command, which must stay far below the size of a batch. */
+export const NOTES_MAX = 4096;

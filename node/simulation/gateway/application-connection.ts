@@ -144,8 +144,17 @@ export class ApplicationConnection implements TransportListener {
     const isDrained =
       this.#gateway.isDraining && (end?.reason === 'shutdown' || end?.reason === 'application');
     if (this.#isAborted || this.#hasGivenUp || this.#isEndedByRestore || !isDrained)
-      for (const request of this.unanswered) if (!this.#mustNotRun(request)) request.inDoubt?.();
+      for (const request of this.unanswered) if (this.#isInDoubt(request)) request.inDoubt?.();
     this.onIdle();
+  }
+
+  /** The element of an unanswered pop returns to its list, unless the gateway cannot say what it has written. */
+  #isInDoubt(request: Request): boolean {
+    if (this.#mustNotRun(request)) return false;
+    if (request.words[0] !== 'BLPOP') return true;
+    const { reason } = this.record.end ?? {};
+    const { copies, hasMovedQueue = false } = this.#world.cluster;
+    return reason === 'killed' || reason === 'memory' || copies.wereAllCopies || hasMovedQueue;
   }
 
   /** Whether the gateway has had no replica from the moment of the request until the end of the input. */

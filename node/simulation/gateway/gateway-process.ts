@@ -119,7 +119,7 @@ export class SimulatedGateway {
   }
 
   #tick(): void {
-    if (this.isDraining && this.core.connections.size === 0) return this.#exit();
+    if (this.isDraining && this.core.isDrained) return this.#exit();
     const { cluster, ports, stranger } = this.#world;
     for (const machine of cluster.machines) this.#keepLinked(machine, ports);
     if (stranger !== undefined) this.#keepLinked(stranger.machine, stranger.ports);

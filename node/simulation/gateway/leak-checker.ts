@@ -38,6 +38,7 @@ export function leakAfterStop(
     const remains = {
       gateways: table?.size,
       'bytes of kept replies': table?.keptBytes,
+      deliveries: machine.replica?.applier.store.state.deliveries.size,
       clients: port?.clients.size,
       'blocked clients': port?.statistics.blockedClients,
       'bytes of client memory': port?.memory.bytes,

@@ -133,6 +133,8 @@ function checkOutcome(world: GatewayWorld<Cluster>, fleet: GatewayFleet, applica
   complete(time, applications.audit());
   within(time, ANSWERS_MS_MAX, 50, () => applications.ledger.fault);
   applications.ledger.check();
+  const returned = cluster.leader?.replica?.applier.store.tallies.poppedElements.returned ?? 0;
+  if (returned > 0) world.count('job returned');
   for (const gateway of fleet.running) gateway.drain();
   within(time, EXPIRY_MS_MAX, 500, () => leakAfterStop(world, fleet.all));
   cluster.checkContents();

@@ -178,8 +178,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'deletion since WATCH not seen',
     file: 'src/kv/commands/internal/exec.ts',
-    replace: 'if (record === undefined && storage.mayHaveExistedSince(key, storeRevision)) return false;',
-    by: '',
+    replace: 'if (record !== undefined) continue;',
+    by: 'continue;',
     why: 'a key that was absent at WATCH, and was then created and deleted, must count as changed',
   },
   {

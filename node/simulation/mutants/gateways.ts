@@ -197,6 +197,13 @@ const SERVER: readonly Mutant[] = [
     why: 'a transaction runs although its watched key has changed',
   },
   {
+    name: 'unanswered pop reported as written',
+    file: 'gateway/core/connection.ts',
+    replace: 'written: answered,',
+    by: 'written: input.sentEnd,',
+    why: 'the job of a worker that has given up is lost',
+  },
+  {
     name: 'revisions of WATCH not carried',
     file: 'src/servers/gateway/resumable/connection-state.ts',
     replace: 'watches: saved?.length === 0 ? undefined : saved,',
@@ -249,8 +256,8 @@ const SESSIONS: readonly Mutant[] = [
   {
     name: 'sessions never expire',
     file: 'src/replica/resumable/gateway-expiry.ts',
-    replace: 'silentMs < gateway.timeoutMs + GATEWAY_GRACE_MS',
-    by: 'true',
+    replace: 'silentMs >= gateway.timeoutMs + GATEWAY_GRACE_MS',
+    by: 'false',
     why: 'dead gateways use up the memory for sessions',
   },
 ];

@@ -69,8 +69,8 @@ const EXACTLY_ONCE: readonly Mutant[] = [
   {
     name: 'lane resumes as if nothing had been sent',
     file: `${LANES}/lane.ts`,
-    replace: 'this.#input.sentEnd <= answered && ',
-    by: '',
+    replace: 'isSettled = this.#input.sentEnd <= answered',
+    by: 'isSettled = true',
     why: 'a repeated read sees a later write, and kept replies are dropped',
   },
   {

@@ -85,6 +85,8 @@ export type NoticeName =
   | 'possible-copy'
   | 'quarantine-ended'
   | 'gateway-expired'
+  | 'pops-dropped'
+  | 'pops-requeued'
   | 'quarantined'
   | 'read-failed'
   | 'request-refused'

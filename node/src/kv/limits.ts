@@ -194,3 +194,6 @@ export const EXPIRE_KEYS_MAX = 2_500;
 
 /** Prefetching gains nothing with fewer keys, because their index stays in the processor's cache. */
 export const PREFETCH_KEYS_MIN = 20_000;
+
+/** Visiting this many deliveries of blocking pops counts as one unit of work. */
+export const DELIVERIES_PER_WORK = 8;

@@ -8,6 +8,7 @@ import type { StoreHeader } from './database/store-view.ts';
 import type { LocatedRecord, RecordImage } from './heap/key-record.ts';
 import type { WaitPlan } from './keyspace/wait-plan.ts';
 import type { DefinitionImage } from './state/definitions.ts';
+import { DeliveriesRestorer, type DeliveryItem } from './state/delivery-images.ts';
 import { type GatewayItem, GatewaysRestorer } from './state/gateway-images.ts';
 import type { SessionImage } from './state/sessions.ts';
 import type { UploadImage } from './state/uploads.ts';
@@ -29,6 +30,7 @@ interface PiecePlace {
 export class StoreRestorer {
   readonly store: Store;
   readonly #gateways: GatewaysRestorer;
+  readonly #deliveries: DeliveriesRestorer;
   /** The number of elements that records have announced and that have not arrived yet. */
   #elementsMissing = 0;
   #nextPiece: PiecePlace | undefined;
@@ -40,6 +42,7 @@ export class StoreRestorer {
   constructor(store: Store) {
     this.store = store;
     this.#gateways = new GatewaysRestorer(store.state.gateways);
+    this.#deliveries = new DeliveriesRestorer(store.state.deliveries);
     this.#storage = store.storage;
   }
 
@@ -174,6 +177,10 @@ export class StoreRestorer {
 
   restoreGatewayItem(item: GatewayItem): void {
     this.#gateways.restore(item);
+  }
+
+  restoreDeliveryItem(item: DeliveryItem): void {
+    this.#deliveries.restore(item);
   }
 
   /** `keys` is the number of records that the header has announced. */

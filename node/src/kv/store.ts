@@ -26,9 +26,10 @@ import { VIEWS_OPEN_MAX } from './limits.ts';
 import { VersionedState } from './rules/selection.ts';
 import { ScriptEnvironment } from './scope/script-environment.ts';
 import type { StoreRules, StoreScope } from './scope/store-scope.ts';
+import { deliveriesImage } from './state/delivery-images.ts';
 import { gatewaysImage } from './state/gateway-images.ts';
 import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
-import { Tallies } from './metering/tallies.ts';
+import { Tallies } from './state/tallies.ts';
 import { WorkMeter } from './metering/work-meter.ts';
 import { purgeDeletedRows } from './search/storage/deleted-rows.ts';
 import { updateIndexes } from './search/storage/index-updates.ts';
@@ -136,6 +137,7 @@ export class Store implements StoreScope {
       uploads: state.uploads.image(),
       gateways: gatewaysImage(state.gateways),
       recentDeletions: state.recentDeletions.image(),
+      deliveries: deliveriesImage(state.deliveries),
     };
     this.#openViews += 1;
     return new StoreView(header, images, databases, () => {

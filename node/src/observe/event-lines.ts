@@ -68,6 +68,8 @@ export const LINE_LEVELS = {
   'possible-copy': 'warn',
   'quarantine-ended': 'info',
   'gateway-expired': 'info',
+  'pops-dropped': 'warn',
+  'pops-requeued': 'warn',
   quarantined: 'warn',
   'read-failed': 'error',
   'request-refused': 'info',

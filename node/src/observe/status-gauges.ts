@@ -5,6 +5,7 @@ import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
 import { ReplicationGauges } from './replication-gauges.ts';
 import { SearchGauges } from './search-gauges.ts';
+import { TallyCounters } from './tally-counters.ts';
 
 /** Gauges without labels: name, meaning, and where the number comes from. */
 const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => number])[] = [
@@ -117,7 +118,7 @@ export class StatusGauges {
   readonly #search: SearchGauges;
   readonly #evicted: Counter;
   readonly #evictedKeys: Counter;
-  readonly #outdatedWatches: Counter;
+  readonly #tallies: TallyCounters;
   readonly #plain: readonly (readonly [Gauge, (status: ReplicaStatus) => number])[];
   readonly #keysByType: Gauge;
   readonly #databaseKeys: Gauge;
@@ -142,11 +143,7 @@ export class StatusGauges {
       help: 'Keys evicted by an eviction policy',
       registers,
     });
-    this.#outdatedWatches = new Counter({
-      name: 'paxoskv_transactions_outdated_total',
-      help: 'Transactions aborted because too many keys were deleted after WATCH of an absent key',
-      registers,
-    });
+    this.#tallies = new TallyCounters(registry);
     this.#plain = PLAIN.map(([name, help, numberOf]) => [new Gauge({ name, help, registers }), numberOf]);
     this.#keysByType = new Gauge({
       name: 'paxoskv_keys_by_type',
@@ -208,8 +205,7 @@ export class StatusGauges {
     this.#evicted.inc(status.sessions.evicted);
     this.#evictedKeys.reset();
     this.#evictedKeys.inc(status.evictedKeys);
-    this.#outdatedWatches.reset();
-    this.#outdatedWatches.inc(status.tallies.outdatedWatches);
+    this.#tallies.collect(status.tallies);
     const voters = status.members.filter((member) => member.voter).length;
     this.#members.set({ role: 'voter' }, voters);
     this.#members.set({ role: 'learner' }, status.members.length - voters);

@@ -108,6 +108,8 @@ export const SINCE = {
 
   /** Snapshots list the recent deletions, and a transaction says when each absent key was watched. */
   exactWatches: 7,
+  /** The state holds the elements of blocking pops until their replies are known to be written. */
+  deliveries: 7,
 } as const;
 
 /**

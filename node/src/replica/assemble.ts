@@ -301,6 +301,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     self,
     incarnation,
     clock,
+    observe,
     core,
     applier,
     pendingWrites,

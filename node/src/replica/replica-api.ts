@@ -24,7 +24,7 @@ import type { PausedRead } from '../kv/execution/paused-command.ts';
 import type { ScriptFinding } from '../kv/execution/script-rehearsal.ts';
 import type { SnapshotFigures } from '../storage/snapshot/keeper.ts';
 import type { PendingPops } from './blocking/pending-pops.ts';
-import type { Tallies } from '../kv/metering/tallies.ts';
+import type { Tallies } from '../kv/state/tallies.ts';
 import type { Rules } from '../kv/keyspace/keyspace.ts';
 import type { SearchIndexStatus } from '../../lib/admin-api/replica-status.ts';
 
@@ -91,6 +91,16 @@ export function failureReply(failure: Failure): ErrorReply {
 
 export type Outcome = Reply | Failure;
 
+/** Accompanies the reply to a blocking pop whose elements return to their list unless it is written. */
+export interface PopReceipt {
+  /** The process has just been paused or busy, so it may not have noticed that the client has left. */
+  readonly followsPause: boolean;
+  /** See `RecentPause`. */
+  earliestArrivalMs(readMs: number): number;
+  /** Must be called once: when the reply has been written, or when it is certain that it never will be. */
+  settle(isWritten: boolean): void;
+}
+
 /** Receives outcomes. The server passes a `token` with each request, and each token is settled once. */
 export interface ReplySink {
   /** `endMs` is the time at which the request was executed, if the replica has just read its clock. */
@@ -107,6 +117,8 @@ export interface ReplySink {
    * no outcome follows. While `isTaking` returns true, an element may be on its way to the client.
    */
   readonly beginWait?: (token: number, leave: () => void, isTaking?: () => boolean) => void;
+  /** Called just before `settle`. Unless it returns true, the reply counts as written. */
+  readonly takeReceipt?: (token: number, receipt: PopReceipt) => boolean;
   /** Returns how long a blocking command had waited before its connection was resumed. */
   readonly blockedMs?: (token: number) => number;
   /**

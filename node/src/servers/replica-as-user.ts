@@ -14,7 +14,13 @@ import { codeInDatabase } from '../kv/wrappers/in-database.ts';
 import { INTERNAL, isTransaction, runsScript } from '../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../kv/wrappers/multi-exec.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
-import { Failure, type Outcome, type ReplicaApi, type ReplySink } from '../replica/replica-api.ts';
+import {
+  Failure,
+  type Outcome,
+  type ReplicaApi,
+  type ReplySink,
+  type PopReceipt,
+} from '../replica/replica-api.ts';
 
 export type RequestTarget = Pick<ReplicaApi, 'read' | 'write' | 'readStale'>;
 
@@ -110,6 +116,10 @@ class JudgedSink implements Required<ReplySink> {
 
   beginWait(token: number, leave: () => void, isTaking?: () => boolean): void {
     this.#sink.beginWait?.(token, leave, isTaking);
+  }
+
+  takeReceipt(token: number, receipt: PopReceipt): boolean {
+    return this.#sink.takeReceipt?.(token, receipt) === true;
   }
 
   blockedMs(token: number): number {

@@ -16,16 +16,34 @@ type Settings = Readonly<Record<string, string>>;
 
 const OLDER_RELEASE = 'spec.databases takes effect when all members run release 0.3.0 or later';
 
-/** The cluster version that has the settings of `LATER_FIELDS`. */
-const LATER_VERSION = 6;
 const JSON_AND_SEARCH_SETTING = 'json-and-search';
-/** The fields of the spec, by the names of their settings. */
-const LATER_FIELDS: ReadonlyMap<string, string> = new Map([
-  [PIPELINE_ORDER_SETTING, 'spec.routing'],
-  [CROSS_SLOT_SETTING, 'spec.routing'],
-  [JSON_AND_SEARCH_SETTING, 'spec.databases.jsonAndSearch'],
+const UNCONFIRMED_POPS_SETTING = 'unconfirmed-pops';
+
+interface LaterField {
+  readonly field: string;
+  /** The first cluster version and the first release that have the setting. */
+  readonly version: number;
+  readonly release: string;
+}
+
+const VERSION_6 = { version: 6, release: '0.5.0' };
+/** The fields of the spec, by the names of their settings without the prefix of a database. */
+const LATER_FIELDS: ReadonlyMap<string, LaterField> = new Map([
+  [PIPELINE_ORDER_SETTING, { field: 'spec.routing', ...VERSION_6 }],
+  [CROSS_SLOT_SETTING, { field: 'spec.routing', ...VERSION_6 }],
+  [JSON_AND_SEARCH_SETTING, { field: 'spec.databases.jsonAndSearch', ...VERSION_6 }],
+  [
+    UNCONFIRMED_POPS_SETTING,
+    { field: 'unconfirmedPops in spec.databases.overrides', version: 7, release: '0.6.0' },
+  ],
 ]);
-const WAITS = `takes effect at cluster version ${LATER_VERSION}: run release 0.5.0 or later on all members, and remove spec.engine.maxClusterVersion`;
+
+/** Returns the reason why a setting cannot take effect yet, if there is one. */
+function holdOf(name: string, clusterVersion: number): string | undefined {
+  const later = LATER_FIELDS.get(name.replace(/^db\d+-/, ''));
+  if (later === undefined || clusterVersion >= later.version) return undefined;
+  return `${later.field} takes effect at cluster version ${later.version}: run release ${later.release} or later on all members, and remove spec.engine.maxClusterVersion`;
+}
 
 /** Returns the values by their names in `CONFIG SET`, in the form in which the replicas report them. */
 export function managedSettingsOf({ databases = {}, engine, routing = {} }: Spec): Settings {
@@ -37,9 +55,10 @@ export function managedSettingsOf({ databases = {}, engine, routing = {} }: Spec
     [JSON_AND_SEARCH_SETTING, yesOrNo(databases.jsonAndSearch)],
     [PIPELINE_ORDER_SETTING, routing.pipelineOrder],
     [CROSS_SLOT_SETTING, routing.crossSlotCommands],
-    ...(databases.overrides ?? []).flatMap(({ index, quota, evictionPolicy }) => [
+    ...(databases.overrides ?? []).flatMap(({ index, quota, evictionPolicy, unconfirmedPops }) => [
       [`db${index}-maxmemory`, bytesOf(quota)] as const,
       [`db${index}-maxmemory-policy`, evictionPolicy] as const,
+      [`db${index}-${UNCONFIRMED_POPS_SETTING}`, unconfirmedPops] as const,
     ]),
   ] as const;
   return Object.fromEntries(
@@ -61,9 +80,9 @@ export async function applySettings(
 ): Promise<SettingsStatus | undefined> {
   const isAsked = (spec.databases ?? spec.routing) !== undefined;
   const settings = Object.entries(managedSettingsOf(spec));
-  const isHeld = (name: string): boolean => clusterVersion < LATER_VERSION && LATER_FIELDS.has(name);
-  const firstHeld = settings.find(([name]) => isHeld(name));
-  const held = firstHeld && { ready: false, message: `${LATER_FIELDS.get(firstHeld[0])} ${WAITS}` };
+  const isHeld = (name: string): boolean => holdOf(name, clusterVersion) !== undefined;
+  const [hold] = settings.flatMap(([name]) => holdOf(name, clusterVersion) ?? []);
+  const held = hold === undefined ? undefined : { ready: false, message: hold };
   if (reported === undefined)
     return spec.databases === undefined ? held : { ready: false, message: OLDER_RELEASE };
   // The cluster would reject all settings together with one that it does not know.

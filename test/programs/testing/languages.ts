@@ -12,6 +12,7 @@ export const TOOLCHAINS = {
   'search-node': 'node',
   python: 'python',
   'search-python': 'python',
+  arq: 'python',
   llamaindex: 'python',
   'older-redisvl': 'python',
   go: 'go',

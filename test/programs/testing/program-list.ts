@@ -10,7 +10,7 @@ import {
   RATE_LIMIT,
   withResults,
 } from './guarantees.ts';
-import { type CommandLine, GO_APPLICATIONS, type Language, PYTHON } from './languages.ts';
+import { type CommandLine, GO_APPLICATIONS, type Language, PYTHON, pythonFor } from './languages.ts';
 
 export interface Program {
   readonly name: string;
@@ -120,6 +120,13 @@ export const GATEWAY_PROGRAMS: readonly Program[] = [
     ...(program.name === 'RQ' ? python('rq_patient') : {}),
     guarantee: EVERY_JOB_ONCE,
   })),
+  {
+    name: 'arq',
+    language: 'arq',
+    client: [pythonFor('arq'), 'arq_app.py'],
+    worker: [pythonFor('arq'), '-m', 'arq', 'arq_app.Worker'],
+    guarantee: EVERY_JOB_ONCE,
+  },
   { name: 'ioredis', ...node('counter'), guarantee: EXACT_COUNTER },
   { name: 'redis-py', ...python('counter'), guarantee: EXACT_COUNTER },
   { name: 'go-redis', ...go('counter'), guarantee: EXACT_COUNTER },

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type {
   Answer,
   Checkpoint,
+  CloseNote,
   ConnectionRange,
   GatewayFrames,
   LinkStatus,
@@ -93,6 +94,7 @@ export class PlayedReplica implements LinkSocket {
   readonly streams = new Map<number, SeenStream>();
   readonly renewals: [number, readonly ConnectionRange[]][] = [];
   readonly answers: (readonly Answer[])[] = [];
+  readonly notes: (readonly CloseNote[])[] = [];
   slowedReports = 0;
   probes = 0;
   isCongested = false;
@@ -142,6 +144,7 @@ export class PlayedReplica implements LinkSocket {
     invalidate: (number, keys) => this.stream(number).signals.push(`invalidate ${keys?.join(' ') ?? 'all'}`),
     renew: (highest, ranges) => this.renewals.push([highest, ranges]),
     answers: (answers) => this.answers.push(answers),
+    notes: (notes) => this.notes.push(notes),
     slowed: () => (this.slowedReports += 1),
     channels: (number, count) => this.stream(number).signals.push(`channels ${count}`),
     unrouted: (number) => (this.stream(number).isUnrouted = true),

@@ -12,7 +12,7 @@ import type {
   PinnedStrings,
   Rules,
 } from '../keyspace/keyspace.ts';
-import { COPIED_BYTES } from '../limits.ts';
+import { COPIED_BYTES, DELIVERIES_PER_WORK } from '../limits.ts';
 import { REFUSED_TYPE } from '../refused-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { evictionPolicyOf } from '../state/eviction-settings.ts';
@@ -273,6 +273,12 @@ export class Database implements Keyspace {
 
   clear(): void {
     if (this.#effects.recordsKeys) this.#effects.add({ kind: 'cleared' });
+    const { deliveries } = this.#state;
+    const { index } = this.#storage;
+    if (deliveries.size > 0) {
+      this.#work.charge(deliveries.size / DELIVERIES_PER_WORK);
+      this.#storage.afterCommit(() => deliveries.discard(index));
+    }
     if (this.#storage.records.isEmpty) return;
     this.#work.charge(FLUSH_WORK);
     this.#writer.clear();

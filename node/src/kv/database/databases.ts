@@ -5,7 +5,8 @@
  * Commands run in the selected database. It is database 0 between commands.
  */
 import type { DatabaseDirectory, Keyspace } from '../keyspace/keyspace.ts';
-import { FLUSH_OVERHEAD_BYTES } from '../limits.ts';
+import { DELIVERIES_PER_WORK, FLUSH_OVERHEAD_BYTES } from '../limits.ts';
+import type { Deliveries } from '../state/deliveries.ts';
 import { databaseCountOf } from '../state/settings.ts';
 import { Database } from './database.ts';
 import type { Quota } from './quota.ts';
@@ -139,7 +140,9 @@ export class Databases implements DatabaseDirectory {
   swap(firstIndex: number, secondIndex: number): void {
     const first = this.open(firstIndex);
     const second = this.open(secondIndex);
-    if (first === second || (first.storage.records.isEmpty && second.storage.records.isEmpty)) return;
+    if (first === second) return;
+    this.#changeDeliveries((deliveries) => deliveries.swap(firstIndex, secondIndex));
+    if (first.storage.records.isEmpty && second.storage.records.isEmpty) return;
     const { state, work, effects, changes } = this.#owner;
     work.charge(SWAP_WORK + state.waits.size / WAITS_PER_WORK + this.count / DATABASES_PER_WORK);
     const revision = state.takeRevision();
@@ -156,12 +159,21 @@ export class Databases implements DatabaseDirectory {
   clear(): void {
     // Clients that cache keys are told of a flush even if there was nothing to delete.
     this.keyspaceOf(0).clear();
+    this.#changeDeliveries((deliveries) => deliveries.discard());
     for (const { storage } of this.#all) {
       if (storage.records.isEmpty) continue;
       // The command itself accounts for one database.
       if (this.#journal !== undefined) this.#journal.overheadBytes += FLUSH_OVERHEAD_BYTES;
       this.keyspaceOf(storage.index).clear();
     }
+  }
+
+  /** A database may have deliveries although it has no key. */
+  #changeDeliveries(change: (deliveries: Deliveries) => void): void {
+    const { state, work } = this.#owner;
+    if (state.deliveries.size === 0) return;
+    work.charge(state.deliveries.size / DELIVERIES_PER_WORK);
+    this.#selected.storage.afterCommit(() => change(state.deliveries));
   }
 
   /** The contents stay where they are, so that open views, paused reads and the journal are not affected. */

@@ -6,6 +6,7 @@ import type { StoredEntry } from '../pages/long-entry.ts';
 import type { SequenceRoot } from '../pages/sequence.ts';
 import type { RecordImage } from '../heap/key-record.ts';
 import type { DefinitionImage } from '../state/definitions.ts';
+import type { DeliveryItem } from '../state/delivery-images.ts';
 import type { DigestState } from '../state/digest.ts';
 import type { GatewayItem } from '../state/gateway-images.ts';
 import type { RecentDeletionsImage } from '../state/recent-deletions.ts';
@@ -40,6 +41,7 @@ interface StateImages {
   readonly uploads: Iterable<UploadImage>;
   readonly gateways: Iterable<GatewayItem>;
   readonly recentDeletions: RecentDeletionsImage;
+  readonly deliveries: Iterable<DeliveryItem>;
 }
 
 /** The part of a view that a snapshot writer reads. Its own records are those of database 0. */
@@ -58,6 +60,7 @@ export class StoreView implements ViewContent {
   readonly uploads: Iterable<UploadImage>;
   readonly gateways: Iterable<GatewayItem>;
   readonly recentDeletions: RecentDeletionsImage;
+  readonly deliveries: Iterable<DeliveryItem>;
   readonly otherDatabases: readonly DatabaseView[];
   readonly searchIndexes: readonly StoredIndex[];
   readonly #first: DatabaseView;
@@ -72,6 +75,7 @@ export class StoreView implements ViewContent {
     this.uploads = images.uploads;
     this.gateways = images.gateways;
     this.recentDeletions = images.recentDeletions;
+    this.deliveries = images.deliveries;
     this.#first = new DatabaseView(databases.open(0).storage, header.revision);
     this.searchIndexes = this.#first.searchIndexes;
     this.otherDatabases = databases.all

@@ -54,6 +54,10 @@ export class Executor implements NestedExecutor {
     this.#pausedMemory = new PausedMemory(store);
   }
 
+  get sessionRequest(): SessionRequest | undefined {
+    return this.#request;
+  }
+
   get neededReplyBytes(): number {
     // A resumable session replaces a longer reply with an error.
     if (this.#request !== undefined && !this.#store.scripts.isReading)

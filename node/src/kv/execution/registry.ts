@@ -7,6 +7,7 @@ import { inDatabaseCommands, SELECT } from '../commands/internal/databases.ts';
 import { ELEMENT_PAGE_COMMANDS } from '../commands/internal/element-pages.ts';
 import { EXEC, READ_EXEC } from '../commands/internal/exec.ts';
 import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
+import { DELIVERY_COMMANDS } from '../commands/internal/deliveries.ts';
 import { GATEWAY_COMMANDS } from '../commands/internal/gateways.ts';
 import { HOUSEKEEPING_COMMANDS } from '../commands/internal/housekeeping.ts';
 import { KEY_REVISION_COMMANDS } from '../commands/internal/http-keys.ts';
@@ -57,6 +58,7 @@ const BY_CODE = indexByCode([
   ...WAIT_COMMANDS,
   ...UPLOAD_COMMANDS,
   ...GATEWAY_COMMANDS,
+  ...DELIVERY_COMMANDS,
 ]);
 
 /**

@@ -71,13 +71,13 @@ export function sessionFor(
 
 export class SessionRequest {
   readonly kind: RequestKind;
+  readonly position: number;
   /** The arguments with which to execute the command. */
   readonly args: readonly string[];
   /** The longest reply that the session can keep. */
   readonly replyBytesMax: number;
   readonly #store: RequestScope;
   readonly #session: ResumableSession;
-  readonly #position: number;
   readonly #code: number;
   readonly #changesOnlyKeys: boolean;
   readonly #awaitsSplit: boolean;
@@ -102,7 +102,7 @@ export class SessionRequest {
     this.args = isWaitingAgain ? args.with(2, String(session.wait?.ticket)) : args;
     this.#store = store;
     this.#session = session;
-    this.#position = position;
+    this.position = position;
     this.#code = code;
     this.#changesOnlyKeys = command.scope === 'keyspace';
     this.#awaitsSplit = store.state.shard?.isSplitPending === true && FOR_ALL_SHARDS.test(command.name);
@@ -112,6 +112,10 @@ export class SessionRequest {
     this.replyBytesMax = keptReplyBytesMax(budgetBytes);
     const roomBytes = store.state.gateways.roomFor(session, budgetBytes, store.rules.gatewayFairShare);
     this.#roomBytes = Math.min(this.replyBytesMax, roomBytes);
+  }
+
+  get holder(): string {
+    return this.#session.holder;
   }
 
   /** Returns the outcome if the command must not be executed. `finish` must follow in either case. */
@@ -148,7 +152,7 @@ export class SessionRequest {
       return reply;
     if (reply === WAITING) {
       const { process, number, ticket } = this.#wait() as Wait;
-      this.#session.wait = { position: this.#position, process, number, ticket };
+      this.#session.wait = { position: this.position, process, number, ticket };
       return undefined;
     }
     if (this.#code === INTERNAL.takeForWait && this.#wait() === undefined) return undefined;
@@ -169,7 +173,7 @@ export class SessionRequest {
     const text = replyText(reply, bytesMax);
     if (text === undefined) return false;
     this.#store.work.charge(text.length / COPIED_BYTES);
-    this.#store.state.gateways.keep(this.#session, this.#position, text);
+    this.#store.state.gateways.keep(this.#session, this.position, text);
     this.#session.wait = undefined;
     this.#session.lastHashSlot = this.#store.state.shard?.ownership.slots.last;
     return true;

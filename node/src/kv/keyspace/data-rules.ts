@@ -37,6 +37,8 @@ export interface DataRules<Keyspace> {
   /** The shares of the memory budget that all blocked clients, and all sessions, may take. */
   readonly waitsBudgetShare: number;
   readonly sessionsBudgetShare: number;
+  /** The share that all deliveries may take. With 0, blocking pops leave none. */
+  readonly deliveriesBudgetShare: number;
   /** See `GATEWAY_FAIR_SHARE`. */
   readonly gatewayFairShare: number;
   /** Whether a gateway's session counts a command such as `MGET` as executed after `CROSSSLOT`. */

@@ -75,6 +75,7 @@ export const CURRENT_RULES: StoreRules = {
   ceilingMargins: CEILING_MARGINS,
   waitsBudgetShare: 1 / 2,
   sessionsBudgetShare: 1 / 4,
+  deliveriesBudgetShare: 1 / 3,
   gatewayFairShare: GATEWAY_FAIR_SHARE,
   keepsUndividedRefusals: false,
 

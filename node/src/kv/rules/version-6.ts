@@ -7,4 +7,5 @@ import type { StoreRules } from '../scope/store-scope.ts';
 export const VERSION_6: Partial<StoreRules> = {
   limitsHeldReplies: false,
   listsDeletions: false,
+  deliveriesBudgetShare: 0,
 };

@@ -13,7 +13,7 @@ import type { ArgumentsOf } from '../declaration/syntax.ts';
 import type { Keyspace, Rules } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { Tallies } from '../metering/tallies.ts';
+import type { Tallies } from '../state/tallies.ts';
 import type { WorkMeter } from '../metering/work-meter.ts';
 import type { ExecutionRules } from './execution-rules.ts';
 import type { ScriptEnvironment } from './script-environment.ts';
@@ -82,6 +82,8 @@ export interface NestedExecutor {
   readonly neededReplyBytes: number;
   /** Whether a client of this replica waits for the reply. It must never decide a result either. */
   readonly isRequestLocal: boolean;
+  /** Identifies the current request if it belongs to a resumable connection. */
+  readonly sessionRequest: { readonly holder: string; readonly position: number } | undefined;
   /** Whether `kv.once` keeps the reply to the current request, and wraps it. */
   readonly isOnce: boolean;
   /** Executes a command as part of the current one, without pausing. Their changes share one revision. */

@@ -2,6 +2,7 @@
 import type { Rules } from '../keyspace/keyspace.ts';
 import type { OwnedSlots } from '../sharding/owned-slots.ts';
 import { Definitions } from './definitions.ts';
+import { Deliveries } from './deliveries.ts';
 import { Digest } from './digest.ts';
 import type { EvictionCandidates } from './eviction-candidates.ts';
 import { Gateways } from './gateways.ts';
@@ -33,6 +34,7 @@ export abstract class ClusterState {
   readonly subscribers = new LoggedSubscriberCounts(this.definitions);
   readonly sessions: Sessions;
   readonly waits = new Waits();
+  readonly deliveries = new Deliveries();
   readonly recentDeletions = new RecentDeletions();
   readonly uploads = new Uploads();
   readonly gateways: Gateways;
@@ -44,7 +46,7 @@ export abstract class ClusterState {
     // The digest shows at once that replicas have evicted different sessions. A reply would show it only when
     // the client returns.
     this.sessions = new Sessions(sessionLimits, (id) => this.digest.mixString(id));
-    this.gateways = new Gateways(this.waits, sessionLimits.gatewayBytesMax);
+    this.gateways = new Gateways(this.waits, this.deliveries, sessionLimits.gatewayBytesMax);
   }
 
   /**

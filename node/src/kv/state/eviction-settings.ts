@@ -2,7 +2,7 @@
  * The quotas and eviction policies that `CONFIG SET` has chosen, for the whole store and for single
  * databases. `settings.ts` validates the values, and this file reads them.
  */
-import { DATABASES_MAX } from '../limits.ts';
+import { parseDatabaseSettingName } from './database-settings.ts';
 import { type ReadonlyDefinitions, settingsReader } from './definitions.ts';
 
 /** In the order in which Redis lists them. */
@@ -30,9 +30,6 @@ export const POLICY_DEFAULT: EvictionPolicy = 'noeviction';
 export const SAMPLES_DEFAULT = 5;
 /** As in Redis. It bounds the work of one eviction. */
 export const SAMPLES_MAX = 64;
-
-/** The settings that a database can have for itself, under the name `db<N>-<setting>`. */
-export type DatabaseSetting = typeof QUOTA_SETTING | typeof POLICY_SETTING;
 
 export interface EvictionSettings {
   /** The quota of the whole store, where 0 means none. If it is undefined, `--data-quota` applies. */
@@ -62,21 +59,6 @@ export function evictionPolicyOf(definitions: ReadonlyDefinitions, database: num
 /** Returns 0 if the database has no quota of its own. */
 export function databaseQuotaBytes(definitions: ReadonlyDefinitions, database: number): number {
   return evictionSettingsOf(definitions).databaseQuotas.get(database) ?? 0;
-}
-
-export function databaseSettingName(database: number, setting: DatabaseSetting): string {
-  return `db${database}-${setting}`;
-}
-
-/** Splits a name such as `db1-maxmemory`. Returns undefined for any other name. */
-export function parseDatabaseSettingName(
-  name: string,
-): { readonly database: number; readonly setting: DatabaseSetting } | undefined {
-  const match = /^db(0|[1-9]\d{0,3})-maxmemory(-policy)?$/.exec(name);
-  if (match === null) return undefined;
-  const database = Number(match[1]);
-  if (database >= DATABASES_MAX) return undefined;
-  return { database, setting: match[2] === undefined ? QUOTA_SETTING : POLICY_SETTING };
 }
 
 function readSettings(texts: ReadonlyMap<string, string>): EvictionSettings {

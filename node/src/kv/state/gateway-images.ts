@@ -17,11 +17,9 @@ import {
   keptReplies,
   type ResumableSession,
 } from './gateways.ts';
+import { longTextItems } from './long-text-items.ts';
 
 export type GatewayItem = readonly string[];
-
-/** Long replies are split, so that no chunk of a snapshot is large. */
-const PIECE_BYTES = 256 * 1024;
 
 /** Captures the table. It may be iterated later, and shares the texts of the replies. */
 export function gatewaysImage(table: Gateways): Iterable<GatewayItem> {
@@ -39,15 +37,12 @@ export function gatewaysImage(table: Gateways): Iterable<GatewayItem> {
   }
   return {
     *[Symbol.iterator]() {
-      for (const part of parts) yield* Array.isArray(part) ? [part.map(String)] : replyItems(part);
+      for (const part of parts)
+        yield* Array.isArray(part)
+          ? [part.map(String)]
+          : longTextItems(['reply', String(part.position)], part.text);
     },
   };
-}
-
-function* replyItems({ position, text }: KeptReply): Generator<GatewayItem> {
-  let at = 0;
-  for (; at + PIECE_BYTES < text.length; at += PIECE_BYTES) yield ['piece', text.slice(at, at + PIECE_BYTES)];
-  yield ['reply', String(position), text.slice(at)];
 }
 
 /** Fills an empty table from the items of `gatewaysImage`. */

@@ -3,6 +3,8 @@
  * requests until the gateway confirms it. Unlike in `sessions.ts`, nothing is ever evicted: a request whose
  * reply would not fit is not executed. A gateway is in the table as long as it has a session.
  */
+import assert from 'node:assert/strict';
+import { connectionHolder, type Deliveries } from './deliveries.ts';
 import {
   GATEWAY_RESERVE_BYTES,
   gatewayBytesMax,
@@ -49,6 +51,8 @@ export interface SessionIdentity {
 
 export interface ResumableSession extends SessionIdentity {
   readonly gateway: Gateway;
+  /** The name under which the connection holds deliveries. */
+  readonly holder: string;
   attempt: number;
   /** Only requests with this handle are executed. It is `NO_HANDLE` once the connection has been killed. */
   handle: number;
@@ -71,6 +75,7 @@ export class Gateways {
   /** The last number that was used for a handle or a renewal. */
   lastNumber = 0;
   readonly #waits: Waits;
+  readonly #deliveries: Deliveries;
   readonly #bytesMax: number;
   readonly #byId = new Map<string, Gateway>();
   readonly #byHandle = new Map<number, ResumableSession>();
@@ -80,7 +85,8 @@ export class Gateways {
   #sharedBytes = 0;
 
   /** See `SessionLimits.gatewayBytesMax`. */
-  constructor(waits: Waits, bytesMax = Infinity) {
+  constructor(waits: Waits, deliveries: Deliveries, bytesMax = Infinity) {
+    this.#deliveries = deliveries;
     this.#bytesMax = bytesMax;
     this.#waits = waits;
   }
@@ -135,6 +141,7 @@ export class Gateways {
   addSession(gateway: Gateway, { connection, id, user, clientId }: SessionIdentity): ResumableSession {
     const session: ResumableSession = {
       gateway,
+      holder: connectionHolder(gateway.id, connection),
       connection,
       id,
       user,
@@ -162,14 +169,21 @@ export class Gateways {
     if (wait !== undefined) this.#waits.end(wait);
   }
 
-  /** Ends a session but remembers its connection, which therefore cannot open another one. */
+  /**
+   * Ends a session but remembers its connection, which therefore cannot open another one. Its deliveries stay,
+   * because only the gateway knows whether it writes them.
+   */
   kill(session: ResumableSession): void {
     this.fence(session, NO_HANDLE);
-    this.confirm(session, session.executed);
+    this.#free(session, session.executed);
   }
 
   remove(session: ResumableSession): void {
     const { gateway } = session;
+    assert(
+      this.#deliveries.holder(session.holder) === undefined,
+      'PopsAreAccounted: the deliveries of a session are settled before it is removed',
+    );
     this.kill(session);
     gateway.sessions.delete(session.connection);
     this.#sessionsBytes -= sessionBytes(session.user);
@@ -199,8 +213,13 @@ export class Gateways {
     this.#count(session, KEPT_REPLY_BYTES + text.length);
   }
 
-  /** Frees the replies up to `position`. */
+  /** Records that the gateway has passed on the replies up to `position`. */
   confirm(session: ResumableSession, position: number): void {
+    this.#deliveries.confirm(session.holder, position);
+    this.#free(session, position);
+  }
+
+  #free(session: ResumableSession, position: number): void {
     let bytes = 0;
     for (let kept = session.oldest; kept !== undefined && kept.position <= position; kept = session.oldest) {
       bytes += KEPT_REPLY_BYTES + kept.text.length;

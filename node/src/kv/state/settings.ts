@@ -10,9 +10,12 @@ import { type ReadonlyDefinitions, settingsReader } from './definitions.ts';
 import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import {
   type DatabaseSetting,
+  parseDatabaseSettingName,
+  UNCONFIRMED_POPS_SETTING,
+} from './database-settings.ts';
+import {
   EVICTION_POLICIES,
   IDLE_TIME_SETTING,
-  parseDatabaseSettingName,
   POLICY_DEFAULT,
   POLICY_SETTING,
   QUOTA_SETTING,
@@ -174,6 +177,10 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
 const DATABASE_SETTINGS: Readonly<Record<DatabaseSetting, Setting>> = {
   [QUOTA_SETTING]: { ...removable('0', parseMemory), since: SINCE.evictionSettings },
   [POLICY_SETTING]: { ...removable(UNSET, parsePolicy), since: SINCE.evictionSettings },
+  [UNCONFIRMED_POPS_SETTING]: {
+    ...removable('drop', oneOf('drop', 'return').parse),
+    since: SINCE.deliveries,
+  },
 };
 
 /** Finds a setting of `SETTINGS` or of a single database. */

@@ -50,6 +50,10 @@ export const INTERNAL = {
   takeForWait: 313,
   endWait: 314,
   endWaitsOf: 315,
+  /** The verdicts on popped elements: see `commands/internal/deliveries.ts`. */
+  settleDeliveries: 316,
+  expireDeliveries: 317,
+  closeConnections: 318,
   /** Numbered databases: see `in-database.ts`. */
   inDatabase: 240,
   readInDatabase: 241,

@@ -17,6 +17,7 @@ import {
   type ReplicaStatus,
   type ReplySink,
   type Staleness,
+  type PopReceipt,
 } from '../../replica/replica-api.ts';
 import type { WriteSink } from '../../replica/bundles/pending-writes.ts';
 import { SlotTimes } from './slot-times.ts';
@@ -144,6 +145,11 @@ export class Tracing implements WriteSink {
   readonly sessionTag: Required<WriteSink>['sessionTag'] = (token) => {
     const request = this.#requests.get(token);
     return request?.sink.sessionTag?.(request.token);
+  };
+
+  readonly takeReceipt = (token: number, receipt: PopReceipt): boolean => {
+    const request = this.#requests.get(token);
+    return request?.sink.takeReceipt?.(request.token, receipt) === true;
   };
 
   readonly blockedMs = (token: number): number => {

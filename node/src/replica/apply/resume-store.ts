@@ -1,5 +1,7 @@
 /** Prepares the store for its next primary. Every cluster does this at the same point of the history. */
+import { resolveDeliveries } from '../../kv/commands/internal/deliveries.ts';
 import { TOPIC_KINDS } from '../../kv/keyspace/channel-message.ts';
+import { connectionOf } from '../../kv/state/deliveries.ts';
 import type { Store } from '../../kv/store.ts';
 import { revisionAfter } from '../../replication/revisions.ts';
 
@@ -11,12 +13,24 @@ export function forgetProcesses({ state, databases }: Store): void {
   for (const wait of state.waits.all()) state.waits.end(wait);
   state.waits.offer(databases);
   state.uploads.dropAll();
+  // The frozen store has refused the last verdicts of those processes, which were alive to write the replies.
+  for (const delivery of state.deliveries.all())
+    if (connectionOf(delivery.holder) === undefined) state.deliveries.settle(delivery, 'written');
   for (const kind of TOPIC_KINDS) state.definitions.clear(kind);
 }
 
 export function forgetGateways({ state: { gateways } }: Store): void {
   for (const { sessions } of gateways.all())
     for (const session of sessions.values()) gateways.remove(session);
+}
+
+/** After a forced promotion, nobody can report which replies were written. */
+export function doubtDeliveries(store: Store): void {
+  const { state } = store;
+  if (state.deliveries.size === 0) return;
+  state.beginChange();
+  resolveDeliveries(store, [], state.deliveries.all(), 'a standby has been promoted by force');
+  state.digest.mixInteger(state.revision);
 }
 
 /** Ensures that nothing that clients remember of lost writes is mistaken for a part of the new history. */

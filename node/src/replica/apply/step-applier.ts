@@ -38,7 +38,13 @@ import { refuseStep, type StepOf } from '../../replication/steps.ts';
 import { afterResuming, afterStep, isResuming } from '../../replication/transitions.ts';
 import { clearOtherDatabases, enforceOwnership, sweepForeignKeys } from './shard-store.ts';
 import { memoryProblem } from './memory-problem.ts';
-import { forgetGateways, forgetProcesses, raiseRevision, skipLostHistory } from './resume-store.ts';
+import {
+  doubtDeliveries,
+  forgetGateways,
+  forgetProcesses,
+  raiseRevision,
+  skipLostHistory,
+} from './resume-store.ts';
 import { AppliedLog } from './applied-log.ts';
 import type { BatchExecutor, StepHandler } from './batch-executor.ts';
 
@@ -132,6 +138,8 @@ export class StepApplier implements StepHandler {
 
   #becomeShard(store: Store, log: AppliedLog, entry: Entry, step: StepOf<'take' | 'join'>): void {
     log.stampMs = Math.max(log.stampMs, store.state.timeMs);
+    // The source keeps the deliveries, and gets the verdicts on them.
+    store.state.deliveries.discard();
     forgetProcesses(store);
     forgetGateways(store);
     clearOtherDatabases(store);
@@ -151,6 +159,7 @@ export class StepApplier implements StepHandler {
     if (!isResuming(step)) return;
     const frozenAtMs = store.state.timeMs;
     log.stampMs = Math.max(log.stampMs, frozenAtMs, primaryTimeMs(before, step, log.version));
+    if (step.step === 'promote') doubtDeliveries(store);
     forgetProcesses(store);
     if (step.step === 'promote') skipLostHistory(store, log.stampMs);
     const end = endOfBatch(store, log, entry);

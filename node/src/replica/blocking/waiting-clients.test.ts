@@ -21,6 +21,9 @@ class Waiting extends Caller {
   readonly answers: Outcome[] = [];
   leave: (() => void) | undefined;
   readonly clients = new WaitingClients({
+    clock: { nowMs: () => this.clockMs },
+    observe: () => undefined,
+    wake: () => undefined,
     self: 1,
     incarnation: 2,
     availability: { isCutOff: false },

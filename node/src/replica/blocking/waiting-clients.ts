@@ -21,6 +21,7 @@ import type { Reply } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import { type Wait, WAITING, type WaitListener } from '../../kv/state/waits.ts';
 import type { WaitPlan } from '../../kv/keyspace/wait-plan.ts';
+import { HeldDeliveries, type HeldDeliveriesOptions } from './held-deliveries.ts';
 import { PendingPops } from './pending-pops.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
 import { blockingDeadlineMs, Failure, NotPrimary, type Outcome } from '../replica-api.ts';
@@ -30,7 +31,7 @@ import type { WriteSink } from '../bundles/pending-writes.ts';
 
 type WriteToLog = (code: number, args: readonly string[], sink: WriteSink, token: number) => void;
 
-export interface WaitingClientsOptions {
+export interface WaitingClientsOptions extends Pick<HeldDeliveriesOptions, 'clock' | 'observe' | 'wake'> {
   readonly self: number;
   readonly incarnation: number;
   readonly applier: Pick<Applier, 'store'>;
@@ -70,6 +71,7 @@ export class WaitingClients implements WaitListener {
   readonly #options: WaitingClientsOptions;
   /** The name of this process in the replicated state. All processes of one replica share its prefix. */
   readonly #process: string;
+  readonly #deliveries: HeldDeliveries;
   readonly #clients = new Map<string, WaitingClient>();
   /** The open offers to clients of any replica, each with the time at which it was made. */
   readonly #offers = new Map<Wait, number>();
@@ -86,6 +88,15 @@ export class WaitingClients implements WaitListener {
   constructor(options: WaitingClientsOptions) {
     this.#options = options;
     this.#process = `${options.self}-${options.incarnation}`;
+    this.#deliveries = new HeldDeliveries(options.applier.store, {
+      process: this.#process,
+      prefix: `${options.self}-`,
+      clock: options.clock,
+      observe: options.observe,
+      wake: options.wake,
+      write: (code, args, done) => this.#write(code, args, done),
+      hasClient: (number) => this.#clients.has(String(number)),
+    });
     this.attach(options.applier.store);
   }
 
@@ -94,9 +105,9 @@ export class WaitingClients implements WaitListener {
     return [...this.#clients.values()].filter(({ deadlineMs }) => Number.isFinite(deadlineMs)).length;
   }
 
-  /** True while the wait of a client that has left is still to be removed from the replicated state. */
+  /** True while the wait or the delivery of a former client is still to be removed from the replicated state. */
   get isEndingWaits(): boolean {
-    return this.#endingWaits > 0;
+    return this.#endingWaits > 0 || this.#deliveries.isReporting;
   }
 
   get count(): number {
@@ -108,6 +119,7 @@ export class WaitingClients implements WaitListener {
    */
   attach(store: Store): void {
     store.state.waits.listener = this;
+    this.#deliveries.attach(store);
     this.#offers.clear();
     for (const wait of store.state.waits.all()) {
       this.began(wait);
@@ -163,6 +175,7 @@ export class WaitingClients implements WaitListener {
   work(nowMs: number, isLeader: boolean, pausableMs = nowMs): void {
     this.#nowMs = nowMs;
     this.#pausableMs = pausableMs;
+    this.#deliveries.work(nowMs);
     if (this.#offers.size > 0) this.#reviewOffers(isLeader);
     if (nowMs >= this.#firstDeadlineMs) this.#expire();
     if (this.#tasks.length === 0) return;
@@ -244,6 +257,7 @@ export class WaitingClients implements WaitListener {
       },
       client.awaitsQuorum || ticket > 0,
     );
+    this.#deliveries.sendAhead();
     this.#options.write(INTERNAL.beginWait, all, sink, 0);
   }
 
@@ -318,7 +332,9 @@ export class WaitingClients implements WaitListener {
   }
 
   #answer(client: WaitingClient, outcome: Outcome): void {
-    if (this.#clients.delete(client.number)) client.sink.settle(client.token, outcome);
+    if (!this.#clients.delete(client.number)) return;
+    this.#deliveries.answering(Number(client.number), outcome, client.sink, client.token);
+    client.sink.settle(client.token, outcome);
   }
 
   #announce(client: WaitingClient): void {
@@ -333,7 +349,9 @@ export class WaitingClients implements WaitListener {
 
   /** Called when the client has disconnected. If its wait is registered later, `began` ends it. */
   #leave(client: WaitingClient): void {
-    if (this.#clients.delete(client.number) && client.isRegistered) this.#end(client.number);
+    if (!this.#clients.delete(client.number)) return;
+    this.#deliveries.abandon(Number(client.number));
+    if (client.isRegistered) this.#end(client.number);
   }
 
   /** A client without a ticket does not time out, because its keys are not known to have been empty. */

@@ -17,18 +17,21 @@ export class Confirmations {
   #dueAtMs = 0;
   #isInFlight = false;
   #hasFailed = false;
+  /** See `AttachedSession.needsPromptConfirmation`. */
+  #hasPromptSession = false;
 
   constructor(host: SessionHost) {
     this.#host = host;
   }
 
   get isUrgent(): boolean {
-    return this.#host.store.state.gateways.keptBytes > URGENT_BYTES;
+    return this.#hasPromptSession || this.#host.store.state.gateways.keptBytes > URGENT_BYTES;
   }
 
   add(session: LocalSession): void {
     if (this.#sessions.size === 0) this.#dueAtMs = this.#host.nowMs() + DELAY_MS;
     this.#sessions.add(session);
+    this.#hasPromptSession ||= session.needsPromptConfirmation;
   }
 
   /** `isAwaited` means that a request of this replica waits for room. */
@@ -42,6 +45,7 @@ export class Confirmations {
       this.#sessions.delete(session);
       if ((session.stored?.oldest?.position ?? Infinity) <= session.confirmed) sessions.push(session);
     }
+    this.#hasPromptSession &&= this.#sessions.size > 0;
     if (sessions.length === 0) return;
     this.#isInFlight = true;
     const args = sessions.flatMap(({ handle, confirmed }) => [handle, confirmed]);

@@ -7,8 +7,10 @@ import assert from 'node:assert/strict';
 import { ALL_SLOTS } from '../../../lib/sharding/ownership.ts';
 import { SESSION_GONE, SESSION_MOVED } from '../../kv/commands/internal/gateways.ts';
 import { FENCED, NoRoom, OUT_OF_TURN, UNKEPT_READ } from '../../kv/execution/session-request.ts';
+import type { Delivery } from '../../kv/state/deliveries.ts';
 import { keptReplyBytesMax } from '../../kv/state/gateway-limits.ts';
 import { type KeptReply, keptReplies, NO_HANDLE, type ResumableSession } from '../../kv/state/gateways.ts';
+import { returningDatabasesOf } from '../../kv/state/unconfirmed-pops.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { ErrorReply } from '../../../lib/redis/reply.ts';
@@ -47,6 +49,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
   readonly #host: SessionHost;
   readonly #gateway: string;
   readonly #connection: number;
+  readonly #holder: string;
   /** The kept replies that have not been requested again, newest first. */
   readonly #replay: KeptReply[];
   /** The unsettled requests, in order. */
@@ -78,6 +81,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
     this.#host = host;
     this.#gateway = session.gateway.id;
     this.#connection = session.connection;
+    this.#holder = session.holder;
     this.#replay = kept.toReversed();
     this.#lastSent = this.#lastKept = session.executed;
   }
@@ -85,6 +89,15 @@ export class LocalSession implements AttachedSession, RequestOwner {
   /** The replicated session, unless it has moved or ended. */
   get stored(): ResumableSession | undefined {
     return this.#host.store.state.gateways.byHandle(this.handle);
+  }
+
+  get needsPromptConfirmation(): boolean {
+    const returning = returningDatabasesOf(this.#host.store.state.definitions);
+    return returning.size > 0 && this.#deliveries().some(({ database }) => returning.has(database));
+  }
+
+  #deliveries(): Delivery[] {
+    return this.#host.store.state.deliveries.of(this.#holder);
   }
 
   // --- Called by the server ---------------------------------------------------------------------
@@ -118,6 +131,9 @@ export class LocalSession implements AttachedSession, RequestOwner {
 
   end(done?: (failure: Failure | undefined) => void): void {
     this.detach();
+    // The end of the session would keep a later confirmation from reaching its deliveries.
+    if (this.#deliveries().some(({ number }) => number <= this.confirmed))
+      this.#host.log(INTERNAL.confirmReplies, [this.handle, this.confirmed]);
     const args = [this.#gateway, this.#connection, this.handle, Number(done !== undefined)];
     this.#host.log(INTERNAL.endConnection, args, (outcome) =>
       done?.(outcome instanceof Failure ? outcome : undefined),

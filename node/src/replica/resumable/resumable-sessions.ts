@@ -1,4 +1,5 @@
 /** The sessions that are attached to this process. `kv/state/gateways.ts` has their replicated state. */
+import type { CloseNote } from '../../../lib/gateway-protocol/frames.ts';
 import { SESSION_MOVED } from '../../kv/commands/internal/gateways.ts';
 import { NO_HANDLE } from '../../kv/state/gateways.ts';
 import type { Store } from '../../kv/store.ts';
@@ -87,7 +88,36 @@ export class ResumableSessions implements SessionsApi, SessionHost {
     this.#logFor(gateway, INTERNAL.renewGateway, [gateway, highestConnection, ...liveRanges.flat()]);
   }
 
-  endGateway(gateway: string): void {
+  /** Most sessions have already ended with their streams, so a replica that has caught up needs no log entry. */
+  closeConnections(gateway: string, notes: readonly CloseNote[], done: () => void): void {
+    const key = `${INTERNAL.closeConnections} ${gateway}`;
+    if (this.#inFlight.has(key)) return;
+    this.#inFlight.add(key);
+    const finish = (outcome: Outcome): void => {
+      this.#inFlight.delete(key);
+      if (!(outcome instanceof Failure)) done();
+    };
+    const settle = (_token: number, outcome: Outcome): void => {
+      if (outcome instanceof Failure || !this.#logNotes(gateway, notes, finish)) finish(outcome);
+    };
+    this.#options.requests.read(INTERNAL.nop, [], { settle }, 0);
+  }
+
+  /** Returns false if none of the connections has a session here. */
+  #logNotes(gateway: string, notes: readonly CloseNote[], done?: (outcome: Outcome) => void): boolean {
+    const { gateways } = this.store.state;
+    const args = notes
+      .filter(({ connection }) => gateways.sessionOf(gateway, connection) !== undefined)
+      .flatMap(({ connection, written, isUncertain }) => [connection, written, Number(isUncertain)]);
+    if (args.length > 0) this.log(INTERNAL.closeConnections, [gateway, ...args], done);
+    return args.length > 0;
+  }
+
+  endGateway(gateway: string, notes: readonly CloseNote[] = []): void {
+    if (notes.length > 0) this.#logNotes(gateway, notes);
+    // All replies of a connection without a note were written, which only a renewal can say.
+    else if (this.store.state.deliveries.size > 0)
+      this.log(INTERNAL.renewGateway, [gateway, Number.MAX_SAFE_INTEGER]);
     this.#logFor(gateway, INTERNAL.dropGateway, [gateway, 0]);
   }
 

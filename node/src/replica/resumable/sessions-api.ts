@@ -2,6 +2,7 @@
  * The sessions of resumable connections, as a server sees them. A request is identified by its *position*,
  * the offset of its end in the input of its connection. Any callback may run before its call returns.
  */
+import type { CloseNote } from '../../../lib/gateway-protocol/frames.ts';
 import type { Failure, ReplySink } from '../replica-api.ts';
 
 export interface Attachment {
@@ -62,6 +63,8 @@ export interface AttachedSession {
   isKept(position: number): boolean;
   /** If this is the last request that has run, returns the last hash slot that the shard had at the time. */
   lastHashSlotAt(position: number): number | undefined;
+  /** Whether it has a popped element that would be repeated if the gateway died before confirming it. */
+  readonly needsPromptConfirmation: boolean;
   /** Reports that the gateway has the replies up to `position`. */
   confirm(position: number): void;
   /**
@@ -95,6 +98,11 @@ export interface SessionsApi {
    * which must be ascending. Like `endGateway`, it writes nothing to the log for an unknown gateway.
    */
   renew(gateway: string, highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
-  /** Ends all sessions of a gateway that has stopped. */
-  endGateway(gateway: string): void;
+  /**
+   * Ends the sessions of closed connections, and decides on their deliveries. `done` is called only if that is
+   * certain, so the gateway repeats its notes.
+   */
+  closeConnections(gateway: string, notes: readonly CloseNote[], done: () => void): void;
+  /** Ends all sessions of a gateway that has stopped, after applying its last notes. */
+  endGateway(gateway: string, notes?: readonly CloseNote[]): void;
 }

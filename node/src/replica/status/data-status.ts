@@ -15,7 +15,7 @@ export function dataStatus({ state, quota }: Store): DataStatus {
     bytes: quota.usedBytes,
     evictableBytes: quota.evictableBytes,
     stateBytes: {
-      waits: state.waits.bytes,
+      waits: state.waits.bytes + state.deliveries.bytes,
       sessions: state.sessions.bytes,
       uploads: state.uploads.receivedBytes(),
     },

@@ -6,6 +6,7 @@
  * A large write goes to the `Uploader` instead, whose pieces take the last three steps.
  */
 import { isInProgress } from '../../../lib/admin-api/replication.ts';
+import type { Observer } from '../../events/replica-events.ts';
 import { ArrivalClock } from '../../flow/arrival-clock.ts';
 import type { FairQueue } from '../../flow/fair-queue.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
@@ -40,6 +41,7 @@ export interface WriteAdmissionOptions {
   readonly self: ReplicaId;
   readonly incarnation: number;
   readonly clock: Clock;
+  readonly observe: Observer;
   readonly core: Pick<Paxos, 'leadership' | 'configurations'>;
   readonly applier: Pick<Applier, 'store' | 'applied' | 'isPrimary' | 'notPrimary' | 'replication'>;
   readonly pendingWrites: PendingWrites;
@@ -85,6 +87,9 @@ export class WriteAdmission {
       incarnation,
       applier,
       availability,
+      clock,
+      observe: options.observe,
+      wake: options.wake,
       write: this.#enqueue,
     });
     // All uploads together get the share of one client.

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TestContext } from 'node:test';
 import { Redis } from 'ioredis';
+import { eventually } from '../../../lib/testing/eventually.ts';
 import { RawClient } from '../resp/testing/raw-client.ts';
 import { runServer } from '../resp/testing/running-server.ts';
 import { member, OTHER, SELF, StoreReplica } from '../../replica/testing/store-replica.ts';
@@ -9,11 +10,13 @@ import { member, OTHER, SELF, StoreReplica } from '../../replica/testing/store-r
 const MOVED_FOO = '-MOVED 12182 127.0.0.1:5380\r\n';
 const MEMBERS = [member(SELF, 5379), member(OTHER, 5380)];
 
-async function follower(context: TestContext): Promise<{ replica: StoreReplica; client: RawClient }> {
+async function follower(
+  context: TestContext,
+): Promise<{ replica: StoreReplica; client: RawClient; port: number }> {
   const replica = new StoreReplica();
   replica.statusChanges = { role: 'follower', leader: OTHER, members: MEMBERS };
   const server = await runServer(context, replica, { mode: 'cluster' });
-  return { replica, client: await RawClient.open(server.port) };
+  return { replica, client: await RawClient.open(server.port), port: server.port };
 }
 
 test('a follower redirects commands with keys to the leader, and serves the others', async (context) => {
@@ -24,9 +27,12 @@ test('a follower redirects commands with keys to the leader, and serves the othe
 });
 
 test('a transaction does not run unwatched after a follower has redirected its WATCH', async (context) => {
-  const { replica, client } = await follower(context);
+  const { replica, client, port } = await follower(context);
   await client.ask('watch foo\r\n', MOVED_FOO);
   replica.statusChanges = {};
+  const probe = new Redis(port);
+  context.after(() => probe.disconnect());
+  await eventually('the port to serve keys', async () => (await probe.exists('foo').catch(String)) === 0);
   await client.ask(
     'multi\r\nset foo 1\r\nexec\r\nget foo\r\n',
     '+OK\r\n+QUEUED\r\n-EXECABORT Transaction discarded because of previous errors.\r\n$-1\r\n',

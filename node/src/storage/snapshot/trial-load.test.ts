@@ -42,8 +42,14 @@ function digestOf(store: Store, between: () => void = () => undefined): string {
 }
 
 /** A store with every kind of state. `edit` may change a command. */
-function filled(elements: number, hashSeed = 0, edit = (line: string): string => line): Caller {
+function filled(
+  elements: number,
+  hashSeed = 0,
+  edit = (line: string): string => line,
+  version?: number,
+): Caller {
   const caller = new Caller(new Store(undefined, hashSeed));
+  if (version !== undefined) caller.store.state.agreedVersion = version;
   const lines = [
     'SET colour blue PXAT 1900000000000',
     'RPUSH jobs a b',
@@ -119,7 +125,7 @@ test('one character in any part of the state changes the content digest', () => 
 });
 
 test('the content digest of version 4 stays the same, because replicas of different releases compare it', () => {
-  assert.equal(digestOf(filled(8_000).store), '4a1668f6bb4ada81aab575030dec1615');
+  assert.equal(digestOf(filled(8_000, 0, undefined, 4).store), '4a1668f6bb4ada81aab575030dec1615');
 });
 
 test('the command that names the slot of a check does not change the contents', () => {
@@ -138,8 +144,19 @@ test('a trial load finds the digest of the store, even if collections span sever
 
 function bytesWith(changes: Partial<ViewContent>): Buffer {
   const view = filled(600).store.openView();
-  const { header, deletions, sessions, waits, definitions, uploads, gateways, recentDeletions } = view;
-  const parts = { header, deletions, sessions, waits, definitions, uploads, gateways, recentDeletions };
+  const { header, deletions, sessions, waits, definitions, uploads, gateways, recentDeletions, deliveries } =
+    view;
+  const parts = {
+    header,
+    deletions,
+    sessions,
+    waits,
+    definitions,
+    uploads,
+    gateways,
+    recentDeletions,
+    deliveries,
+  };
   const writer = writerOf({
     ...parts,
     otherDatabases: [],

@@ -10,6 +10,7 @@ import { Corruption, NodeError } from '../../../lib/errors.ts';
 import { elementPlaces } from '../../kv/pages/collection-value.ts';
 import type { Sequence, SequenceRoot } from '../../kv/pages/sequence.ts';
 import type { RecordImage } from '../../kv/heap/key-record.ts';
+import type { DeliveryItem } from '../../kv/state/delivery-images.ts';
 import type { GatewayItem } from '../../kv/state/gateway-images.ts';
 import { StoreRestorer } from '../../kv/store-restorer.ts';
 import { Store } from '../../kv/store.ts';
@@ -104,9 +105,10 @@ class Part extends StoreRestorer {
   readonly #announced = new Map<string, string>();
   /** The sequences of elements, by key. */
   readonly #roots = new Map<string, SequenceRoot[]>();
-  /** A part may begin in the middle of an upload or a gateway, so these items are not assembled. */
+  /** A part may begin in the middle of an upload, a gateway or a delivery, so these items are not assembled. */
   readonly #uploads: UploadImage[] = [];
   readonly #gateways: GatewayItem[] = [];
+  readonly #deliveries: DeliveryItem[] = [];
 
   constructor(kind: number, header: SnapshotHeader) {
     super(new Store());
@@ -144,6 +146,10 @@ class Part extends StoreRestorer {
     this.#uploads.push(image);
   }
 
+  override restoreDeliveryItem(item: DeliveryItem): void {
+    this.#deliveries.push(item);
+  }
+
   override restoreGatewayItem(item: GatewayItem): void {
     this.#gateways.push(item);
   }
@@ -177,6 +183,7 @@ class Part extends StoreRestorer {
       uploads: this.#uploads,
       gateways: this.#gateways,
       recentDeletions,
+      deliveries: this.#deliveries,
       otherDatabases: [],
       searchIndexes: [],
       next: () => {

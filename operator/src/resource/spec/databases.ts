@@ -42,6 +42,13 @@ const DATABASE = record('The settings of one database.', {
   evictionPolicy: optional(
     choice('Which keys of this database are evicted when a quota is reached.', POLICIES),
   ),
+  unconfirmedPops: optional(
+    choice(
+      'What happens to an element of a blocking pop if its gateway or replica dies before confirming the ' +
+        'reply. The default, drop, may lose the element, and return may deliver it twice.',
+      ['drop', 'return'],
+    ),
+  ),
 });
 
 export const DATABASES = record(
@@ -73,7 +80,7 @@ export const DATABASES = record(
       ),
     ),
     overrides: optional(
-      list('Quotas and eviction policies of individual databases.', DATABASE, {
+      list('The settings of individual databases.', DATABASE, {
         itemsMax: DATABASES_MAX,
         keys: ['index'],
       }),

@@ -2,11 +2,14 @@
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Command } from '../../declaration/command.ts';
+import { noNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import type { Delivery } from '../../state/deliveries.ts';
 import { gatewaysMax, sessionsBytesMax } from '../../state/gateway-limits.ts';
 import { type Gateway, NO_HANDLE, type ResumableSession, sessionBytes } from '../../state/gateways.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
+import { resolveDeliveries } from './deliveries.ts';
 
 /** These replies become the reasons for which a stream ends, so they have no error code. */
 export const SESSION_MOVED = new ErrorReply('the connection has moved to another replica');
@@ -52,11 +55,11 @@ export const GATEWAY_COMMANDS: readonly Command[] = [
     syntax: 'kv.gateway.end gateway connection handle is-killed',
     summary: 'End the session of a connection',
     code: INTERNAL.endConnection,
-    run({ state: { gateways } }, [gateway, connection, handle, isKilled]) {
+    run({ state: { gateways, deliveries } }, [gateway, connection, handle, isKilled]) {
       const session = gateways.sessionOf(gateway, Number(connection));
-      if (session === undefined) return OK;
-      if (isKilled === '1') gateways.kill(session);
-      else if (session.handle === Number(handle)) gateways.remove(session);
+      if (session === undefined || (isKilled !== '1' && session.handle !== Number(handle))) return OK;
+      if (isKilled === '1' || deliveries.holder(session.holder) !== undefined) gateways.kill(session);
+      else gateways.remove(session);
       return OK;
     },
   }),
@@ -72,11 +75,24 @@ export const GATEWAY_COMMANDS: readonly Command[] = [
     syntax: 'kv.gateway.drop gateway renewal',
     summary: 'End the sessions of a gateway, unless it has been renewed',
     code: INTERNAL.dropGateway,
+    notifications: noNotifications,
     run(store, [id, renewal]) {
-      const gateway = store.state.gateways.get(id);
+      const { gateways, deliveries } = store.state;
+      const gateway = gateways.get(id);
       if (gateway === undefined || (renewal !== '0' && gateway.renewal !== Number(renewal))) return 0;
+      const doubtful = [...gateway.sessions.values()].flatMap(({ holder }) => deliveries.of(holder));
+      resolveDeliveries(store, [], doubtful, 'the sessions of its gateway have ended');
       return removeSessions(store, gateway, () => true);
     },
+  }),
+  storeCommand({
+    ...BOOKKEEPING,
+    since: SINCE.deliveries,
+    syntax: 'kv.gateway.close gateway [connection-or-written-or-is-uncertain ...]',
+    summary: 'End the sessions of closed connections, and return the elements that they have not got',
+    code: INTERNAL.closeConnections,
+    notifications: noNotifications,
+    run: close,
   }),
 ];
 
@@ -88,7 +104,7 @@ function open(store: StoreScope, [name, number, attempt, user, clientId, timeout
   if (replaced !== undefined) {
     if (replaced.handle === NO_HANDLE) return SESSION_GONE;
     if (replaced.attempt > Number(attempt)) return SESSION_MOVED;
-    gateways.remove(replaced);
+    removeAnswered(store, replaced);
   }
   const budgetBytes = store.units.memoryBudgetBytes;
   if (gateways.get(name) === undefined && gateways.size >= gatewaysMax(budgetBytes))
@@ -152,13 +168,39 @@ function isInRanges(bounds: readonly number[], number: number): boolean {
   return low % 2 === 1 || bounds[low] === number;
 }
 
+/** Removing a session fences it, so a pop that follows in the log takes nothing. */
+function close(store: StoreScope, [id, ...notes]: Arguments<1>): Reply {
+  const { gateways, deliveries } = store.state;
+  const closed = new Set<ResumableSession>();
+  const abandoned: Delivery[] = [];
+  const doubtful: Delivery[] = [];
+  store.work.charge(notes.length / SESSIONS_PER_WORK);
+  for (let at = 0; at < notes.length; at += 3) {
+    const session = gateways.sessionOf(id, Number(notes[at]));
+    if (session === undefined || closed.has(session)) continue;
+    closed.add(session);
+    gateways.confirm(session, Number(notes[at + 1]));
+    for (const delivery of deliveries.of(session.holder))
+      (notes[at + 2] === '1' ? doubtful : abandoned).push(delivery);
+  }
+  resolveDeliveries(store, abandoned, doubtful, 'its connection closed in the middle of a long reply');
+  for (const session of closed) gateways.remove(session);
+  return closed.size;
+}
+
+/** A gateway replaces a session, or stops renewing it, only when it has passed on all its replies. */
+function removeAnswered({ state: { gateways } }: StoreScope, session: ResumableSession): void {
+  gateways.confirm(session, Number.POSITIVE_INFINITY);
+  gateways.remove(session);
+}
+
 function removeSessions(
-  { state, work }: StoreScope,
+  store: StoreScope,
   { sessions }: Gateway,
   isClosed: (connection: number) => boolean,
 ): number {
   const before = sessions.size;
-  work.charge(before / SESSIONS_PER_WORK);
-  for (const session of sessions.values()) if (isClosed(session.connection)) state.gateways.remove(session);
+  store.work.charge(before / SESSIONS_PER_WORK);
+  for (const session of sessions.values()) if (isClosed(session.connection)) removeAnswered(store, session);
   return before - sessions.size;
 }

@@ -8,7 +8,7 @@ import type { Reply } from '../../../../lib/redis/reply.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { refuseWait } from '../../state/wait-limits.ts';
 import { type Wait, WAITING } from '../../state/waits.ts';
-import type { WaitPlan } from '../../keyspace/wait-plan.ts';
+import { addDelivery } from './deliveries.ts';
 import { commandOfWait } from '../../wrappers/wrapped-commands.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
@@ -60,14 +60,32 @@ export const WAIT_COMMANDS: readonly Command[] = [
 /** The ticket of a client that has just arrived, and so comes after all blocked clients. */
 const NEWEST = Number.POSITIVE_INFINITY;
 
+type Client = Pick<Wait, 'process' | 'number' | 'ticket' | 'plan'>;
+
 /** Returns the reply if one is available, without taking elements that were offered to earlier clients. */
-function attempt(store: StoreScope, plan: WaitPlan, ticket: number, { nowMs }: Context): Reply | undefined {
+function attempt(store: StoreScope, client: Client, { nowMs }: Context): Reply | undefined {
+  const { plan, ticket } = client;
   const { database = 0 } = plan;
   const keyspace = store.databases.keyspaceOf(database);
   const reserved = (key: string, end?: string): number =>
     store.state.waits.offeredBefore(ticket, database, key, end);
   if (plan.type === 'stream') return plan.read(keyspace, nowMs, (key) => reserved(key, plan.end));
-  return popFirstAvailable(keyspace, plan, ticket === NEWEST ? 'refuse' : 'skip', reserved);
+  let expiresAtMs = 0;
+  const reply = popFirstAvailable(
+    keyspace,
+    plan,
+    ticket === NEWEST ? 'refuse' : 'skip',
+    reserved,
+    (record) => {
+      ({ expiresAtMs } = record);
+    },
+  );
+  if (plan.deliversFrom !== undefined && Array.isArray(reply)) {
+    const [key, taken] = reply as [string, string | readonly string[]];
+    const elements = typeof taken === 'string' ? [taken] : taken;
+    addDelivery(store, client, { database, key, end: plan.deliversFrom, elements, expiresAtMs });
+  }
+  return reply;
 }
 
 /**
@@ -84,7 +102,11 @@ function begin(store: StoreScope, waitArgs: Arguments<4>, context: Context): Rep
   if (plan instanceof ErrorReply) return plan;
   if ((plan.database ?? 0) >= store.databases.count) return NO_SUCH_DATABASE;
   const isNew = previousTicket === '0';
-  const reply = attempt(store, plan, isNew ? NEWEST : Number(previousTicket), context);
+  const reply = attempt(
+    store,
+    { process, number, plan, ticket: isNew ? NEWEST : Number(previousTicket) },
+    context,
+  );
   if (reply !== undefined) {
     store.executor.noteServed(code, args, reply);
     return reply;
@@ -115,9 +137,10 @@ function take(store: StoreScope, [process, number]: Arguments<2>, context: Conte
   return reply;
 }
 
-function replyTo(store: StoreScope, { plan, ticket }: Wait, context: Context): Reply | undefined {
+function replyTo(store: StoreScope, wait: Wait, context: Context): Reply | undefined {
+  const { plan } = wait;
   try {
-    return attempt(store, plan, ticket, context);
+    return attempt(store, wait, context);
   } catch (error) {
     // The destination of a move has another type, or a consumer group has been deleted.
     if (!(error instanceof RefusedCommand)) throw error;

@@ -85,7 +85,7 @@ const LISTS = {
 function planPop(args: readonly string[], end: End): PopPlan | ErrorReply {
   return popPlan(
     LISTS,
-    { keys: args.slice(0, -1), end, count: 1 },
+    { keys: args.slice(0, -1), end, count: 1, deliversFrom: end },
     args.at(-1),
     (keyspace, key, reserved) => {
       const elements = popElements(keyspace, new ListElements(keyspace, key), end, 1, reserved);
@@ -98,9 +98,8 @@ function planPop(args: readonly string[], end: End): PopPlan | ErrorReply {
 function planMultiPop(args: readonly string[]): PopPlan | ErrorReply {
   const reader = new ArgumentReader(args);
   const timeout = reader.next();
-  const request = readMultiPop(reader, ENDS);
-  const { end, count } = request;
-  return popPlan(LISTS, request, timeout, (keyspace, key, reserved) => {
+  const { keys, end, count } = readMultiPop(reader, ENDS);
+  return popPlan(LISTS, { keys, end, count, deliversFrom: end }, timeout, (keyspace, key, reserved) => {
     const elements = popElements(keyspace, new ListElements(keyspace, key), end, count, reserved);
     return elements instanceof ErrorReply ? elements : [key, elements];
   });

@@ -7,6 +7,7 @@ import { MalformedFrame } from '../../../../lib/gateway-protocol/frame-body.ts';
 import { GatewayFrameReader } from '../../../../lib/gateway-protocol/frame-reader.ts';
 import type {
   Answer,
+  CloseNote,
   ConnectionRange,
   GatewayFrames,
   LinkStatus,
@@ -77,6 +78,8 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   /** A renewal is written to the log, so only the last one of each tick counts. */
   #renewal: readonly [highestConnection: number, liveRanges: readonly ConnectionRange[]] | undefined;
   #answers: readonly Answer[] | undefined;
+  /** The last notes that have arrived. A gateway that stops does not wait for them to take effect. */
+  #notes: readonly CloseNote[] = [];
   /** Time is counted in ticks, because after a stall of this process, frames may wait in the socket. */
   #ageMs = 0;
   #heardAtMs = 0;
@@ -301,6 +304,14 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     this.#answers = answers;
   }
 
+  notes(notes: readonly CloseNote[]): void {
+    this.#notes = notes;
+    this.#owner.sessions.closeConnections(this.#gateway, notes, () => {
+      if (this.#notes === notes) this.#notes = [];
+      if (!this.#isClosed) this.#output.frames.noted(notes.map(({ connection }) => connection));
+    });
+  }
+
   locate(dialed: MemberLocation): void {
     this.#dialed ??= dialed;
   }
@@ -321,7 +332,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
 
   goodbye(): void {
     this.inputEnded();
-    this.#owner.sessions.endGateway(this.#gateway);
+    this.#owner.sessions.endGateway(this.#gateway, this.#notes);
   }
 
   #account(): void {

@@ -22,6 +22,8 @@ export interface StateChange {
 /** The facts that a checkpoint reports as they are now, whatever its position. */
 export interface CheckpointSource {
   readonly isSharded: boolean;
+  /** See `AttachedSession`. */
+  readonly needsPromptConfirmation: boolean;
   /** Returns null unless the connection has a session for this user. */
   sessionIdOf(user: string | null): number | null;
   /** Whether the request after `answered` is blocked. */
@@ -186,7 +188,10 @@ export class CheckpointWriter {
       replayFrom,
       state: fits ? changedText : undefined,
       // A long reply may take much of the memory for kept replies.
-      wantsConfirmation: announces || offset - this.#checkpointedBytes > PAYLOAD_BYTES_MAX,
+      wantsConfirmation:
+        announces ||
+        offset - this.#checkpointedBytes > PAYLOAD_BYTES_MAX ||
+        this.#source.needsPromptConfirmation,
       isBlocked: this.#source.isBlockedAfter(answered),
       isPinned: !isResumable || isAnchored || isPinned(state) || this.#bookmark?.saved !== undefined,
       isResumable,

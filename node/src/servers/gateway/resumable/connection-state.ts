@@ -117,13 +117,16 @@ export function restoreState(
 export function restoreWatches(caller: Caller, transaction: Transaction, state: ConnectionState): void {
   if (!state.isWatching) return;
   const { replica, sharding } = caller.server;
+  // A restore of data directories may have taken the store back, and its revisions are then issued again.
+  const { revision } = replica.status();
   const ownership = sharding?.replication.ownership ?? null;
   const isServed = (key: string, database: number): boolean =>
     ownership === null ||
     (database === 0 ? containsSlot(ownership.slots, keySlot(key)) : ownership.shard === 0);
   transaction.watches.restore(
     state.watches,
-    ([key, database]) =>
+    ([key, database, , storeRevision]) =>
+      storeRevision <= revision &&
       database < databaseCountOf(replica.definitions) &&
       isServed(key, database) &&
       mayRun(caller, 'watch', [key], database),

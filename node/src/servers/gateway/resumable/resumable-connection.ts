@@ -290,6 +290,10 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
     return this.slots.ownership !== null;
   }
 
+  get needsPromptConfirmation(): boolean {
+    return this.holder.session?.needsPromptConfirmation === true;
+  }
+
   sessionIdOf(user: string | null): number | null {
     return this.holder.sessionIdOf(user);
   }

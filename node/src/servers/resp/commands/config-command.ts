@@ -8,12 +8,8 @@ import type { Rules } from '../../../kv/keyspace/keyspace.ts';
 import { CURRENT_RULES } from '../../../kv/rules/current.ts';
 import { agreedRules } from '../../../kv/rules/selection.ts';
 import type { ReadonlyDefinitions } from '../../../kv/state/definitions.ts';
-import {
-  evictionPolicyOf,
-  parseDatabaseSettingName,
-  POLICY_SETTING,
-  QUOTA_SETTING,
-} from '../../../kv/state/eviction-settings.ts';
+import { parseDatabaseSettingName } from '../../../kv/state/database-settings.ts';
+import { evictionPolicyOf, POLICY_SETTING, QUOTA_SETTING } from '../../../kv/state/eviction-settings.ts';
 import { managedSettingsOf } from '../../../kv/state/managed-settings.ts';
 import { VERSION_TOO_LOW } from '../../../paxos/cluster-version.ts';
 import {

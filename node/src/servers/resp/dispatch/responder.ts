@@ -3,8 +3,9 @@
  * known. It receives the replica's outcomes, and so it also knows whether the client is blocked.
  */
 import type { PausedRead } from '../../../kv/execution/paused-command.ts';
+import { LATE_POP_MS } from '../../../../lib/redis/late-pop.ts';
 import { type ErrorReply, NULL_ARRAY, Status } from '../../../../lib/redis/reply.ts';
-import type { Failure, Outcome, ReplySink } from '../../../replica/replica-api.ts';
+import type { Failure, Outcome, ReplySink, PopReceipt } from '../../../replica/replica-api.ts';
 import type { Client } from '../client/client.ts';
 import type { PendingRequest, Route } from '../output/reply-queue.ts';
 import { type ClientReply, type CommandResult, LaterReply, NO_REPLY } from '../wire/client-reply.ts';
@@ -31,6 +32,10 @@ export class Responder implements ReplySink {
   /** When the client was last unblocked. Time spent blocked does not count towards a command's duration. */
   #unblockedMs = Number.NEGATIVE_INFINITY;
   #hasLeft = false;
+  /** Set from `takeReceipt` until the outcome that it announces. */
+  #receipt: PopReceipt | undefined;
+  /** When the last popped elements were queued for the client. */
+  #poppedMs = Number.NEGATIVE_INFINITY;
   /** Set while the replica holds the arguments of a large write. A connection has at most one. */
   #largeWrite: { readonly token: number; released?: () => void } | undefined;
 
@@ -113,6 +118,7 @@ export class Responder implements ReplySink {
   // --- Called by the replica --------------------------------------------------------------------
 
   settle(token: number, outcome: Outcome, endMs?: number, wasUnblocked = false): void {
+    if (this.#receipt !== undefined) return this.#settlePop(token, outcome, this.#receipt);
     const { replies, backpressure, server, connection } = this.#parts;
     if (this.#blocked?.token === token) this.#endBlock();
     const request = replies.at(token);
@@ -132,6 +138,36 @@ export class Responder implements ReplySink {
     }
     this.#resumption.answered(request);
     connection.replied();
+  }
+
+  takeReceipt(_token: number, receipt: PopReceipt): true {
+    this.#receipt = receipt;
+    return true;
+  }
+
+  /** The elements return to their list if the client has given up, which a pause may have hidden so far. */
+  #settlePop(token: number, outcome: Outcome, receipt: PopReceipt): void {
+    const { replies, connection, server } = this.#parts;
+    const request = replies.at(token);
+    const wasBlocked = this.#blocked !== undefined;
+    this.#receipt = undefined;
+    if (wasBlocked) this.#endBlock();
+    const deliver = (): void => {
+      const sinceMs = Math.max(receipt.earliestArrivalMs(request.arrivedMs), this.#poppedMs);
+      this.#poppedMs = server.loop.nowMs();
+      const hasGivenUp = this.#hasLeft && (wasBlocked || this.#poppedMs - sinceMs >= LATE_POP_MS);
+      if (!replies.isClosed && !hasGivenUp) {
+        request.receipt = receipt;
+        return this.settle(token, outcome);
+      }
+      receipt.settle(false);
+      connection.endAfterReplies();
+      request.silent = true;
+      this.settle(token, NULL_ARRAY);
+    };
+    // The sockets are polled between two deferred callbacks.
+    if (receipt.followsPause) server.loop.defer(() => server.loop.defer(deliver));
+    else deliver();
   }
 
   beginWait(token: number, leave: () => void, isTaking?: () => boolean): void {
@@ -193,8 +229,11 @@ export class Responder implements ReplySink {
     blocked.leave();
     if (!connection.isStillRead) return connection.kill();
     connection.endAfterReplies();
-    replies.at(blocked.token).silent = true;
+    const request = replies.at(blocked.token);
+    request.silent = true;
     this.settle(blocked.token, NULL_ARRAY, undefined, true);
+    // An element may have been taken meanwhile. A gateway must not report its reply as written.
+    request.position = request.previousPosition;
   }
 
   /** See `ClientHandle`. */

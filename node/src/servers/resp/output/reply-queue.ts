@@ -15,7 +15,7 @@ import type { GrowingRead } from '../../../flow/memory/growing-reads.ts';
 import type { PausedRead } from '../../../kv/execution/paused-command.ts';
 import type { LongReplies } from '../../../flow/memory/long-replies.ts';
 import { COMMANDS } from '../../../kv/commands/client-commands.ts';
-import { Failure } from '../../../replica/replica-api.ts';
+import { Failure, type PopReceipt } from '../../../replica/replica-api.ts';
 import { TRANSIENT_OVERHEAD_BYTES_MAX } from '../../../kv/replies/reply-packer.ts';
 
 const NO_ARGUMENTS: readonly string[] = [];
@@ -140,8 +140,17 @@ export class PendingRequest {
   unshare: (() => void) | undefined = undefined;
   /** Builds the reply from the replica's outcome. Only transactions and sessions need it. */
   finish: ((outcome: ClientReply) => CommandResult) | undefined = undefined;
+  /** Set from the moment at which the reply to a blocking pop is known until it is written or dropped. */
+  receipt: PopReceipt | undefined = undefined;
   /** Passes the request to the replica again. See `SlotCheck.mayResend`. */
   resend: (() => void) | undefined = undefined;
+}
+
+function settleReceipt(request: PendingRequest, isWritten: boolean): void {
+  const { receipt } = request;
+  if (receipt === undefined) return;
+  request.receipt = undefined;
+  receipt.settle(isWritten);
 }
 
 const spareRecords: PendingRequest[] = [];
@@ -457,6 +466,7 @@ export class ReplyQueue {
     request.stream?.close();
     request.stream = undefined;
     request.bookmark = undefined;
+    settleReceipt(request, true);
     if (spareRecords.length < SPARE_RECORDS_MAX) spareRecords.push(request);
     this.#ring[this.#first & (this.#ring.length - 1)] = undefined;
     this.#first = (this.#first + 1) & TOKEN_MASK;
@@ -490,6 +500,7 @@ export class ReplyQueue {
     for (const request of [...this.#allUnsent(), ...this.#pushes.splice(0)]) {
       request.stream?.close();
       request.unshare?.();
+      settleReceipt(request, false);
       this.endReservation(request);
       request.value = NO_REPLY;
     }

@@ -3,7 +3,7 @@
  * every replica that has applied the slot, and are used for restarts, lagging replicas and backups.
  *
  *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · uploads … ·
- *     gateways … · recent deletions … · end
+ *     gateways … · recent deletions … · deliveries … · end
  *
  * Each part takes one or more chunks (`chunk.ts`). Those records and elements belong to database 0. If other
  * databases are in use, they come first, in ascending order, and a marker for database 0 follows them:
@@ -45,10 +45,12 @@ import { KIND_RECORDS, type LargeCollection, readRecords, RecordsWriter } from '
 import { KIND_SESSIONS, readSessions, SessionsWriter } from './sessions-section.ts';
 import {
   KIND_DEFINITIONS,
+  KIND_DELIVERIES,
   KIND_GATEWAYS,
   KIND_UPLOADS,
   KIND_WAITS,
   readDefinitions,
+  readDeliveries,
   readGateways,
   readUploads,
   readWaits,
@@ -74,6 +76,7 @@ export function sectionsOf(view: ViewContent, agreedVersion: number | undefined)
     new TextsWriter(KIND_UPLOADS, view.uploads),
     new TextsWriter(KIND_GATEWAYS, view.gateways),
     new RecentDeletionsWriter(view.recentDeletions),
+    new TextsWriter(KIND_DELIVERIES, view.deliveries),
   ];
 }
 
@@ -103,6 +106,7 @@ const SECTION_READERS: ReadonlyMap<number, SectionReader> = new Map<number, Sect
   [KIND_UPLOADS, readUploads],
   [KIND_GATEWAYS, readGateways],
   [KIND_RECENT_DELETIONS, readRecentDeletions],
+  [KIND_DELIVERIES, readDeliveries],
 ]);
 
 /** Yields a snapshot one chunk at a time. The caller must close the view. */

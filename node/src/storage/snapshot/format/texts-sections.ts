@@ -1,8 +1,9 @@
 /**
- * The sections whose items are lists of texts: clients that wait for an element, definitions, uploads and
- * gateways, each in the order in which they were added. Since version 3, uploads since 4, gateways since 5.
+ * The sections whose items are lists of texts: clients that wait for an element, definitions, uploads,
+ * gateways and deliveries, each in the order in which they were added. They exist since version 3, uploads
+ * since 4, gateways since 5, and deliveries since 7.
  *
- *     length 4 · texts of a `WaitImage`, `DefinitionImage`, `UploadImage` or `GatewayItem`, with their lengths
+ *     length 4 · the texts of an item, with their lengths
  */
 import { Corruption, NewerData } from '../../../../lib/errors.ts';
 import { textsIn, withLength } from '../../../kv/pages/entry-text.ts';
@@ -17,6 +18,7 @@ export const KIND_WAITS = 6;
 export const KIND_DEFINITIONS = 7;
 export const KIND_UPLOADS = 12;
 export const KIND_GATEWAYS = 13;
+export const KIND_DELIVERIES = 15;
 /** The size of the length prefix of each item. */
 const LENGTH_BYTES = 4;
 
@@ -72,6 +74,10 @@ export function readUploads(fields: Buffer, _header: SnapshotHeader, restorer: S
 
 export function readGateways(fields: Buffer, _header: SnapshotHeader, restorer: StoreRestorer): void {
   for (const item of itemsOf(fields)) restorer.restoreGatewayItem(item);
+}
+
+export function readDeliveries(fields: Buffer, _header: SnapshotHeader, restorer: StoreRestorer): void {
+  for (const item of itemsOf(fields)) restorer.restoreDeliveryItem(item);
 }
 
 function itemsOf(fields: Buffer): Texts[] {

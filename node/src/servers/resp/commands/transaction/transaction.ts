@@ -9,7 +9,6 @@ import { isRerouted, isShardRefusal } from '../../../../kv/sharding/refusals.ts'
 import { INTERNAL, runsScript } from '../../../../kv/wrappers/internal-codes.ts';
 import { encodeTransaction } from '../../../../kv/wrappers/multi-exec.ts';
 import { keySlot } from '../../../../../lib/redis/key-slot.ts';
-import { SINCE } from '../../../../paxos/cluster-version.ts';
 import { eachMember, ErrorReply, isArrayReply, NULL_ARRAY, OK } from '../../../../../lib/redis/reply.ts';
 import type { ReplicaApi } from '../../../../replica/replica-api.ts';
 import type { ClientReply, CommandResult } from '../../wire/client-reply.ts';
@@ -232,9 +231,7 @@ export class Transaction {
     if (!this.open) return new ErrorReply('ERR EXEC without MULTI');
     const queue = this.#queue;
     const refused = this.#failed || this.#watchFailed;
-    const isExact =
-      this.watches.size > 1 && this.#replica.appliedRules.supports({ since: SINCE.exactWatches });
-    const { watches, storeRevision } = this.watches.forExec(isExact);
+    const { watches, storeRevision } = this.watches.forExec(this.#replica.appliedRules.listsDeletions);
     const hasLostWatches = this.watches.areLost;
     this.reset();
     if (refused) return EXEC_ABORT;

@@ -1,7 +1,7 @@
 /** Determines what a restore from an archive restores, and by which clock. */
 import type { CommandLine } from '../../lib/cli/command-line.ts';
-import type { RestoreTarget } from '../archive/restore-target.ts';
-import { chosenShard } from './shard-restore.ts';
+import { chosenShard } from '../offline/shard-restore.ts';
+import type { RestoreTarget } from './restore-target.ts';
 
 export type RestoreMode =
   /** A cluster without shards, or one shard while the others keep running. */

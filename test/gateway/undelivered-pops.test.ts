@@ -1,0 +1,127 @@
+/** A popped job reaches its worker or returns to its list, directly and through a gateway. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { eventually } from '../../node/lib/testing/eventually.ts';
+import { RealCluster } from '../testing/real-cluster.ts';
+import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
+import { RespConnection } from '../testing/resp-connection.ts';
+
+const JOBS = Array.from({ length: 10 }, (_, index) => `job${index}`);
+/** How long the workers wait for a reply. It exceeds the time for which a half-closed client is answered. */
+const WORKER_TIMEOUT_MS = 1_000;
+
+async function ask(port: number, ...words: string[]): Promise<string> {
+  const connection = await RespConnection.open(port);
+  const reply = await connection.ask(...words);
+  connection.close();
+  return reply ?? '';
+}
+
+/** Fills a list, and connects a worker for each job. Their first write opens a session behind a gateway. */
+async function workersOf(port: number, list: string): Promise<Socket[]> {
+  assert.equal(await ask(port, 'RPUSH', list, ...JOBS), `:${JOBS.length}\r\n`);
+  return Promise.all(
+    JOBS.map(async () => {
+      const socket = connect(port, '127.0.0.1');
+      socket.write('INCR connections\r\n');
+      await once(socket, 'data');
+      return socket;
+    }),
+  );
+}
+
+/** The workers pop, and close their connections at their timeout. None of them may get a job. */
+async function giveUp(
+  workers: readonly Socket[],
+  list: string,
+  timeoutMs = WORKER_TIMEOUT_MS,
+): Promise<void> {
+  let received = '';
+  for (const socket of workers) {
+    socket.on('data', (chunk: Buffer) => (received += chunk.toString()));
+    socket.write(`BRPOP ${list} 2\r\n`);
+  }
+  await pause(timeoutMs);
+  for (const socket of workers) socket.destroy();
+  assert.equal(received, '');
+}
+
+/** Waits until the cluster has decided on every pop, and then checks that each job is in its list once. */
+async function assertAllReturned(
+  cluster: RealCluster,
+  port: number,
+  lists: readonly string[],
+): Promise<void> {
+  await cluster.allReady();
+  await eventually('the cluster serves', async () =>
+    (await ask(port, 'INCR', 'connections')).startsWith(':'),
+  );
+  for (const list of lists) {
+    await eventually('no pop is undecided', async () =>
+      /mem_blocked_clients:0\r/.test(await ask(port, 'INFO', 'memory')),
+    );
+    await eventually(
+      `${list} is full again`,
+      async () => (await ask(port, 'LLEN', list)) === `:${JOBS.length}\r\n`,
+    );
+    const listed = (await ask(port, 'LRANGE', list, '0', '-1')).match(/job\d/g);
+    assert.deepEqual(listed?.toSorted(), JOBS, list);
+  }
+}
+
+test('jobs whose workers have given up return to their lists', async (t) => {
+  const cluster = await RealCluster.start(t);
+  const gateway = await RealGateway.start(cluster, { t, args: [...FOLLOW_LEADER, '--quorum-timeout=3s'] });
+  const routes = async (name: string) => {
+    const leader = await cluster.leader();
+    const port = cluster.address(leader).redisPort;
+    const lists = [`${name}-direct`, `${name}-gateway`] as const;
+    const workers = [await workersOf(port, lists[0]), await workersOf(gateway.port, lists[1])] as const;
+    return { leader, port, lists, workers };
+  };
+
+  for (const [name, timeoutMs] of [
+    ['after a loss of the quorum', WORKER_TIMEOUT_MS],
+    ['after an outage beyond the quorum timeout', 5_000],
+  ] as const) {
+    await t.test(name, async () => {
+      const { leader, port, lists, workers } = await routes(`outage${timeoutMs}`);
+      const followers = cluster.indexes.filter((index) => index !== leader);
+      for (const index of followers) cluster.signal(index, 'SIGSTOP');
+      await Promise.all([giveUp(workers[0], lists[0], timeoutMs), giveUp(workers[1], lists[1], timeoutMs)]);
+      for (const index of followers) cluster.signal(index, 'SIGCONT');
+      await assertAllReturned(cluster, port, lists);
+    });
+  }
+
+  await t.test('after a pause of their replica and of their gateway', async () => {
+    const { leader, port, lists, workers } = await routes('paused');
+    cluster.signal(leader, 'SIGSTOP');
+    process.kill(gateway.pid, 'SIGSTOP');
+    await Promise.all([giveUp(workers[0], lists[0]), giveUp(workers[1], lists[1])]).finally(() => {
+      cluster.signal(leader, 'SIGCONT');
+      process.kill(gateway.pid, 'SIGCONT');
+    });
+    await assertAllReturned(cluster, port, lists);
+  });
+
+  await t.test('but a client that only half-closes gets its jobs', async () => {
+    for (const port of [cluster.address(await cluster.leader()).redisPort, gateway.port]) {
+      const list = `half-closed${port}`;
+      await ask(port, 'RPUSH', list, ...JOBS);
+      const received: string[] = [];
+      // A machine that stalls for half a second makes a reply late. Its job must then be in the list again.
+      await eventually('all jobs have arrived', async () => {
+        const replies = await text(connect(port, '127.0.0.1').end(`BLPOP ${list} 1\r\n`.repeat(2)));
+        received.push(...(replies.match(/job\d/g) ?? []));
+        return received.length >= JOBS.length;
+      });
+      assert.deepEqual(received.toSorted(), JOBS);
+    }
+  });
+  await cluster.assertSameState();
+});
