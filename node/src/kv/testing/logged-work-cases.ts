@@ -68,6 +68,9 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.wait.begin process 1 0 #BLPOP $ABSENT 0; kv.wait.take process 1; kv.wait.end process 1
   kv.wait.begin process 2 0 #BLPOP list:long 0; kv.wait.begin process 3 0 #BLPOP $KEY 0 => WRONGTYPE
   kv.wait.begin process 4 0 #BZPOPMIN $NAMES 0; kv.wait.end.process process
+  kv.wait.begin process 5 0 #BLMPOP 0 1 list:many LEFT COUNT 500; kv.delivery.settle process 0 5
+  kv.delivery.settle process 2000 2000*(9); kv.delivery.settle process 0 2
+  kv.wait.begin process 6 0 #BRPOP list:many 0; kv.delivery.expire process 0
   kv.upload.begin upload 600000 600000; kv.upload.piece upload 0 $A; kv.upload.drop upload
   kv.upload.run upload #SET => missing
 
@@ -78,7 +81,7 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.user.manage absent ''; kv.acl.deluser DELUSER user $NAMES
 
   kv.gateway.open g 1 1 default 7 30000; kv.gateway.resume g 1 2 default 1 0; kv.gateway.confirm 500*(2,9)
-  kv.gateway.renew g 1 1 1; kv.gateway.end g 1 2 0; kv.gateway.drop g 0
+  kv.gateway.renew g 1 1 1; kv.gateway.end g 1 2 0; kv.gateway.close g 500*(1,0,0); kv.gateway.drop g 0
 
   kv.logmessages 1; kv.publish 0 $KEY $A; kv.relay 1 none next 0 $KEY $A
   kv.subscribers $SUBSCRIBERS; kv.subscribers shard $A 1; EVAL $PUBLISHER 0 c1; EVAL $PUBLISHER 0 $KEY

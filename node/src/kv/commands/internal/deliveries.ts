@@ -121,6 +121,7 @@ function putBack(
 
   const pushed = elements.toReversed();
   const list = new ListElements(keyspace, key);
+  store.work.charge(pushed.length / 4);
   for (const element of pushed) {
     store.work.charge(element.length / COPIED_BYTES);
     list.insert(end === 'LEFT' ? 0 : list.length, element);
