@@ -106,6 +106,19 @@ test('a SELECT that went through the log gets its kept reply, although its datab
   assert.equal(connection.move().read(), '+OK -ERR DB index is out of range :2');
 });
 
+test('an EXEC that has run gets its kept reply, although the move has lost its watches', () => {
+  const lone = new LoneReplica();
+  const connection = lone.connectWithSession();
+  const early = connection.send(`WATCH ${Array.from({ length: 2_100 }, (_, index) => index).join(' ')}`);
+  lone.pass(500);
+  assert.equal(early + connection.read(), '+OK');
+  assert.equal(connection.send('MULTI', 'INCR k'), '+OK +QUEUED');
+  connection.losesOutput = true;
+  connection.send('EXEC');
+  lone.pass(500);
+  assert.equal(connection.move().read(), '*1 :1');
+});
+
 test('an EXEC that has run gets its kept reply, although it has changed its own watched key', () => {
   const connection = new LoneReplica().connectWithSession();
   assert.equal(connection.send('WATCH k', 'MULTI', 'INCR k'), '+OK +OK +QUEUED');

@@ -162,9 +162,9 @@ const REPLAYS: readonly Mutant[] = [
   },
   {
     name: 'kept revisions of WATCH ignored',
-    file: 'src/servers/resp/commands/transaction/transaction.ts',
-    replace: 'if (!isArrayReply(outcome)) {',
-    by: 'if (!Array.isArray(outcome)) {',
+    file: ROUTER,
+    replace: 'transaction.watch(database, keys, bytes)',
+    by: 'transaction.watch(database, this.#resumption.isKept ? [] : keys, bytes)',
     why: 'a failover aborts a transaction whose WATCH has followed a write',
     seenBy: resumptionTest('a WATCH that is sent again has the revisions of its first attempt'),
   },
