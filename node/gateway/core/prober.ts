@@ -8,12 +8,12 @@ import type { Replicas } from './replicas.ts';
 
 export class Prober {
   readonly #stopwatch: Stopwatch;
-  readonly #backoff: ChoicePace;
+  readonly #pace: ChoicePace;
   readonly #busy = new BusyMeter();
 
   constructor(stopwatch: Stopwatch, pace: ChoicePace) {
     this.#stopwatch = stopwatch;
-    this.#backoff = pace;
+    this.#pace = pace;
   }
 
   /** Each shard gets one probe at most, because probes that leave together delay each other unequally. */
@@ -37,6 +37,6 @@ export class Prober {
   /** The two processes may be busy in turns, so their shares add up. */
   echoed(link: Link, busyPercent: number): void {
     const idleChance = Math.max(0, 1 - busyPercent / 100 - this.#busy.share);
-    link.distance.echoed(this.#stopwatch.nowMs(), idleChance, this.#backoff.idleProbes);
+    link.distance.echoed(this.#stopwatch.nowMs(), idleChance, this.#pace.idleProbes);
   }
 }

@@ -31,7 +31,7 @@ export interface ChoiceListener<Link> {
 }
 
 export class NearestReplica<Link extends MeasuredLink> {
-  readonly #backoff: ChoicePace;
+  readonly #pace: ChoicePace;
   readonly #listener: ChoiceListener<Link>;
   #link: Link | undefined;
   #lastLeader: Link | undefined;
@@ -44,7 +44,7 @@ export class NearestReplica<Link extends MeasuredLink> {
   #sinceDepartureMs = 0;
 
   constructor(pace: ChoicePace, listener: ChoiceListener<Link>) {
-    this.#backoff = pace;
+    this.#pace = pace;
     this.#listener = listener;
   }
 
@@ -55,7 +55,7 @@ export class NearestReplica<Link extends MeasuredLink> {
 
   /** Whether a move is imminent, so that further measurements are valuable. */
   get isDeciding(): boolean {
-    return this.#favorite !== this.#link && this.#favoredMs >= this.#waitMs() - this.#backoff.confirmMs;
+    return this.#favorite !== this.#link && this.#favoredMs >= this.#waitMs() - this.#pace.confirmMs;
   }
 
   /** Whether the connections at this link stay although it has no quorum, because an election may be on. */
@@ -126,7 +126,7 @@ export class NearestReplica<Link extends MeasuredLink> {
 
   /** How long the measurements must favor another replica before the gateway moves there. */
   #waitMs(): number {
-    const { confirmMs, dwellMs } = this.#backoff;
+    const { confirmMs, dwellMs } = this.#pace;
     if (this.#link !== undefined) return dwellMs;
     if (this.#departures === 0) return confirmMs;
     return backoffMs(this.#departures - 1, { initialMs: dwellMs, maxMs: RETURN_MS_MAX, jitter: 'none' });
