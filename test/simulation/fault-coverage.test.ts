@@ -15,6 +15,8 @@ const SEEDS = 300;
 const GATEWAY_SEEDS_MAX = 600;
 const GATEWAY_EVENTS = [
   'job delivered',
+  'job returned',
+  'job requeued',
   'message delivered',
   'last message delivered',
   'write refused',

@@ -27,7 +27,7 @@ export class Gateway implements LinkListener {
   readonly #startup: StartupWait;
   readonly #prober: Prober | undefined;
   #lastConnection = 0;
-  #nowMs: number | undefined;
+  #hasTicked = false;
   #pingAtMs = 0;
   #reportedAmbiguity = false;
   #isDraining = false;
@@ -95,9 +95,11 @@ export class Gateway implements LinkListener {
 
   /** `nowMs` is a monotonic time that is not negative. */
   tick(nowMs: number): void {
-    const elapsedMs = Math.min(nowMs - (this.#nowMs ?? nowMs), TICK_GAP_MS_MAX);
-    this.#context.previousTickMs = this.#nowMs ?? nowMs;
-    this.#context.tickMs = this.#nowMs = nowMs;
+    const context = this.#context;
+    context.previousTickMs = this.#hasTicked ? context.tickMs : nowMs;
+    context.tickMs = nowMs;
+    this.#hasTicked = true;
+    const elapsedMs = Math.min(nowMs - context.previousTickMs, TICK_GAP_MS_MAX);
     for (const shard of this.shards.all) {
       shard.replicas.tick(elapsedMs);
       this.#reviewReplicas(shard);
@@ -112,7 +114,7 @@ export class Gateway implements LinkListener {
       if (moves < MOVES_PER_TICK_MAX && connection.relocate()) moves += 1;
     }
     this.#relieveMemory(elapsedMs);
-    this.#context.slowPipelines.tick(elapsedMs, this.shards.first.replicas.preferred);
+    context.slowPipelines.tick(elapsedMs, this.shards.first.replicas.preferred);
     for (const shard of this.shards.all) {
       const link = shard.replicas.preferred;
       if (link === undefined) continue;

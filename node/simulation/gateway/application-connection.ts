@@ -85,6 +85,14 @@ export class ApplicationConnection implements TransportListener {
       : `ConnectionSurvives: ${this.name} still waits for ${brief(awaited)}`;
   }
 
+  /** Whether the cluster may have requeued a job that this connection has had. */
+  get mayHaveRepeatedJobs(): boolean {
+    const { options, cluster } = this.#world;
+    return (
+      options.returnsUnconfirmedPops === true && (this.#gateway.wasKilled || cluster.copies.wereAllCopies)
+    );
+  }
+
   /** A connection that no fault disturbs must have all its replies once it has stopped waiting. */
   checkAnswered(): void {
     if (this.unanswered.length > 0)
@@ -113,6 +121,7 @@ export class ApplicationConnection implements TransportListener {
 
   received(buffer: Buffer): void {
     const cursor = { buffer, at: 0 };
+    this.record.bytesInFlight -= buffer.length;
     try {
       for (let reply = this.#reader.read(cursor); reply !== undefined; reply = this.#reader.read(cursor))
         this.#check(reply);
@@ -154,7 +163,9 @@ export class ApplicationConnection implements TransportListener {
     if (request.words[0] !== 'BLPOP') return true;
     const { reason } = this.record.end ?? {};
     const { copies, hasMovedQueue = false } = this.#world.cluster;
-    return reason === 'killed' || reason === 'memory' || copies.wereAllCopies || hasMovedQueue;
+    if (copies.wereAllCopies || hasMovedQueue) return true;
+    if (reason !== 'killed' && reason !== 'memory') return false;
+    return this.#world.options.returnsUnconfirmedPops !== true || this.record.bytesInFlight > 0;
   }
 
   /** Whether the gateway has had no replica from the moment of the request until the end of the input. */

@@ -48,6 +48,10 @@ export class Applications {
     const connection = this.connect();
     const rules = ['on', `>${PASSWORD}`, '~*', '&*', '+@all', '-flushall'];
     connection.send(USERS.map((user) => fixed(['ACL', 'SETUSER', user, ...rules])));
+    if (this.#world.options.returnsUnconfirmedPops === true)
+      connection.send(
+        DATABASES.map((index) => fixed(['CONFIG', 'SET', `db${index}-unconfirmed-pops`, 'return'])),
+      );
     this.#needsPassword = this.#world.options.needsPassword;
     // A connection cannot resume after it has replaced its own password.
     if (this.#needsPassword)

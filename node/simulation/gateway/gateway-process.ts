@@ -21,6 +21,8 @@ const LOOPBACK_DELAY_MEAN_MS = 0.3;
 /** What has happened to a connection at its gateway. Only checkers use it. */
 export interface ConnectionRecord {
   readonly wire: WireEnd;
+  /** The bytes that the gateway has written, and that have not reached the application. */
+  bytesInFlight: number;
   /** Set if the input ended at the gateway during an outage of a cluster without shards. */
   endedInOutage?: { readonly sinceMs: number; readonly isLong: boolean };
   end?: { readonly reason: CloseReason | 'killed'; readonly detail: string };
@@ -35,6 +37,7 @@ export class SimulatedGateway {
   readonly links = new Map<Machine, SimulatedLinkSocket>();
   readonly zone: number;
   isDraining = false;
+  wasKilled = false;
   readonly #world: GatewayWorld;
   readonly #random: Random;
   readonly #records = new Map<string, ConnectionRecord>();
@@ -66,9 +69,9 @@ export class SimulatedGateway {
     const { time } = this.#world;
     const options = { time, random: this.#random, delayMeanMs: LOOPBACK_DELAY_MEAN_MS };
     const own = new WireEnd(this.process, new Process(time), options);
-    const record = { wire: own.peer };
+    const record = { wire: own.peer, bytesInFlight: 0 };
     this.#records.set(name, record);
-    this.process.run(() => this.#accept(own, name));
+    this.process.run(() => this.#accept(own, name, record));
     return record;
   }
 
@@ -79,6 +82,7 @@ export class SimulatedGateway {
   }
 
   kill(): void {
+    this.wasKilled = true;
     this.process.end();
     for (const { wire } of this.links.values()) wire.cut(0, this.#random.pick(NOTICE_DELAYS_MS));
     for (const record of this.#records.values()) {
@@ -87,11 +91,12 @@ export class SimulatedGateway {
     }
   }
 
-  #accept(wire: WireEnd, remoteAddress: string): void {
+  #accept(wire: WireEnd, remoteAddress: string, record: ConnectionRecord): void {
     const connection = this.core.accept({
       remoteAddress,
       localAddress: this.request.name,
       write(bytes) {
+        record.bytesInFlight += bytes.length;
         wire.write(bytes);
         return !wire.needsDrain;
       },

@@ -19,7 +19,8 @@ export class Ledger {
   /** Each of these pops may have taken a job that no application has seen. */
   popsInDoubt = 0;
   readonly #jobs = new Map<string, Item>();
-  readonly #taken = new Set<string>();
+  /** Each job that was taken, and whether it may be taken once more. */
+  readonly #taken = new Map<string, () => boolean>();
   /** The messages of each publisher, in order. */
   readonly #published = new Map<string, Map<string, Item>>();
   readonly #heard = new Map<Subscriber, string[]>();
@@ -31,9 +32,10 @@ export class Ledger {
   }
 
   /** Called for each job that is popped, or that is still queued at the end. */
-  take(text: string): void {
-    if (this.#taken.has(text)) throw new Violation(`RunsExactlyOnce: job ${text} was delivered twice`);
-    this.#taken.add(text);
+  take(text: string, mayBeRepeated = (): boolean => false): void {
+    if (this.#taken.get(text)?.() === false)
+      throw new Violation(`RunsExactlyOnce: job ${text} was delivered twice`);
+    this.#taken.set(text, mayBeRepeated);
   }
 
   addMessage(publisher: string, text: string): Item {
@@ -62,7 +64,7 @@ export class Ledger {
   }
 
   check(): void {
-    for (const text of this.#taken) {
+    for (const text of this.#taken.keys()) {
       if ((this.#jobs.get(text)?.state ?? 'sent') === 'sent')
         throw new Violation(`RunsExactlyOnce: job ${text} exists, but its request was refused or dropped`);
     }

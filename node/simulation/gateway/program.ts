@@ -260,7 +260,7 @@ export class Program {
     const expect = (reply: Value): Value => {
       if (reply === null && time.now >= earliestMs) return null;
       if (reply?.[0] !== QUEUE) return [QUEUE, 'a job'];
-      this.#ledger.take(reply[1] as string);
+      this.#ledger.take(reply[1] as string, () => this.#connection.mayHaveRepeatedJobs);
       count('job delivered');
       return reply;
     };

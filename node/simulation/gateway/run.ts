@@ -4,6 +4,7 @@
  */
 import { RENEW_INTERVAL_MS } from '../../lib/gateway-protocol/limits.ts';
 import { SESSION_LIMITS } from '../../src/kv/state/session-limits.ts';
+import type { Store } from '../../src/kv/store.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { History } from '../clients/history.ts';
 import { Violation } from '../violation.ts';
@@ -38,6 +39,7 @@ const ANSWERS_MS_MAX = 60_000;
 const EXPIRY_MS_MAX = 300_000;
 const STRANGER_SHARE = 0.3;
 const CROWD_SHARE = 0.15;
+const RETURNING_SHARE = 0.2;
 /** Every gateway dials a new endpoint many times in this period. */
 const MEETING_MS = 3_000;
 
@@ -46,7 +48,13 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   const random = new Random(seed).fork('gateways');
   const zones = drawZones(random.fork('zones'));
   const searchingConnections = random.fork('options').fork('searches').pick([0, 0, 0, 6]);
-  const options = { ...drawGatewayRunOptions(random.fork('options')), zones, searchingConnections };
+  const returnsUnconfirmedPops = random.fork('options').fork('pops').chance(RETURNING_SHARE);
+  const options = {
+    ...drawGatewayRunOptions(random.fork('options')),
+    zones,
+    searchingConnections,
+    returnsUnconfirmedPops,
+  };
   const context = beginRun(readable);
   const clusterWorld = drawClusterWorld(random, context, {
     version: VERSION,
@@ -130,11 +138,17 @@ function checkOutcome(world: GatewayWorld<Cluster>, fleet: GatewayFleet, applica
   // A gateway renews its sessions only while it has a connection.
   for (const gateway of fleet.running) applications.connect(gateway);
   within(time, 4 * RENEW_INTERVAL_MS, 100, () => leakOfRunning(world, fleet.running));
+  const store = (): Store | undefined => cluster.leader?.replica?.applier.store;
+  // The jobs of a dead gateway return when it expires.
+  if (world.options.returnsUnconfirmedPops === true)
+    within(time, EXPIRY_MS_MAX, 500, () =>
+      store()?.state.deliveries.size === 0 ? undefined : 'PopsAreAccounted: a delivery has no verdict',
+    );
   complete(time, applications.audit());
   within(time, ANSWERS_MS_MAX, 50, () => applications.ledger.fault);
   applications.ledger.check();
-  const returned = cluster.leader?.replica?.applier.store.tallies.poppedElements.returned ?? 0;
-  if (returned > 0) world.count('job returned');
+  for (const fate of ['returned', 'requeued'] as const)
+    if ((store()?.tallies.poppedElements[fate] ?? 0) > 0) world.count(`job ${fate}`);
   for (const gateway of fleet.running) gateway.drain();
   within(time, EXPIRY_MS_MAX, 500, () => leakAfterStop(world, fleet.all));
   cluster.checkContents();

@@ -197,3 +197,6 @@ export const PREFETCH_KEYS_MIN = 20_000;
 
 /** Visiting this many deliveries of blocking pops counts as one unit of work. */
 export const DELIVERIES_PER_WORK = 8;
+
+/** Pushing this many elements onto a list counts as one unit of work, besides copying them. */
+export const PUSHES_PER_WORK = 4;

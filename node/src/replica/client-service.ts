@@ -125,6 +125,10 @@ export class ClientService implements ReplicaApi {
     return this.#options.applier.store.rules;
   }
 
+  get appliedRevision(): number {
+    return this.#options.applier.store.state.revision;
+  }
+
   limitInputs(): LimitInputs {
     const { core, applier } = this.#options;
     return {

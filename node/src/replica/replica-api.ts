@@ -181,6 +181,7 @@ export interface ReplicaApi {
   readonly definitions: ReadonlyDefinitions;
   /** The rules as of the same slot. On a standby, they are those of the primary. */
   readonly appliedRules: Rules;
+  readonly appliedRevision: number;
   readonly pendingPops: Pick<PendingPops, 'isEmpty' | 'involves' | 'after'>;
   /**
    * Sends a message to the subscribers on all replicas, bypassing the log. Replies with the number of

@@ -69,6 +69,7 @@ export class DirectConnection implements TransportListener {
   /** Whether the replica knew of shards when it accepted the connection. */
   readonly isSharded: boolean;
   isClosed = false;
+  wasReset = false;
   readonly #world: RunContext;
   readonly #wire: WireEnd;
   readonly #serverEnd: ServerEnd;
@@ -131,6 +132,7 @@ export class DirectConnection implements TransportListener {
    */
   leave(way: 'end' | 'reset'): void {
     this.#hasLeft = true;
+    this.wasReset ||= way === 'reset';
     if (way === 'end') this.#wire.endOutput();
     else this.#wire.destroy();
   }

@@ -12,6 +12,7 @@ import type { DirectConnection, Done, Server } from './direct-connection.ts';
 const POP_TIMEOUTS_SECONDS = ['0.01', '0.05', '0.15'];
 
 interface Pop {
+  readonly connection: DirectConnection;
   /** Whether its client has not learned the outcome. */
   isInDoubt: boolean;
   /** Set if the port learned that the client had left at a moment when the pop could not be taking a job. */
@@ -67,7 +68,7 @@ export class JobOperations {
   #pop(connection: DirectConnection, done: Done): void {
     // This second key stays empty. It identifies the request among the waits of the store.
     const marker = this.#unique();
-    const pop: Pop = { isInDoubt: false, leftWhile: undefined };
+    const pop: Pop = { connection, isInDoubt: false, leftWhile: undefined };
     this.#pops.push(pop);
     // A pop behind other requests may still run after its client has ended its output, as in Redis.
     if (connection.isIdle)
@@ -87,12 +88,18 @@ export class JobOperations {
 
   #check(remaining: readonly string[]): void {
     for (const job of remaining) this.#ledger.take(job);
-    for (const { isInDoubt, leftWhile } of this.#pops) {
+    for (const { connection, isInDoubt, leftWhile } of this.#pops) {
       if (!isInDoubt) continue;
-      if (leftWhile === undefined) this.#ledger.popsInDoubt += 1;
-      else this.#world.count(`client left while ${leftWhile}`);
+      if (leftWhile !== undefined) this.#world.count(`client left while ${leftWhile}`);
+      else if (this.#mayHaveLostJob(connection)) this.#ledger.popsInDoubt += 1;
     }
     this.#ledger.check();
+  }
+
+  /** Otherwise, the element of a pop has reached its client, or has returned to its list. */
+  #mayHaveLostJob({ server: { process, replica }, wasReset }: DirectConnection): boolean {
+    const hasQueueMoved = replica.applier.store.state.shard?.ownsKey(this.#key) === false;
+    return wasReset || process.ended || hasQueueMoved;
   }
 
   #unique(): string {

@@ -90,6 +90,10 @@ export class Deliveries {
     return [...(this.holder(holder)?.deliveries.values() ?? [])];
   }
 
+  some(holder: string, matches: (delivery: Delivery) => boolean): boolean {
+    return this.holder(holder)?.deliveries.values().some(matches) === true;
+  }
+
   all(): Delivery[] {
     return this.#holders
       .values()

@@ -286,6 +286,10 @@ class TracedReplica implements ReplicaApi {
     return this.#replica.appliedRules;
   }
 
+  get appliedRevision(): number {
+    return this.#replica.appliedRevision;
+  }
+
   limitInputs(): LimitInputs {
     return this.#replica.limitInputs();
   }

@@ -115,9 +115,13 @@ export class HeldDeliveries implements DeliveryListener {
   }
 
   settled(delivery: Delivery, fate: Fate, reason = ''): void {
+    const isOwn = delivery.holder === this.#options.process;
+    // A switchover takes all replies for written. Only their holder knows better.
+    if (isOwn && fate === 'written' && this.#verdicts.get(delivery.number) === false)
+      return this.settled(delivery, 'dropped', 'the client gave up during a switchover');
     this.#store.tallies.poppedElements[fate] += delivery.elements.length;
     if (fate === 'dropped' || fate === 'requeued') this.#doubtful.add(delivery, fate, reason);
-    if (delivery.holder === this.#options.process) this.#forget(delivery.number);
+    if (isOwn) this.#forget(delivery.number);
   }
 
   // --- Verdicts -----------------------------------------------------------------------------------

@@ -7,7 +7,6 @@ import assert from 'node:assert/strict';
 import { ALL_SLOTS } from '../../../lib/sharding/ownership.ts';
 import { SESSION_GONE, SESSION_MOVED } from '../../kv/commands/internal/gateways.ts';
 import { FENCED, NoRoom, OUT_OF_TURN, UNKEPT_READ } from '../../kv/execution/session-request.ts';
-import type { Delivery } from '../../kv/state/deliveries.ts';
 import { keptReplyBytesMax } from '../../kv/state/gateway-limits.ts';
 import { type KeptReply, keptReplies, NO_HANDLE, type ResumableSession } from '../../kv/state/gateways.ts';
 import { returningDatabasesOf } from '../../kv/state/unconfirmed-pops.ts';
@@ -92,12 +91,9 @@ export class LocalSession implements AttachedSession, RequestOwner {
   }
 
   get needsPromptConfirmation(): boolean {
-    const returning = returningDatabasesOf(this.#host.store.state.definitions);
-    return returning.size > 0 && this.#deliveries().some(({ database }) => returning.has(database));
-  }
-
-  #deliveries(): Delivery[] {
-    return this.#host.store.state.deliveries.of(this.#holder);
+    const { definitions, deliveries } = this.#host.store.state;
+    const returning = returningDatabasesOf(definitions);
+    return returning.size > 0 && deliveries.some(this.#holder, ({ database }) => returning.has(database));
   }
 
   // --- Called by the server ---------------------------------------------------------------------
@@ -132,7 +128,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
   end(done?: (failure: Failure | undefined) => void): void {
     this.detach();
     // The end of the session would keep a later confirmation from reaching its deliveries.
-    if (this.#deliveries().some(({ number }) => number <= this.confirmed))
+    if (this.#host.store.state.deliveries.some(this.#holder, ({ number }) => number <= this.confirmed))
       this.#host.log(INTERNAL.confirmReplies, [this.handle, this.confirmed]);
     const args = [this.#gateway, this.#connection, this.handle, Number(done !== undefined)];
     this.#host.log(INTERNAL.endConnection, args, (outcome) =>

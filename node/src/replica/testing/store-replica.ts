@@ -168,6 +168,10 @@ export class StoreReplica implements ReplicaApi {
     return this.store.rules;
   }
 
+  get appliedRevision(): number {
+    return this.store.state.revision;
+  }
+
   limitInputs(): LimitInputs {
     const { version, scriptMemory } = this.status();
     return { version, affordableBytes: scriptMemory.affordableBytes };

@@ -6,7 +6,7 @@ import type { Command } from '../../declaration/command.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { isPast, type KeyRecord } from '../../heap/key-record.ts';
-import { COPIED_BYTES, DELIVERIES_PER_WORK } from '../../limits.ts';
+import { COPIED_BYTES, DELIVERIES_PER_WORK, PUSHES_PER_WORK } from '../../limits.ts';
 import { detachedText } from '../../replies/detached-reply.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import type { Delivery, PoppedElements } from '../../state/deliveries.ts';
@@ -121,7 +121,7 @@ function putBack(
 
   const pushed = elements.toReversed();
   const list = new ListElements(keyspace, key);
-  store.work.charge(pushed.length / 4);
+  store.work.charge(pushed.length / PUSHES_PER_WORK);
   for (const element of pushed) {
     store.work.charge(element.length / COPIED_BYTES);
     list.insert(end === 'LEFT' ? 0 : list.length, element);

@@ -9,6 +9,7 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { NO_SUCH_KEY } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { PUSHES_PER_WORK } from '../../limits.ts';
 import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { requireLength, requireLengths } from '../support/string-values.ts';
 import type { End } from './pops.ts';
@@ -143,7 +144,7 @@ function push(keyspace: Keyspace, args: Arguments<2>, end: End): Reply | LongWor
   requireLengths(keyspace, args);
   const key = args[0];
   const list = new ListElements(keyspace, key);
-  keyspace.chargeWork(args.length / 4);
+  keyspace.chargeWork(args.length / PUSHES_PER_WORK);
   const pushElement = (index: number): true => {
     list.insert(end === 'LEFT' ? 0 : list.length, argumentAt(args, 1 + index));
     return true;

@@ -9,6 +9,7 @@ import { databaseCountOf } from '../../../kv/state/settings.ts';
 import { isSavedSubscriptions, type SavedSubscriptions } from '../../../pubsub/saved-subscriptions.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
+import { isWholeNumber } from '../../../../lib/whole-number.ts';
 import type { Client, ReplyMode } from '../../resp/client/client.ts';
 import type { TrackingMode } from '../../resp/client/push-modes.ts';
 import { isSyncOptions, type SyncOptions } from '../../resp/client/sync-options.ts';
@@ -17,7 +18,11 @@ import type { Caller } from '../../resp/client/caller.ts';
 import { commandEntry } from '../../resp/commands/command-table.ts';
 import { selectAtOnce } from '../../resp/commands/select-command.ts';
 import type { Transaction } from '../../resp/commands/transaction/transaction.ts';
-import { fitsSavedState, type KeyWatch } from '../../resp/commands/transaction/watched-keys.ts';
+import {
+  fitsSavedState,
+  type KeyWatch,
+  UNKNOWN_REVISION,
+} from '../../resp/commands/transaction/watched-keys.ts';
 import type { Protocol } from '../../resp/wire/client-reply.ts';
 
 /** What the requests up to some position have done to their connection. */
@@ -117,8 +122,6 @@ export function restoreState(
 export function restoreWatches(caller: Caller, transaction: Transaction, state: ConnectionState): void {
   if (!state.isWatching) return;
   const { replica, sharding } = caller.server;
-  // A restore of data directories may have taken the store back, and its revisions are then issued again.
-  const { revision } = replica.status();
   const ownership = sharding?.replication.ownership ?? null;
   const isServed = (key: string, database: number): boolean =>
     ownership === null ||
@@ -126,7 +129,8 @@ export function restoreWatches(caller: Caller, transaction: Transaction, state: 
   transaction.watches.restore(
     state.watches,
     ([key, database, , storeRevision]) =>
-      storeRevision <= revision &&
+      // A restore of data directories may have taken the store back, and its revisions are then issued again.
+      storeRevision <= replica.appliedRevision &&
       database < databaseCountOf(replica.definitions) &&
       isServed(key, database) &&
       mayRun(caller, 'watch', [key], database),
@@ -198,15 +202,12 @@ const isName = (value: unknown): boolean => isText(value) && refuseName('', valu
 const isChoice = (value: unknown): boolean =>
   Array.isArray(value) && value.length === 2 && Number.isSafeInteger(value[0]) && isWords(value[1]);
 
-const isAtLeast = (value: unknown, min: number): boolean =>
-  Number.isSafeInteger(value) && (value as number) >= min;
 const isKeyWatch = (value: unknown): value is KeyWatch =>
   Array.isArray(value) &&
   value.length === 4 &&
   isText(value[0]) &&
-  isAtLeast(value[1], 0) &&
-  isAtLeast(value[2], -1) &&
-  isAtLeast(value[3], Math.min(0, value[2] as number));
+  isWholeNumber(value[1]) &&
+  (value[2] === UNKNOWN_REVISION ? value[3] === UNKNOWN_REVISION : value.slice(2).every(isWholeNumber));
 
 const FIELD_CHECKS: Readonly<Record<keyof SavedState, (value: unknown) => boolean>> = {
   user: (value) => value === null || isText(value),
@@ -229,7 +230,7 @@ const FIELD_CHECKS: Readonly<Record<keyof SavedState, (value: unknown) => boolea
   isResumable: (value) => value === true,
   isAnchored: (value) => value === undefined || value === true,
   anchoredChannels: (value) => value === undefined || Number.isSafeInteger(value),
-  sessionId: (value) => value === null || (Number.isSafeInteger(value) && (value as number) >= 0),
+  sessionId: (value) => value === null || isWholeNumber(value),
   choices: (value) => Array.isArray(value) && value.every(isChoice),
   subscriptions: (value) => value === null || isSavedSubscriptions(value),
 };

@@ -63,6 +63,10 @@ export class ScriptedReplica implements ReplicaApi {
     return CURRENT_RULES;
   }
 
+  get appliedRevision(): number {
+    return this.status().revision;
+  }
+
   limitInputs(): LimitInputs {
     const { version, scriptMemory } = this.status();
     return { version, affordableBytes: scriptMemory.affordableBytes };

@@ -8,6 +8,7 @@ import { keysOfRequest } from '../../../../kv/declaration/command-keys.ts';
 import { isRerouted, isShardRefusal } from '../../../../kv/sharding/refusals.ts';
 import { INTERNAL, runsScript } from '../../../../kv/wrappers/internal-codes.ts';
 import { encodeTransaction } from '../../../../kv/wrappers/multi-exec.ts';
+import { isWholeNumber } from '../../../../../lib/whole-number.ts';
 import { keySlot } from '../../../../../lib/redis/key-slot.ts';
 import { eachMember, ErrorReply, isArrayReply, NULL_ARRAY, OK } from '../../../../../lib/redis/reply.ts';
 import type { ReplicaApi } from '../../../../replica/replica-api.ts';
@@ -184,7 +185,7 @@ export class Transaction {
       }
       // After a move, this is a kept reply, and nothing proves that it belongs to this request.
       const revisions = [...eachMember(outcome)];
-      if (revisions.length === keys.length + 1 && revisions.every(isRevision)) noteRevisions(revisions);
+      if (revisions.length === keys.length + 1 && revisions.every(isWholeNumber)) noteRevisions(revisions);
       else this.#watchFailed = true;
       if (this.#missedKey !== undefined && keys.includes(this.#missedKey)) this.#missedKey = undefined;
       return OK;
@@ -245,10 +246,6 @@ export class Transaction {
       finish: (outcome) => replyOfOutcome(queue, outcome, caller, database),
     };
   }
-}
-
-function isRevision(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
 /** A script that declares no keys may use any hash slot. */

@@ -2,10 +2,10 @@
 import { qualifiedKey } from '../../../../kv/keyspace/qualified-key.ts';
 import type { Watch } from '../../../../kv/wrappers/multi-exec.ts';
 
-/** The revision of an absent key is 0. Both revisions are `UNKNOWN` until the replica has reported them. */
+/** The revision of an absent key is 0. Both revisions are unknown until the replica has reported them. */
 export type KeyWatch = [key: string, database: number, revision: number, storeRevision: number];
 
-const UNKNOWN = -1;
+export const UNKNOWN_REVISION = -1;
 /** The memory of a watched key beyond its name. */
 const WATCH_BYTES = 64;
 /** Every change of `saved` is sent to the gateway as a whole, so its size is limited. */
@@ -42,7 +42,7 @@ export class WatchedKeys {
 
   /** Returns the function that takes the store's revision, followed by one revision for each key. */
   begin(database: number, keys: readonly string[], bytes: number): (revisions: readonly number[]) => void {
-    const watches = keys.map((key): KeyWatch => [key, database, UNKNOWN, UNKNOWN]);
+    const watches = keys.map((key): KeyWatch => [key, database, UNKNOWN_REVISION, UNKNOWN_REVISION]);
     const saved = this.saved?.concat(
       watches.filter(([key]) => !this.#byKey.has(qualifiedKey(database, key))),
     );
@@ -70,7 +70,7 @@ export class WatchedKeys {
   restore(saved: readonly KeyWatch[] | undefined, isValidHere: (watch: KeyWatch) => boolean): void {
     this.clear();
     this.saved = saved;
-    this.areLost = saved?.every((watch) => watch[2] !== UNKNOWN && isValidHere(watch)) !== true;
+    this.areLost = saved?.every((watch) => watch[2] !== UNKNOWN_REVISION && isValidHere(watch)) !== true;
     if (saved === undefined || this.areLost) return;
     for (const watch of saved) {
       this.#add(watch);
