@@ -56,6 +56,11 @@ export class BufferBudget {
     return this.#isExhausted;
   }
 
+  /** Whether memory is exhausted, and the holder has at least an average share of it. */
+  isExhaustedBy({ heldBytes }: Holder): boolean {
+    return this.#isExhausted && heldBytes * this.#holders.size >= this.#usedBytes;
+  }
+
   get isOverdrawn(): boolean {
     return this.#usedBytes > OVERDRAWN_SHARE * this.limitBytes;
   }

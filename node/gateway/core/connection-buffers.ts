@@ -1,5 +1,6 @@
 /** The bytes that one connection holds. It takes more from either side only as the budget allows. */
 import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
+import { SENDING_BYTES_MIN } from '../../src/flow/memory/limits.ts';
 import type { BufferBudget, Holder } from './buffer-budget.ts';
 import type { ApplicationSocket } from './gateway-io.ts';
 import { HeldOutput } from './held-output.ts';
@@ -35,6 +36,10 @@ export class ConnectionBuffers implements Holder {
   #sinceGrantMs = 0;
   /** How long the application has read nothing while its replies took memory that others need. */
   #unreadMs = 0;
+  /** The part of that time in which memory was exhausted. */
+  #exhaustedUnreadMs = 0;
+  /** The end of the input when the application last made progress. */
+  #progressAt = 0;
   #isReading = true;
   /** The end of the input when reading was last allowed. A permission lasts until it has been used. */
   #permittedAt = 0;
@@ -52,12 +57,18 @@ export class ConnectionBuffers implements Holder {
   }
 
   get isUnreadTooLong(): boolean {
-    return this.#unreadMs >= (this.#budget.isExhausted ? EXHAUSTED_UNREAD_MS_MAX : UNREAD_MS_MAX);
+    if (this.#unreadMs >= UNREAD_MS_MAX) return true;
+    return this.#exhaustedUnreadMs >= EXHAUSTED_UNREAD_MS_MAX && this.#budget.isExhaustedBy(this);
   }
 
   writable(): void {
-    this.#unreadMs = 0;
+    this.#noteProgress();
     this.output.writable();
+  }
+
+  #noteProgress(): void {
+    this.#unreadMs = this.#exhaustedUnreadMs = 0;
+    this.#progressAt = this.input.end;
   }
 
   /** Returns to the last checkpoint, from which the next stream continues. */
@@ -96,7 +107,12 @@ export class ConnectionBuffers implements Holder {
   }
 
   tick(elapsedMs: number, hasEnded: boolean): void {
-    if (this.output.unreadBytes > 0 && (hasEnded || this.#budget.isScarce)) this.#unreadMs += elapsedMs;
+    // Some clients send their whole pipeline before they read.
+    if (this.input.end - this.#progressAt >= SENDING_BYTES_MIN) this.#noteProgress();
+    else if (this.output.unreadBytes > 0 && (hasEnded || this.#budget.isScarce)) {
+      this.#unreadMs += elapsedMs;
+      if (this.#budget.isExhausted) this.#exhaustedUnreadMs += elapsedMs;
+    }
     this.#sinceGrantMs += elapsedMs;
     if (this.#sinceGrantMs >= UNUSED_WINDOW_MS_MAX && this.#budget.forgetLongReplies(this))
       this.#user.stream?.reclaimOutputCredit();

@@ -323,6 +323,32 @@ test('an application that does not read delays nobody, and is disconnected if me
   assert.deepEqual([bench.closings, bench.gateway.budget.usedBytes], [['memory'], 0]);
 });
 
+test('an application that reads only after its pipeline stays connected while it is sending', () => {
+  const bench = new GatewayBench();
+  const [leader] = bench.replicas;
+  const application = bench.connect('a'.repeat(1_000));
+  application.reads = false;
+  for (let answered = 1; leader.stream(1).credit >= 4_000; answered += 1)
+    leader.send(1, PIECE.slice(0, 4_000), answered);
+  for (let step = 0; step < 2; step += 1) {
+    bench.pass(20_000);
+    application.connection.receive('b'.repeat(270_000));
+  }
+  bench.pass(20_000);
+  assert.deepEqual(bench.closings, []);
+});
+
+test('a short pause of a reader is tolerated while another application exhausts the memory', () => {
+  const bench = new GatewayBench();
+  const [leader] = bench.replicas;
+  bench.connect('a').reads = false;
+  leader.send(1, 'A', 1);
+  bench.connect('x'.repeat(2_100_000));
+  assert.ok(bench.gateway.budget.isExhausted);
+  bench.pass(5_000);
+  assert.deepEqual(bench.closings, []);
+});
+
 test('if blocked pipelines exhaust the memory, the largest is closed', () => {
   const bench = new GatewayBench();
   const applications = [1, 1_100_000, 1_000_000].map((bytes) => bench.connect('x'.repeat(bytes)));

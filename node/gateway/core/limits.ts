@@ -89,7 +89,7 @@ export const TURN_STEP_MS = 150;
 /** How long an application may read nothing while memory is scarce or after its end, as at a replica. */
 export const UNREAD_MS_MAX = 30_000;
 
-/** The same while memory is exhausted, when all other applications wait. */
+/** The same for a connection that has helped to exhaust the memory, because all other applications wait. */
 export const EXHAUSTED_UNREAD_MS_MAX = 2_000;
 
 /** If memory stays exhausted this long without any reply, the largest connections are closed. */
