@@ -50,14 +50,16 @@ for (const route of ['directly', 'through a gateway']) {
     for (const index of paused) cluster.signal(index, 'SIGCONT');
     await Promise.all(runs.map((run) => run.works()));
 
-    // A worker that is connected directly may exit with a job, which is only reported.
-    await Promise.all(runs.map((run) => run.drain(gateway === undefined ? run.answers.length : 0)));
+    // Without a gateway, Celery exits at `CLUSTERDOWN` with the jobs that it holds, which is only reported.
+    const isSupported = ({ program }: ProgramRun): boolean =>
+      gateway !== undefined || !program.name.startsWith('Celery');
+    await Promise.all(runs.map((run) => run.drain(isSupported(run) ? 0 : run.answers.length)));
     for (const run of runs) {
       const { lost, repeated } = damageOf(run);
       const text = `${run.program.name}: ${lost} lost, ${repeated} repeated; ${run.figures}`;
       t.diagnostic(text);
-      if (gateway !== undefined)
-        assert.ok(lost === 0 && repeated <= 1 && run.exits === 0, `${text}\n${run.output}`);
+      if (isSupported(run)) assert.equal(lost, 0, `${text}\n${run.output}`);
+      if (gateway !== undefined) assert.ok(repeated <= 1 && run.exits === 0, `${text}\n${run.output}`);
     }
   });
 }

@@ -62,6 +62,21 @@ test('spec.routing waits for cluster version 6, without holding up the other set
   });
 });
 
+test('unconfirmedPops is a setting of its database, which waits for cluster version 7', async () => {
+  const overrides = [{ index: 2, quota: '1k', unconfirmedPops: 'return' }] as const;
+  const spec = { engine: { leaseReads: false }, databases: { overrides } };
+  const { sent, status } = await sentFor(spec, {}, 6);
+  assert.deepEqual(sent, { 'db2-maxmemory': '1000' });
+  assert.match(
+    status?.message ?? '',
+    /^unconfirmedPops in spec\.databases\.overrides takes effect at cluster version 7/,
+  );
+  assert.deepEqual(await sentFor(spec, {}, 7), {
+    sent: { 'db2-maxmemory': '1000', 'db2-unconfirmed-pops': 'return' },
+    status: { ready: true },
+  });
+});
+
 test('spec.databases.jsonAndSearch waits for cluster version 6 too', async () => {
   for (const [jsonAndSearch, value] of [
     [true, 'yes'],

@@ -3,58 +3,9 @@ import { describe, it } from 'node:test';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { NULL_ARRAY } from '../../../lib/redis/reply.ts';
-import { Caller } from '../../kv/testing/caller.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
-import { Failure, NotPrimary, type Outcome, type ReplySink } from '../replica-api.ts';
-import { WaitingClients } from './waiting-clients.ts';
-
-interface Written {
-  readonly code: number;
-  readonly args: readonly string[];
-  readonly sink: ReplySink;
-}
-
-/** A replica whose log is applied only when the test requests it. */
-class Waiting extends Caller {
-  clockMs = 0;
-  log: Written[] = [];
-  readonly answers: Outcome[] = [];
-  leave: (() => void) | undefined;
-  readonly clients = new WaitingClients({
-    clock: { nowMs: () => this.clockMs },
-    observe: () => undefined,
-    wake: () => undefined,
-    self: 1,
-    incarnation: 2,
-    availability: { isCutOff: false },
-    applier: { store: this.store },
-    write: (code, args, sink) => this.log.push({ code, args, sink }),
-  });
-
-  wait(line: string): void {
-    const [name = '', ...args] = line.split(' ');
-    const command = commandByName(name);
-    const plan = command?.blockingWrite?.(args);
-    assert(command !== undefined && plan !== undefined);
-    const sink: ReplySink = {
-      settle: (_token, outcome) => this.answers.push(outcome),
-      beginWait: (_token, leave) => {
-        this.leave = leave;
-      },
-    };
-    this.clients.begin(command.code, args, plan, sink, 0, this.clockMs);
-  }
-
-  /** Applies or fails the entries in the log until it is empty. */
-  apply(): void {
-    this.clients.work(this.clockMs, true);
-    while (this.log.length > 0) {
-      const { code, args, sink } = this.log.shift() as Written;
-      sink.settle(0, this.store.executor.execute(code, args, { nowMs: 0, random: 0 }));
-      this.clients.work(this.clockMs, true);
-    }
-  }
-}
+import { Failure, NotPrimary } from '../replica-api.ts';
+import { Waiting, type Written } from './testing/waiting.ts';
 
 describe('the clients of a replica that wait', () => {
   it('are answered when an element is there, or when their time is over', () => {
