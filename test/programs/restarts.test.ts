@@ -7,6 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { startRedisProgram } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
+import { RealGateway } from '../testing/real-gateway.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { installAll } from './testing/languages.ts';
 import { DEFAULT_QUEUES } from './testing/program-list.ts';
@@ -150,27 +151,47 @@ test(`job queues with default settings, through ${ROLLS} rolling restarts`, { sk
   });
 });
 
-test('Celery loses no job if it learns late that a connection has ended', { skip }, async (t) => {
-  const cluster = await RealCluster.start(t);
-  let ready = cluster.indexes;
+/** Runs Celery behind a load balancer, and lets `disconnect` close the connections of each port in turn. */
+async function disconnectCelery(
+  t: TestContext,
+  ports: readonly number[],
+  disconnect: (index: number) => Promise<void>,
+): Promise<void> {
+  let ready = ports;
   let isRush = false;
-  const port = await startService(t, () => ready.map((index) => cluster.address(index).redisPort), {
-    endDelayMs: 150,
-  });
+  const port = await startService(t, () => ready, { endDelayMs: 150 });
   const celery = DEFAULT_QUEUES.find(({ name }) => /celery/i.test(name)) ?? assert.fail('Celery is listed');
   const run = new ProgramRun(celery, port, () => isRush);
   t.after(() => run.stop());
   for (let round = 0; round < DISCONNECTIONS; round += 1) {
     await run.works();
-    const index = round % cluster.indexes.length;
+    const index = round % ports.length;
     isRush = round % 2 === 1;
-    ready = cluster.indexes.filter((other) => other !== index);
-    const url = `http://127.0.0.1:${cluster.address(index).adminPort}/v1/clients/disconnect`;
-    const response = await fetch(url, { method: 'POST' });
-    assert.equal(response.status, 200, await response.text());
+    ready = ports.toSpliced(index, 1);
+    await disconnect(index);
     isRush = false;
-    ready = cluster.indexes;
+    ready = ports;
   }
   await run.drain(0);
   t.diagnostic(`${run.figures}; ${celery.guarantee.check(run, DISCONNECTIONS)}`);
+}
+
+test('Celery loses no job if it learns late that a replica has ended a connection', { skip }, async (t) => {
+  const cluster = await RealCluster.start(t);
+  const ports = cluster.addresses.map(({ redisPort }) => redisPort);
+  await disconnectCelery(t, ports, async (index) => {
+    const url = `http://127.0.0.1:${cluster.address(index).adminPort}/v1/clients/disconnect`;
+    const response = await fetch(url, { method: 'POST' });
+    assert.equal(response.status, 200, await response.text());
+  });
+});
+
+test('Celery loses no job if it learns late that a gateway has ended a connection', { skip }, async (t) => {
+  const cluster = await RealCluster.start(t);
+  const gateways = await Promise.all([0, 1, 2].map(() => RealGateway.start(cluster, { t })));
+  const ports = gateways.map(({ port }) => port);
+  await disconnectCelery(t, ports, async (index) => {
+    assert.equal(await gateways[index]?.stop(), 0);
+    gateways[index] = await RealGateway.start(cluster, { t, port: ports[index] as number });
+  });
 });

@@ -13,7 +13,6 @@ import type { Connection } from '../resp/connection/connection.ts';
 import { closeIdleClients } from '../resp/connection/idle-timeout.ts';
 import { SocketTransport } from '../resp/connection/socket-transport.ts';
 import {
-  AWAIT_JOB_DELAY_MS,
   CLIENTS_MAX,
   CLOSE_SWEEP_MS,
   CLOSE_TIMEOUT_MS,
@@ -47,8 +46,6 @@ export interface RespServerOptions extends RespPortOptions {
 export class RespServer extends RespPort {
   readonly #options: RespServerOptions;
   readonly #server: Server;
-  /** The number of requests to delay jobs that some replica has not answered yet. */
-  #unconfirmedDelays = 0;
 
   constructor(options: RespServerOptions) {
     const { limiter = new ConnectionLimiter(), tls } = options;
@@ -161,15 +158,11 @@ export class RespServer extends RespPort {
 
   /** See `JobDeliveries`. */
   #delayJobs(): void {
-    if (this.clients.values().every(({ client }) => client.isResumable)) return;
-    this.#unconfirmedDelays += 1;
-    this.clusterClients.delayJobs(() => {
-      this.#unconfirmedDelays -= 1;
-    });
+    if (this.clients.values().some(({ client }) => !client.isResumable)) this.clusterClients.delayJobs();
   }
 
   #sweepClosing(connections: readonly Connection[], elapsedMs: number): void {
-    const awaitsPeers = this.#unconfirmedDelays > 0 && elapsedMs < AWAIT_JOB_DELAY_MS;
+    const awaitsPeers = this.clusterClients.awaitsJobDelay(elapsedMs);
     const mayDeliverJob = awaitsPeers || connections.some(({ awaitsJob }) => awaitsJob);
     for (const connection of connections) connection.closeGracefully(elapsedMs, mayDeliverJob);
     for (const connection of connections) connection.closeIfAbandoned();

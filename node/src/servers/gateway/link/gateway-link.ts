@@ -20,7 +20,8 @@ import type { LinkRequest } from '../../../../lib/gateway-protocol/handshake.ts'
 import { GATEWAY_SILENCE_MS_MAX, STATUS_INTERVAL_MS } from '../../../../lib/gateway-protocol/limits.ts';
 import type { SessionsApi } from '../../../replica/resumable/sessions-api.ts';
 import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
-import { CLOSE_SWEEP_MS, HALF_CLOSED_MS, TOO_MANY_CLIENTS } from '../../resp/limits.ts';
+import { HALF_CLOSED_MS, TOO_MANY_CLIENTS } from '../../resp/limits.ts';
+import { DrainingConnections } from './draining-connections.ts';
 import { RECLAIM_INTERVAL_MS } from './limits.ts';
 import type { LinkHost, StreamConnection } from './link-host.ts';
 import type { LinkMemory } from './link-memory.ts';
@@ -67,7 +68,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   readonly #output: LinkOutput;
   readonly #streams = new Map<number, LinkStream>();
   readonly #connections = new Map<number, StreamConnection>();
-  readonly #draining = new WeakSet<StreamConnection>();
+  readonly #draining: DrainingConnections;
   #lastStream = -1;
   #wasAuthenticated = false;
   #isClosed = false;
@@ -92,10 +93,13 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     this.#description = `${request.name} at ${address}`;
     this.#gateway = gatewayId(request.key);
     this.#timeoutMs = request.timeoutMs;
+    this.#draining = new DrainingConnections(owner.host);
     this.#output = new LinkOutput(transport, owner.host, owner.memory, {
       flushed: () => this.#account(),
       removed: ({ id }) => {
-        this.#wasAuthenticated ||= this.#connections.get(id)?.client.authenticated === true;
+        const connection = this.#connections.get(id);
+        this.#wasAuthenticated ||= connection?.client.authenticated === true;
+        if (connection !== undefined) this.#draining.remove(connection);
         this.#streams.delete(id);
         this.#connections.delete(id);
       },
@@ -245,14 +249,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
 
   drain(id: number): void {
     const connection = this.#connections.get(id);
-    if (connection === undefined || this.#draining.has(connection)) return;
-    this.#draining.add(connection);
-    const sweep = (elapsedMs: number): void => {
-      if (!this.#connections.has(id)) return;
-      connection.closeGracefully(elapsedMs);
-      this.#owner.host.loop.after(CLOSE_SWEEP_MS, () => sweep(elapsedMs + CLOSE_SWEEP_MS));
-    };
-    sweep(0);
+    if (connection !== undefined) this.#draining.add(connection);
   }
 
   abandon(id: number): void {

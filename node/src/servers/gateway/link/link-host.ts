@@ -3,14 +3,16 @@ import type { Observer } from '../../../events/replica-events.ts';
 import type { EventLoop } from '../../../flow/event-loop.ts';
 import type { ReplicaApi } from '../../../replica/replica-api.ts';
 import type { SessionsApi } from '../../../replica/resumable/sessions-api.ts';
+import type { ClusterClients } from '../../resp/client/cluster-clients.ts';
 import type { ServerContext } from '../../resp/server-context.ts';
 import type { LinkStream } from './link-stream.ts';
 
 /** The connection that a stream carries. */
 export interface StreamConnection {
   readonly client: { readonly authenticated: boolean; shardChannelsElsewhere: number };
+  readonly awaitsJob: boolean;
   /** See `GracefulClose`. */
-  closeGracefully(elapsedMs: number): void;
+  closeGracefully(elapsedMs: number, mayGetJob: boolean): void;
 }
 
 export interface LinkHost extends Pick<ServerContext, 'sharding'> {
@@ -19,6 +21,7 @@ export interface LinkHost extends Pick<ServerContext, 'sharding'> {
   readonly observer: Observer | undefined;
   readonly memory: { readonly limitBytes: number };
   readonly clients: { readonly size: number };
+  readonly clusterClients: Pick<ClusterClients, 'delayJobs' | 'awaitsJobDelay'>;
   readonly clientsMax: number;
   readonly unauthenticated: { readonly max: number };
   /** Whether a new client has to authenticate. */

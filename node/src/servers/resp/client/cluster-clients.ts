@@ -19,6 +19,7 @@ import {
   QUERIED_FILTER_BYTES_MAX,
   QUERIED_IDS_MAX,
 } from '../limits.ts';
+import { AWAIT_JOB_DELAY_MS } from '../limits.ts';
 import type { CountingRole } from '../topology.ts';
 import { type ClientFilter, filterOfWords, filterWords } from './client-filter.ts';
 import { idInLine } from './client-line.ts';
@@ -43,6 +44,8 @@ const LISTED: Readonly<Record<CountingRole, { readonly own: ClientFilter; readon
 export class ClusterClients {
   readonly local: LocalClients;
   readonly jobs = new JobDeliveries();
+  /** The number of requests to delay jobs that some replica has not answered yet. */
+  #unconfirmedDelays = 0;
   readonly #queries: PeerQueryApi;
   /** For each role and type whose list is being collected: the requests that wait for the next collection. */
   readonly #waiting = new Map<string, TextListener[]>();
@@ -91,11 +94,17 @@ export class ClusterClients {
     else this.#count(['unblock', String(id), how], true, done);
   }
 
-  /** See `JobDeliveries`. Calls back when the other replicas have answered. */
-  delayJobs(done: () => void): void {
+  /** Has all replicas delay their jobs: see `JobDeliveries`. */
+  delayJobs(): void {
     // A replica that only disconnects its clients serves them again when they reconnect.
     this.jobs.delay();
-    this.#count(['delay-jobs'], false, done);
+    this.#unconfirmedDelays += 1;
+    this.#count(['delay-jobs'], false, () => (this.#unconfirmedDelays -= 1));
+  }
+
+  /** Whether a connection that began to close `elapsedMs` ago should wait for the answers of other replicas. */
+  awaitsJobDelay(elapsedMs: number): boolean {
+    return this.#unconfirmedDelays > 0 && elapsedMs < AWAIT_JOB_DELAY_MS;
   }
 
   #handleQueries(): void {

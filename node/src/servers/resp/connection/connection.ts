@@ -399,7 +399,7 @@ export abstract class Connection<Hooks extends RequestHooks = RequestHooks>
 
   #withholdsJob(): boolean {
     const { jobs } = this.#server.clusterClients;
-    if (!jobs.areDelayed || this.#closing !== undefined || this.client.isResumable) return false;
+    if (!jobs.areDelayed || this.#closing !== undefined) return false;
     const next = this.#replies.ready();
     return next !== undefined && jobs.withholds(next.name, next.value, () => this.workLater());
   }

@@ -1,8 +1,8 @@
 /**
- * Delays the delivery of Celery's jobs while another replica closes its connections.
+ * Delays the delivery of Celery's jobs while a replica or a gateway closes its connections.
  *
  * A Celery worker pops a job on one connection and records it on a second one, which may lead to another
- * replica. It reconnects if it finds the second connection closed, but drops the job if that connection
+ * replica or gateway. It reconnects if it finds the second connection closed, but drops the job if that connection
  * closes during the request. A replica cannot know when a request is on its way, so it asks its peers to
  * withhold the replies that cause one. Other programs are not delayed, because their reads may time out.
  */
