@@ -4,8 +4,8 @@
 (* and sharding.md explain the steps.                                       *)
 (*                                                                          *)
 (* Each group is one atomic log, written as the sequence of its states. A   *)
-(* mover may act on any state that a group has ever had, so every step may  *)
-(* arrive late, repeatedly or never.                                        *)
+(* replicator may act on any state that a group has ever had, so every step *)
+(* may arrive late, repeatedly or never.                                    *)
 EXTENDS Integers, Sequences
 
 CONSTANTS
@@ -97,8 +97,8 @@ Joined(s, owns) ==
                    !.phase = IF @ = "open" /\ (s.needsJoin \/ owns # s.owns) THEN "aborted" ELSE @]
 
 -----------------------------------------------------------------------------
-(* What movers may send: plan/, and node/lib/shard-status/join-plan.ts. The *)
-(* steps `open`, `abort` and `take` need no reason.                         *)
+(* What replicators may send: plan/, and node/lib/shard-status/join-plan.ts *)
+(* The steps `open`, `abort` and `take` need no reason.                     *)
 
 IsTargetOf(t, g, n) == First(t).primary = g /\ First(t).target = n /\ ~First(t).needsJoin
 PlansGive(g, n, to) == IsSplit => IsTargetOf(to, g, n)

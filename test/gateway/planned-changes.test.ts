@@ -1,4 +1,6 @@
-/** Planned changes neither lose nor repeat the job of a busy worker, on either route and with either setting. */
+/**
+ * Planned changes neither lose nor repeat the job of a busy worker, on either route and with either setting.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { succeeded } from '../testing/paxosctl.ts';

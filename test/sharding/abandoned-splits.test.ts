@@ -1,4 +1,4 @@
-/** Splits whose mover disappears after `give`. */
+/** Splits whose replicator disappears after `give`. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { HANDOVER_DELAY_MS } from '../../node/src/sharding/split-finisher.ts';

@@ -50,7 +50,7 @@ test(`a busy BullMQ queue with ${JOBS} jobs changes shards, and no job is lost o
   };
   await printed('busy');
   const split = await cluster.seedSplit(2);
-  await split.startMover();
+  await split.startReplicator();
   await split.finish();
   assert.equal((await split.source.cluster.status(0))?.keys, 0);
   child.stdin.end();

@@ -13,7 +13,7 @@ test('a split survives a kill of both shards during the handover, and keeps each
   const groups = [split.source.cluster, split.target.cluster];
   await Promise.all(groups.map((group) => group.kill(0)));
   for (const group of groups) group.restart(0);
-  await split.startMover();
+  await split.startReplicator();
   await split.finish();
   await incrementSpreadKeys(cluster.address(1).clusterPort, 3);
   const [kept = 0, moved = 0] = await Promise.all(groups.map(async (group) => (await group.status(0))?.keys));

@@ -70,7 +70,7 @@ test('a split completes while its source is saturated and at 90% of its quota', 
     write(connection, writer * share + (round % share), round + 1),
   );
   const split = await cluster.seedSplit(2);
-  await split.startMover();
+  await split.startReplicator();
   await split.finish();
   await stop();
 
@@ -107,7 +107,7 @@ test('a source slows down for a target that has a third of its speed', async (t)
     split.target.cluster.signal(0, ticks % 3 === 0 ? 'SIGCONT' : 'SIGSTOP');
   }, 10);
   try {
-    await split.startMover();
+    await split.startReplicator();
     await split.finish();
   } finally {
     clearInterval(brake);

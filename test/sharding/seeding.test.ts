@@ -13,7 +13,7 @@ import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 
 for (const end of ['finish', 'cancel'] as const)
-  test(`a source keeps its log beyond --standby-retention until movers ${end} the split`, async (t) => {
+  test(`a source keeps its log beyond --standby-retention until replicators ${end} the split`, async (t) => {
     const environment = { PAXOSKV_STANDBY_RETENTION: '1MiB' };
     const split = await (await ShardedCluster.start(t, { shards: 1, environment })).seedSplit(2);
     await growLog(split.source.cluster, 110);

@@ -90,7 +90,7 @@ test('paxosctl shards', async (t) => {
 test('a split waits until its target is archived', async (t) => {
   const split = await (await ShardedCluster.start(t, { shards: 1 })).seedSplit(2);
   const port = await freePort();
-  await split.startMover(`--archiver=127.0.0.1:${port}`);
+  await split.startReplicator(`--archiver=127.0.0.1:${port}`);
   await logged(split.target, /the split waits, because the archiver of the new shard does not respond/);
   assert.equal((await split.source.replication()).handover?.phase, 'open');
   let stop: (() => void) | undefined;

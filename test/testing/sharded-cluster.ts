@@ -1,4 +1,4 @@
-/** The shards of one test. By default, seeds and movers run in the test's process. */
+/** The shards of one test. By default, seeds and replicators run in the test's process. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { nextSplit, withRanges } from '../../node/lib/sharding/layout.ts';

@@ -14,7 +14,7 @@ import { FaultLog } from '../../node/ctl/replication/fault-log.ts';
 import { Following } from '../../node/ctl/replication/following.ts';
 import { ReplicationClient } from '../../node/ctl/replication/replication-client.ts';
 import { seedStandby } from '../../node/ctl/seeding/seed-standby.ts';
-import { SplitMover, type SplitMoverOptions } from '../../node/ctl/replication/split-mover.ts';
+import { SplitReplicator, type SplitReplicatorOptions } from '../../node/ctl/replication/split-replicator.ts';
 import { isInProgress, type ReplicationStatus } from '../../node/lib/admin-api/replication.ts';
 import { CommandLine } from '../../node/lib/cli/command-line.ts';
 import { Output } from '../../node/lib/cli/output.ts';
@@ -36,7 +36,7 @@ import { poll } from './poll.ts';
 import { type ClusterChoices, RealCluster } from './real-cluster.ts';
 import { Site } from './standby.ts';
 
-/** A mover gives up earlier, and says why. A target may need minutes to catch up with a busy source. */
+/** A replicator gives up earlier, and says why. A target may need minutes to catch up with a busy source. */
 const SPLIT_MS_MAX = 2 * STALL_MS_MAX;
 
 export interface SplitChoices extends ClusterChoices {
@@ -60,8 +60,8 @@ export class SteppedSplit {
   readonly #seeded: ReplicationStatus;
   readonly #onTaken: (target: Site) => void;
   readonly #ended = new AbortController();
-  readonly #parts: SplitMoverOptions;
-  readonly #mover: SplitMover;
+  readonly #parts: SplitReplicatorOptions;
+  readonly #split: SplitReplicator;
   #tasks: Promise<unknown> | undefined;
 
   /** Opens the split, seeds its target, and starts as many replicas as the source has. */
@@ -137,7 +137,7 @@ export class SteppedSplit {
       faults: new FaultLog(logger),
       signal,
     };
-    this.#mover = new SplitMover(this.#parts);
+    this.#split = new SplitReplicator(this.#parts);
   }
 
   /** Returns a key that moves. It also serves as a hash tag. */
@@ -155,11 +155,11 @@ export class SteppedSplit {
         if (target.latest === undefined) await target.status();
         return await following.follow();
       }),
-      this.#repeat(() => this.#mover.pace()),
+      this.#repeat(() => this.#split.pace()),
     ]);
   }
 
-  /** Logs the steps up to and including `last`, as a mover would. */
+  /** Logs the steps up to and including `last`, as a replicator would. */
   async runThrough(last: 'give' | 'take' | 'drop'): Promise<void> {
     const { source, target } = this.#parts;
     const hasTaken = (): boolean => target.latest?.taken?.number === this.number;
@@ -174,7 +174,7 @@ export class SteppedSplit {
     await poll(
       () => `${last} is logged: ${outcome instanceof Error ? outcome.message : JSON.stringify(outcome)}`,
       async () => {
-        const move = await this.#mover.plan();
+        const move = await this.#split.plan();
         if (move !== undefined && !isDone())
           outcome = await attempt(this.#parts[move.at].submit(move.cluster, move.step));
         return isDone();
@@ -200,8 +200,8 @@ export class SteppedSplit {
     for (const site of [this.source, this.target]) await untilSwept(site);
   }
 
-  /** Stops the mover in this process, and starts `paxosctl follow` instead. `finish` then only waits. */
-  async startMover(...args: readonly string[]): Promise<void> {
+  /** Stops the replicator in this process, and starts `paxosctl follow` instead. `finish` then only waits. */
+  async startReplicator(...args: readonly string[]): Promise<void> {
     await this.#stop();
     this.target.startReplicator([...this.target.peerArguments, ...args]);
   }

@@ -58,7 +58,7 @@ for (const release of releasesSupporting(5)) {
       const cluster = await ShardedCluster.start(t, { shards: 1, program: programsOf(release).replica });
       const split = await cluster.seedSplit(2);
       await upgradeSite(split.target);
-      await split.startMover();
+      await split.startReplicator();
       await logged(split.target, new RegExp(`has cluster version ${release.version}, but`));
       await incrementSpreadKeys(cluster.address(0).clusterPort, 1);
       await upgradeSite(split.source);
@@ -72,7 +72,7 @@ for (const release of releasesSupporting(5)) {
       const split = await cluster.beginSplit();
       await split.runThrough('give');
       await upgradeSite(split.target);
-      await split.startMover();
+      await split.startReplicator();
       // The target declines the range only if it hears of the source's version before it can take the range.
       await split.source.until(
         'the split ends',

@@ -1,4 +1,4 @@
-/** The two ways in which movers deal with a failed request. */
+/** The two ways in which replicators deal with a failed request. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected } from '../../lib/cli/failure.ts';

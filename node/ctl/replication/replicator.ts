@@ -11,7 +11,7 @@ import { nextStep, type Observation, OPEN_MS_MAX } from '../../src/replication/p
 import { isPermanent } from '../../src/replication/problems.ts';
 import type { Destination } from '../archive/destination.ts';
 import type { Reached } from '../client/cluster-status.ts';
-import { SplitMover } from './split-mover.ts';
+import { SplitReplicator } from './split-replicator.ts';
 import { attempt } from './attempt.ts';
 import type { ClusterLink } from './cluster-link.ts';
 import { FaultLog, type Task } from './fault-log.ts';
@@ -33,7 +33,7 @@ export interface ReplicatorOptions {
   readonly own: ClusterLink;
   readonly peer: ClusterLink;
   readonly destination: Destination | undefined;
-  /** See `SplitMoverOptions`. */
+  /** See `SplitReplicatorOptions`. */
   readonly archiver?: ClusterLink | undefined;
   readonly renewCredentials: () => void;
   readonly logger: Logger;
@@ -45,7 +45,7 @@ export class Replicator {
   readonly #own: ReplicationClient;
   readonly #peer: ReplicationClient;
   readonly #faults: FaultLog;
-  readonly #mover: SplitMover;
+  readonly #split: SplitReplicator;
   #following: Following | undefined;
   #logged: ReplicationStatus | undefined;
   #observeAtMs = 0;
@@ -58,7 +58,12 @@ export class Replicator {
     this.#own = new ReplicationClient(options.own, options.signal);
     this.#peer = new ReplicationClient(options.peer, options.signal);
     this.#faults = new FaultLog(options.logger);
-    this.#mover = new SplitMover({ ...options, source: this.#peer, target: this.#own, faults: this.#faults });
+    this.#split = new SplitReplicator({
+      ...options,
+      source: this.#peer,
+      target: this.#own,
+      faults: this.#faults,
+    });
   }
 
   get hasReachedCluster(): boolean {
@@ -74,7 +79,7 @@ export class Replicator {
       this.#repeat('promotions', OBSERVE_MS, () => this.#surveyPeers()),
       this.#repeat('discovery', MAINTAIN_MS, () => this.#maintain()),
       this.#repeat('audit', MAINTAIN_MS, () => this.#audit()),
-      this.#repeat('pace', OBSERVE_MS, () => this.#mover.pace()),
+      this.#repeat('pace', OBSERVE_MS, () => this.#split.pace()),
     ]);
   }
 
@@ -95,7 +100,7 @@ export class Replicator {
     if (latest !== undefined && latest.ownership !== null) {
       this.#learnPeer(latest);
       this.#logChanges(latest);
-      return await this.#mover.move();
+      return await this.#split.move();
     }
     while (performance.now() < this.#observeAtMs && !isUrgent(this.#own.latest))
       await pause(TICK_MS, undefined, { signal });
@@ -192,7 +197,7 @@ export class Replicator {
           ...this.#options,
           own: this.#own,
           faults: this.#faults,
-          betweenRuns: () => this.#mover.takeIfGiven(),
+          betweenRuns: () => this.#split.takeIfGiven(),
         },
         status,
         status.following.primary,

@@ -1,5 +1,5 @@
 /**
- * Carries out a switchover as a mover of both clusters. The replicators do the same for their own cluster, so
+ * Carries out a switchover by logging steps in both clusters. Each replicator does so for its own cluster, so
  * the switchover continues if this process ends.
  */
 import { setTimeout as pause } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** Runs a mover in this process until a split has ended, and reports its progress. */
+/** Runs a replicator in this process until a split has ended, and reports its progress. */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Handover, isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';

@@ -96,7 +96,7 @@ function plan(...statuses: (ReplicationStatus | undefined)[]): string {
     .join(', ');
 }
 
-test('a split between groups that have kept their cluster IDs is left to its mover', () => {
+test('a split between groups that have kept their cluster IDs is left to its replicator', () => {
   assert.equal(plan(GIVING, FOLLOWING), 'discard []');
   assert.equal(plan(GIVING, TAKEN), 'discard []');
   assert.equal(plan(GIVING, DECLINED), 'discard []');

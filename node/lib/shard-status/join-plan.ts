@@ -160,7 +160,7 @@ function declineSteps(group: Group, owners: readonly Group[]): JoinStep[] {
   return [stepAt(group, { step: 'decline', number: group.target.number })];
 }
 
-/** Closes a split that its mover cannot continue, because one side has a new cluster ID. */
+/** Closes a split that its replicator cannot continue, because one side has a new cluster ID. */
 function closingSteps(source: Group, groups: readonly Group[]): JoinStep[] {
   const { handover, ownership, target } = source;
   if (target !== null || !isInProgress(handover)) return [];

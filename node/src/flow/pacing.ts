@@ -6,7 +6,7 @@
  * writes until the follower gains on it, and raises the rate again when the reports end (`Pacer`). A follower
  * that is down or stuck reports nothing, and slows nobody.
  *
- * The mover of a split sets the pace itself, as a share of the leader's time (`limitShare`).
+ * The replicator of a split sets the pace itself, as a share of the leader's time (`limitShare`).
  */
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import {

@@ -16,7 +16,9 @@ import { type Excerpt, runsOf } from '../replication/excerpts.ts';
 import type { PollingDirectory } from './polling-directory.ts';
 import { RefusedByShard } from './shard-client.ts';
 
-/** A mover normally ends the handover within this time, and two copies of its runs would only slow it. */
+/**
+ * A replicator normally ends the handover within this time, and two copies of its runs would only slow it.
+ */
 export const HANDOVER_DELAY_MS = 1_000;
 /** The pauses between rounds bound the rate of steps and runs that have no effect. */
 const PAUSE_MS = { advanced: 20, waiting: 200 } as const;
@@ -27,7 +29,7 @@ const NO_LONGER_IN_LOG = 410;
 export interface SplitFinisherOptions {
   readonly directory: PollingDirectory;
   readonly replication: Pick<ReplicationApi, 'submit' | 'follow'>;
-  /** How long the split is left to its mover. It decides who sends the steps, but never which ones. */
+  /** How long the split is left to its replicator. It decides who sends the steps, but never which ones. */
   readonly delayMs: number;
   readonly observe: Observer;
 }
@@ -102,7 +104,7 @@ class SplitFinisher {
   async #log({ cluster }: ReplicationStatus, step: ReplicationStep): Promise<boolean> {
     const { replication, observe } = this.#options;
     if (!(await takesEffect((done) => replication.submit(cluster, step, done)))) return false;
-    const text = `logged the step ${step.step}, because no mover has finished the split`;
+    const text = `logged the step ${step.step}, because no replicator has finished the split`;
     observe({ kind: 'notice', name: 'shard-split', text });
     return true;
   }

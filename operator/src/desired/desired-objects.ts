@@ -32,7 +32,7 @@ import { statefulSet } from './stateful-set.ts';
 import { userSecrets } from './user-secrets.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { withAppProtocols } from './app-protocols.ts';
-import { moverDeployment } from './sharding/movers.ts';
+import { splitReplicatorDeployment } from './sharding/split-replicators.ts';
 import { shardsService } from './sharding/shards-service.ts';
 
 /** In the order of creation: pods come after the objects that they need and the policy that protects them. */
@@ -67,7 +67,7 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
     monitor(input),
     ...archiverObjects(input),
     replicatorDeployment(input),
-    moverDeployment(input),
+    splitReplicatorDeployment(input),
     ...gatewayObjects(input),
   ];
   return objects.filter((object) => object !== undefined);

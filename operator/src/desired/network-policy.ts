@@ -59,7 +59,7 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
   };
 }
 
-/** The label covers the replicas, seed pods and movers. A new pod of shard 0 does not have it yet. */
+/** The label covers the replicas, seed pods and replicators. A new pod of shard 0 does not have it yet. */
 function shardRules(input: DesiredStateInput): Manifest<V1NetworkPolicyIngressRule>[] {
   if (!isSharded(input)) return [];
   const selectors = [podSelector(rootName(input)), { [SHARD_OF_LABEL]: rootName(input) }];

@@ -154,8 +154,8 @@ export interface ObservedShard {
   /** The result of a linearizable read. */
   readonly replication?: ReplicationStatus | undefined;
   readonly figures?: Readonly<Record<'keys' | 'dataBytes' | 'revision', number>> | undefined;
-  /** Why none of its movers runs, or why its seed pod cannot be replaced. */
-  readonly moverTrouble?: string | undefined;
+  /** Why none of its replicators runs, or why its seed pod cannot be replaced. */
+  readonly replicatorTrouble?: string | undefined;
 }
 
 export interface ShardResource extends Omit<ShardOrigin, 'shard'> {

@@ -35,7 +35,7 @@ export async function startShardedApplication(
 
 export async function assertSplitPodsGone({ namespace, name }: Cluster): Promise<void> {
   const selector = `paxoskv.dev/shard-of=${name},app.kubernetes.io/component in (restore,replicator)`;
-  await until('the seed pods and movers are gone', SPLIT_MS, async () => {
+  await until('the seed pods and replicators are gone', SPLIT_MS, async () => {
     const { length } = await namespace.list('pods', selector);
     return length === 0 ? { done: true } : { yet: `${length} are left` };
   });

@@ -1,6 +1,6 @@
 /**
- * Workers that pop jobs from two long queues, of which one has each value of `unconfirmed-pops`. They reconnect
- * after any failure, and also now and then between two jobs, as a worker does that is restarted.
+ * Workers that pop jobs from two long queues, of which one has each value of `unconfirmed-pops`. They
+ * reconnect after any failure, and also now and then between two jobs, as a worker does that is restarted.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';

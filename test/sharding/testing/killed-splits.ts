@@ -1,4 +1,4 @@
-/** Splits whose leaders and movers are killed after each step. */
+/** Splits whose leaders and replicators are killed after each step. */
 import type { TestContext } from 'node:test';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { THOROUGH } from '../../../node/lib/testing/thorough.ts';
@@ -6,15 +6,15 @@ import { ShardedCluster } from '../../testing/sharded-cluster.ts';
 import type { SteppedSplit } from '../../testing/stepped-split.ts';
 import { CounterLoad } from './counter-load.ts';
 
-/** `anywhere` kills two real movers while they are at work. */
+/** `anywhere` kills two real replicators while they are at work. */
 const STEPS = ['decline', 'split', 'give', 'take', 'drop', 'anywhere'] as const;
 type Side = 'source' | 'target';
 
 async function advanceTo(step: (typeof STEPS)[number], split: SteppedSplit): Promise<void> {
   if (step === 'split') return;
   if (step === 'anywhere') {
-    await Promise.all([split.startMover(), split.startMover()]);
-    await eventually('a mover has logged a step', () =>
+    await Promise.all([split.startReplicator(), split.startReplicator()]);
+    await eventually('a replicator has logged a step', () =>
       split.target.replicatorLines.some((line) => line.includes('logged the step')),
     );
     return;
@@ -41,7 +41,7 @@ export async function assertSplitsSurviveKills(t: TestContext, sides: readonly S
       ...victims.map(([group, leader]) => group.kill(leader)),
     ]);
     for (const [group, leader] of victims) group.restart(leader);
-    await split.startMover();
+    await split.startReplicator();
     if (step === 'decline') {
       await split.source.until('it reclaims the range', ({ handover }) => handover?.phase === 'reclaimed');
       await load.progress();

@@ -228,7 +228,7 @@ test('a listing visits only one of the foreign keys that share a prefix with a h
   assert.deepEqual(visited, ['q{bar}1', 'q{bar}2', 'q{foo}', 'q{foo~']);
 });
 
-test("a mover's late report leaves no problem on a shard that has taken its range", () => {
+test("a replicator's late report leaves no problem on a shard that has taken its range", () => {
   const [source, target] = openSplit();
   const problem = { cause: 'unreachable', detail: 'timeout' } as const;
   const report = { step: 'report', term: target.state.term, problem } as const;

@@ -1,6 +1,6 @@
 /**
  * Decides what the leader of either group does about a split that is given, so that the range does not depend
- * on a mover. Each group writes only to its own log, and takes the steps that a mover would take.
+ * on a replicator. Each group writes only to its own log, and takes the steps that a replicator would take.
  */
 import type { ReplicationStatus, ReplicationStep } from '../../../lib/admin-api/replication.ts';
 import { nextSplitStep } from './next-split-step.ts';

@@ -1,6 +1,6 @@
 /**
- * Decides which step of a split a mover logs next, and in which of the two clusters. As in a switchover, its
- * observations may be outdated: `drop` and `reclaim` rest on facts of the target that never change again.
+ * Decides which step of a split a replicator logs next, and in which of the two clusters. As in a switchover,
+ * its observations may be outdated: `drop` and `reclaim` rest on facts of the target that never change again.
  */
 import type {
   Handover,
@@ -145,7 +145,7 @@ function stepOfTarget(
     handover?.number === number && handover.phase === 'given' && handover.to === own.cluster;
   const isAnnounced = source !== undefined && showsGive(source);
   if (!showsGive(own) && !isAnnounced) return undefined;
-  // The version of either cluster may rise after the mover has checked it.
+  // The version of either cluster may rise after the replicator has checked it.
   const hasOtherVersion = isAnnounced && source.version !== own.version;
   if (isCancelled === true || isStuck(own) || hasOtherVersion) return { step: 'decline', number };
   return showsGive(own) ? { step: 'take', number } : undefined;
@@ -161,8 +161,8 @@ function declineReason({ problem }: ReplicationStatus): string {
 }
 
 const PROBLEM_TEXTS: Readonly<Record<ReplicationProblem['cause'], string>> = {
-  unreachable: 'the mover cannot read the log of the source',
-  credentials: 'the source rejects the credentials of the mover',
+  unreachable: 'the replicator cannot read the log of the source',
+  credentials: 'the source rejects the credentials of the replicator',
   cluster: 'the address of the source leads to another cluster',
   gap: 'the source has removed log entries that the new shard needs; check its free disk space',
   version: 'the new shard runs an older release than its source',

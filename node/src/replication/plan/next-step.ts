@@ -1,7 +1,8 @@
 /**
- * Decides which step of a switchover a mover logs next in its own cluster. A mover keeps no state, and its
- * observations may be outdated. That is safe because the cluster checks a step's condition when it applies
- * the step, and because `drop`, `reclaim` and `fence` rest on facts of the peer that never change again.
+ * Decides which step of a switchover a replicator logs next in its own cluster. A replicator keeps no state,
+ * and its observations may be outdated. That is safe because the cluster checks a step's condition when it
+ * applies the step, and because `drop`, `reclaim` and `fence` rest on facts of the peer that never change
+ * again.
  */
 import {
   type Handover,

@@ -114,7 +114,7 @@ export class LiveShards {
     return {
       resource: this.#resourceOf(parsed.cluster),
       ...(isOwn && { replication, figures }),
-      moverTrouble: objects && this.#moverTroubleOf(objects),
+      replicatorTrouble: objects && this.#replicatorTroubleOf(objects),
     };
   }
 
@@ -130,18 +130,18 @@ export class LiveShards {
     };
   }
 
-  #moverTroubleOf(objects: ClusterObjects): string | undefined {
+  #replicatorTroubleOf(objects: ClusterObjects): string | undefined {
     const { cached, clockMs } = this.#tools;
     const { name, namespace = '' } = objects.resource.metadata;
     const [seed] = archivePodsOf(objects, 'restore');
     if (clockMs() - Date.parse(seed?.metadata.deletionTimestamp ?? '') > TERMINATION_MS_MAX)
       return `${seed?.metadata.name} does not terminate: check its node`;
-    const movers = activePods(objects, 'replicator');
-    if (movers.some(isRunning)) return undefined;
+    const replicators = activePods(objects, 'replicator');
+    if (replicators.some(isRunning)) return undefined;
     const trouble =
       creationFailureOf(cached.find(DEPLOYMENT, { namespace, name: replicatorName(name) })) ??
-      (movers[0] && troubleOf(movers[0], clockMs()));
-    return trouble && `no mover runs: ${trouble}`;
+      (replicators[0] && troubleOf(replicators[0], clockMs()));
+    return trouble && `no replicator runs: ${trouble}`;
   }
 
   /** Copies the spec to the existing shards. The uid keeps a stale cache from reviving a deleted one. */

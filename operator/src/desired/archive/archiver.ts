@@ -148,8 +148,8 @@ export function archiverDeployment(
 
 function policy(input: DesiredStateInput): Owned<V1NetworkPolicy> {
   const rule = { ...ifGiven('from', adminPeers(input)), ports: [{ port: ARCHIVER_PORT, protocol: 'TCP' }] };
-  const movers = { podSelector: { matchLabels: archivePodSelector(input.metadata.name, 'replicator') } };
-  const ingress = input.spec.shardOf?.split === undefined ? [rule] : [rule, { ...rule, from: [movers] }];
+  const replicators = { podSelector: { matchLabels: archivePodSelector(input.metadata.name, 'replicator') } };
+  const ingress = input.spec.shardOf?.split === undefined ? [rule] : [rule, { ...rule, from: [replicators] }];
   return {
     ...objectOf(input, 'NetworkPolicy'),
     spec: { podSelector: selectorOf(input), policyTypes: ['Ingress'], ingress },
@@ -168,7 +168,10 @@ function monitoring(input: DesiredStateInput): OwnedObject[] {
   ];
 }
 
-/** A ServiceMonitor needs it, and so do the movers of a split, which wait until the new shard is archived. */
+/**
+ * A ServiceMonitor needs it, and so do the replicators of a split, which wait until the new shard is
+ * archived.
+ */
 function services(input: DesiredStateInput): Owned<V1Service>[] {
   const { spec } = input;
   if (monitorKind(input) !== 'ServiceMonitor' && spec.shardOf?.split === undefined) return [];

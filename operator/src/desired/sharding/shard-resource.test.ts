@@ -10,7 +10,7 @@ import { monitor } from '../monitor.ts';
 import { networkPolicy } from '../network-policy.ts';
 import { podTemplate } from '../pod-template.ts';
 import { inputExample, specOf } from '../testing/input-example.ts';
-import { moverDeployment } from './movers.ts';
+import { splitReplicatorDeployment } from './split-replicators.ts';
 import { shardResource } from './shard-resource.ts';
 
 const split = { source: 1, clusterId: 'c'.repeat(32), number: 2 };
@@ -57,13 +57,13 @@ test('a shard uses the Secrets of its cluster, and has no gateways or node ports
   assert.ok(hosts.includes('*.demo-s15-peers.shop.svc') && hosts.includes('demo-shards.shop.svc'));
 });
 
-test('the seed pod and two movers read the source, until the split has completed', () => {
+test('the seed pod and two replicators read the source, until the split has completed', () => {
   const primary = '--primary=demo-s1-0.demo-s1-peers.shop.svc:9379';
   assert.partialDeepStrictEqual(specOf(shardSeedPod(shardOf(), split, 1)).containers[0].args, [
     primary,
     '--shard=3',
   ]);
-  const { replicas, template } = specOf(moverDeployment(shardOf()));
+  const { replicas, template } = specOf(splitReplicatorDeployment(shardOf()));
   assert.equal(replicas, 2);
   assert.partialDeepStrictEqual(template.spec.containers[0].args, [
     primary,
@@ -74,7 +74,7 @@ test('the seed pod and two movers read the source, until the split has completed
   assert.deepEqual(podTemplate(completed), podTemplate(shardOf()));
 });
 
-test('the policy of a shard admits its siblings, their movers and the gateways of the cluster', () => {
+test('the policy of a shard admits its siblings, their replicators and the gateways of the cluster', () => {
   const family = { 'paxoskv.dev/shard-of': 'demo' };
   assert.partialDeepStrictEqual(specOf(networkPolicy(shardOf())).ingress.slice(-2), [
     {
@@ -86,7 +86,7 @@ test('the policy of a shard admits its siblings, their movers and the gateways o
   for (const pod of [
     podTemplate(shardOf()),
     shardSeedPod(shardOf(), split, 1),
-    specOf(moverDeployment(shardOf())).template,
+    specOf(splitReplicatorDeployment(shardOf())).template,
   ])
     assert.partialDeepStrictEqual(pod.metadata.labels, family);
 });
@@ -125,7 +125,7 @@ test('only a restored shard reads the archive, at the time that shard 0 has chos
   );
 });
 
-test('the movers reach the archiver of a new shard while it writes its first backup', () => {
+test('the replicators reach the archiver of a new shard while it writes its first backup', () => {
   const service = desiredObjects(shardOf()).find(
     ({ kind, metadata }) => kind === 'Service' && metadata.name === 'demo-s3-archiver',
   );
@@ -144,7 +144,7 @@ test('external clients reach only the Redis port of the gateways, under a name o
   assert.ok(surplusObjects(inputExample(SPEC)).some(({ name }) => name === 'demo-gateway-external'));
 });
 
-test('the movers request no more than their limits, or Kubernetes would refuse them', () => {
+test('the replicators request no more than their limits, or Kubernetes would refuse them', () => {
   for (const [limits, requests] of [
     [{ memory: '1Gi' }, { cpu: '50m', memory: '256Mi' }],
     [
@@ -152,7 +152,8 @@ test('the movers request no more than their limits, or Kubernetes would refuse t
       { cpu: '40m', memory: '256M' },
     ],
   ]) {
-    const [mover] = specOf(moverDeployment(shardOf({ resources: { limits } }))).template.spec.containers;
-    assert.deepEqual(mover.resources, { limits, requests });
+    const [replicator] = specOf(splitReplicatorDeployment(shardOf({ resources: { limits } }))).template.spec
+      .containers;
+    assert.deepEqual(replicator.resources, { limits, requests });
   }
 });

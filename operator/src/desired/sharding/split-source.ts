@@ -1,4 +1,4 @@
-/** What the seed pod and the movers of a new shard need to reach the shard that splits. */
+/** What the seed pod and the replicators of a new shard need to reach the shard that splits. */
 import { shardName, type SplitSpec } from '../../resource/spec/shards.ts';
 import { adminEndpoints } from '../archive/archive-pod.ts';
 import type { ArchiveAccess } from '../archive/location.ts';

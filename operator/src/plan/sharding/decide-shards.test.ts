@@ -35,7 +35,7 @@ function splitUntil(stage: (typeof STAGES)[number]): ShardWorld {
   return world;
 }
 
-test('a new cluster splits until it has all shards, stops its movers, and then changes nothing', () => {
+test('a new cluster splits until it has all shards, stops its replicators, and then changes nothing', () => {
   const world = new ShardWorld(4).settle();
   assert.deepEqual(slotsOf(world), ['0-4095', '8192-12287', '4096-8191', '12288-16383']);
   assert.equal(world.events.filter((reason) => reason === 'SplitCompleted').length, 3);
@@ -111,7 +111,7 @@ test('a failing target is discarded only after the abort is seen, and the next a
   const first = world.group(1);
   world.nowMs += TARGET_START_MS_MAX;
   assert.deepEqual(world.reconcile(), [], 'a slow split goes on');
-  world.changes.set(1, { moverTrouble: 'no mover runs' });
+  world.changes.set(1, { replicatorTrouble: 'no replicator runs' });
   assert.deepEqual(world.reconcile(), ['abort']);
   world.changes.set(0, { replication: undefined });
   assert.deepEqual(world.reconcile(), []);
@@ -134,12 +134,12 @@ test('attempts do not follow each other at once', () => {
 
 test('no timeout ends a split whose hash slots are given', () => {
   const world = splitUntil('given');
-  world.changes.set(1, { replication: undefined, moverTrouble: 'no mover runs' });
+  world.changes.set(1, { replication: undefined, replicatorTrouble: 'no replicator runs' });
   world.nowMs += 100 * TARGET_START_MS_MAX;
   assert.deepEqual(world.reconcile(), []);
   assert.partialDeepStrictEqual(world.status.shards?.split, {
     phase: 'HandingOver',
-    message: 'no mover runs',
+    message: 'no replicator runs',
   });
 });
 
@@ -270,11 +270,11 @@ for (const stage of STAGES)
     assert.equal(world.status.shards?.lastFailure, undefined);
   });
 
-test('the time that seeding took does not count against the movers', () => {
+test('the time that seeding took does not count against the replicators', () => {
   const world = splitUntil('seeded');
   world.nowMs += 2 * TARGET_START_MS_MAX;
   world.statuses.set(1, statusAfter(healthy(3, { nowMs: world.nowMs })));
-  world.changes.set(1, { moverTrouble: 'no node has room yet' });
+  world.changes.set(1, { replicatorTrouble: 'no node has room yet' });
   assert.deepEqual(world.reconcile(), []);
   world.nowMs += TARGET_START_MS_MAX;
   assert.deepEqual(world.reconcile(), ['abort']);

@@ -6,7 +6,7 @@ import { hasData, type ObservedShard } from '../observed.ts';
 import { blocked, splitting } from './shard-steps.ts';
 import { isResponding, type ShardSurvey, whyNotReady } from './shard-survey.ts';
 
-/** An existing shard keeps its origin only while it needs it. Without a split, its movers stop. */
+/** An existing shard keeps its origin only while it needs it. Without a split, its replicators stop. */
 export function keptOrigins({ all, owners }: ShardSurvey): ShardOrigin[] {
   return all.flatMap(({ shard, resource }) => {
     if (shard === 0 || resource === undefined) return [];
@@ -60,7 +60,7 @@ export function discardFailed({ candidates, all }: ShardSurvey): Step | undefine
     const split = target.resource?.split;
     const source = split && all[split.source]?.replication;
     if (split === undefined || source === undefined || target.replication?.target === null) return false;
-    // A recovered source may have forgotten steps, but a target without data has never had a mover.
+    // A recovered source may have forgotten steps, but a target without data has never had a replicator.
     if (source.cluster !== split.clusterId) return !hasData(target);
     const { number = 0, phase } = source.handover ?? {};
     return (

@@ -1,4 +1,4 @@
-/** Enables and disables sharding, and opens one split at a time. The movers log the other steps. */
+/** Enables and disables sharding, and opens one split at a time. The replicators log the other steps. */
 import { nextSplit, reachableCounts } from '../../../../node/lib/sharding/layout.ts';
 import { rangeText } from '../../../../node/lib/sharding/ownership.ts';
 import type { SplitStatus } from '../../resource/status/shards.ts';
@@ -51,20 +51,20 @@ export function superviseSplit(
   const { message } = splitStatus(split, target);
   const isStuck =
     target?.resource === undefined ||
-    target.moverTrouble !== undefined ||
+    target.replicatorTrouble !== undefined ||
     conditionOf(target, 'Stalled')?.status === 'True';
-  // Seeding may take any time, and the replicas and movers start only afterwards.
+  // Seeding may take any time, and the replicas and replicators start only afterwards.
   const seeded = target && conditionOf(target, 'Bootstrapped');
   const waitedMs = Math.min(
     source.replication.timeMs - handover.openedAtMs,
     seeded?.status === 'True' ? nowMs - seeded.sinceMs : Infinity,
   );
-  // The movers abort a split that does not converge, so this covers only the time before they run.
+  // The replicators abort a split that does not converge, so this covers only the time before they run.
   if (handover.phase === 'given' || !isStuck || waitedMs < TARGET_START_MS_MAX)
     return splitting(
       `moving the hash slots ${rangeText(split.slots)} from ${source.name} to ${target?.name}: ${message}`,
     );
-  const reason = `the new shard or its movers did not run after ${TARGET_START_MS_MAX / 60_000} minutes`;
+  const reason = `the new shard or its replicators did not run after ${TARGET_START_MS_MAX / 60_000} minutes`;
   return splitting(`${reason}: ${message}`, abort(reason));
 }
 
@@ -74,7 +74,7 @@ export function splitStatus(
 ): SplitStatus {
   const common = { source: source.shard, target: shard, slots: rangeText(slots) };
   const trouble =
-    target && (whyNotReady(target) ?? target.moverTrouble ?? target.replication?.problem?.detail);
+    target && (whyNotReady(target) ?? target.replicatorTrouble ?? target.replication?.problem?.detail);
   if (handover.phase === 'given')
     return { ...common, phase: 'HandingOver', message: trouble ?? 'the new shard is taking over' };
   const status = target?.resource?.status;

@@ -102,7 +102,9 @@ export class ClusterClients {
     this.#count(['delay-jobs'], false, () => (this.#unconfirmedDelays -= 1));
   }
 
-  /** Whether a connection that began to close `elapsedMs` ago should wait for the answers of other replicas. */
+  /**
+   * Whether a connection that began to close `elapsedMs` ago should wait for the answers of other replicas.
+   */
   awaitsJobDelay(elapsedMs: number): boolean {
     return this.#unconfirmedDelays > 0 && elapsedMs < AWAIT_JOB_DELAY_MS;
   }

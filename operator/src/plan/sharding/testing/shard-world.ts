@@ -79,7 +79,7 @@ export class ShardWorld {
     return assert.fail(this.status.summary?.message);
   }
 
-  /** Takes one step of the sweeps, the seed pod or the movers. */
+  /** Takes one step of the sweeps, the seed pod or the replicators. */
   advance(): void {
     this.nowMs += 10_000;
     for (const group of this.groups.values())

@@ -2,9 +2,10 @@
  * Delays the delivery of Celery's jobs while a replica or a gateway closes its connections.
  *
  * A Celery worker pops a job on one connection and records it on a second one, which may lead to another
- * replica or gateway. It reconnects if it finds the second connection closed, but drops the job if that connection
- * closes during the request. A replica cannot know when a request is on its way, so it asks its peers to
- * withhold the replies that cause one. Other programs are not delayed, because their reads may time out.
+ * replica or gateway. It reconnects if it finds the second connection closed, but drops the job if that
+ * connection closes during the request. A replica cannot know when a request is on its way, so it asks its
+ * peers to withhold the replies that cause one. Other programs are not delayed, because their reads may time
+ * out.
  */
 import { type EventLoop, REAL_LOOP } from '../../../../flow/event-loop.ts';
 import { JOB_DELAY_MS, JOB_DELAY_MS_MAX } from '../../limits.ts';

@@ -13,11 +13,11 @@ import { HOSTNAME } from '../spreading.ts';
 import { followContainer, followDeployment } from '../standby/replicator.ts';
 import { splitSourceAccess } from './split-source.ts';
 
-/** Clients wait while a handover is unfinished, so a spare mover runs on another node. */
-const MOVERS = 2;
+/** Clients wait while a handover is unfinished, so a spare replicator runs on another node. */
+const REPLICATORS = 2;
 const REQUESTS = { cpu: '50m', memory: '256Mi' };
 
-export function moverDeployment(input: DesiredStateInput): Owned<V1Deployment> | undefined {
+export function splitReplicatorDeployment(input: DesiredStateInput): Owned<V1Deployment> | undefined {
   const { name, namespace } = input.metadata;
   const { shardOf, backup, resources } = input.spec;
   if (shardOf?.split === undefined) return undefined;
@@ -48,7 +48,7 @@ export function moverDeployment(input: DesiredStateInput): Owned<V1Deployment> |
       },
     },
   });
-  return followDeployment(input, pod, MOVERS);
+  return followDeployment(input, pod, REPLICATORS);
 }
 
 /** Kubernetes refuses a request above the limit. */

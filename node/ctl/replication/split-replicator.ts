@@ -32,7 +32,7 @@ const INSPECT_MS = 1_000;
 /** How often the log says what the split is waiting for. */
 const EXPLAIN_MS = 10_000;
 
-export interface SplitMoverOptions {
+export interface SplitReplicatorOptions {
   readonly source: ReplicationClient;
   readonly target: ReplicationClient;
   /** The archiver of the target, if the source is archived. */
@@ -42,8 +42,8 @@ export interface SplitMoverOptions {
   readonly signal: AbortSignal;
 }
 
-export class SplitMover {
-  readonly #options: SplitMoverOptions;
+export class SplitReplicator {
+  readonly #options: SplitReplicatorOptions;
   #convergence = new Convergence();
   /** The cluster ID of the target. After an abort, another one may appear at the same addresses. */
   #cluster: string | undefined;
@@ -53,7 +53,7 @@ export class SplitMover {
   #explainAtMs = 0;
   #hasTriedTake = false;
 
-  constructor(options: SplitMoverOptions) {
+  constructor(options: SplitReplicatorOptions) {
     this.#options = options;
   }
 
