@@ -1,6 +1,5 @@
 /** The bytes that one connection holds. It takes more from either side only as the budget allows. */
 import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
-import { SENDING_BYTES_MIN } from '../../src/flow/memory/limits.ts';
 import type { BufferBudget, Holder } from './buffer-budget.ts';
 import type { ApplicationSocket } from './gateway-io.ts';
 import { HeldOutput } from './held-output.ts';
@@ -9,6 +8,7 @@ import {
   ALLOWANCE_BYTES,
   EXHAUSTED_UNREAD_MS_MAX,
   HELD_BYTES_MAX,
+  SENDING_BYTES_MIN,
   UNREAD_MS_MAX,
   UNSENT_BYTES_MAX,
   UNUSED_WINDOW_MS_MAX,

@@ -92,6 +92,9 @@ export const UNREAD_MS_MAX = 30_000;
 /** The same for a connection that has helped to exhaust the memory, because all other applications wait. */
 export const EXHAUSTED_UNREAD_MS_MAX = 2_000;
 
+/** An application that has sent this much since it last read is still sending its pipeline. */
+export const SENDING_BYTES_MIN = 256 * KIB;
+
 /** If memory stays exhausted this long without any reply, the largest connections are closed. */
 export const EXHAUSTED_MS_MAX = 10_000;
 
