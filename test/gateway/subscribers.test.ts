@@ -1,46 +1,17 @@
 /** A subscriber behind a gateway either misses nothing when its replica fails, or is disconnected. */
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { connect } from 'node:net';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
-import { endOfReply, RespConnection, valueOf } from '../testing/resp-connection.ts';
+import { RespConnection } from '../testing/resp-connection.ts';
 import { LossyLinks } from './testing/lossy-links.ts';
+import { ask, subscribe } from './testing/subscriber.ts';
 
 const ROUNDS = THOROUGH ? 3 : 1;
 const PUBLISH_INTERVAL_MS = 5;
-
-interface Subscriber {
-  readonly heard: string[];
-  isClosed: boolean;
-}
-
-/** Sends inline commands, and waits for their replies. */
-async function subscribe(t: TestContext, port: number, ...commands: string[]): Promise<Subscriber> {
-  const subscriber: Subscriber = { heard: [], isClosed: false };
-  const socket = connect(port, '127.0.0.1').setEncoding('latin1');
-  t.after(() => socket.destroy());
-  await once(socket, 'connect');
-  let text = '';
-  let replies = 0;
-  socket.on('data', (chunk: string) => {
-    text += chunk;
-    for (let end = endOfReply(text, 0); end !== undefined; end = endOfReply(text, 0)) {
-      if (/^[*>]\d\r\n\$\d\r\n[ps]?message/.test(text))
-        subscriber.heard.push((valueOf(text) as string[]).at(-1) as string);
-      else replies += 1;
-      text = text.slice(end);
-    }
-  });
-  for (const event of ['error', 'close']) socket.on(event, () => (subscriber.isClosed = true));
-  socket.write(commands.map((command) => `${command}\r\n`).join(''));
-  await eventually(`${commands.join()} are answered`, () => replies === commands.length);
-  return subscriber;
-}
 
 /** Publishes numbered messages until it is stopped or its connection breaks. */
 class Publisher {
@@ -69,12 +40,6 @@ class Publisher {
     }
     connection.close();
   }
-}
-
-async function ask(port: number, ...words: string[]): Promise<void> {
-  const connection = await RespConnection.open(port);
-  assert.match((await connection.ask(...words)) ?? '', /^[+:]/);
-  connection.close();
 }
 
 test('subscribers receive every message once and in order while leaders are killed, paused and stopped', async (t) => {

@@ -21,6 +21,7 @@ import { Redirects } from './redirects.ts';
 import { SubscriptionExchange } from './subscription-exchange.ts';
 import { type Subscriber, Subscriptions } from './subscriptions.ts';
 import { TrackingTable } from './tracking-table.ts';
+import { NOTIFICATION_PREFIXES, UNLOGGED_PREFIXES } from './unlogged-channels.ts';
 
 /** The log, as a source of messages. */
 export interface MessageLog {
@@ -178,7 +179,8 @@ export class Broker {
     const before = this.#relayGaps;
     this.#relayGaps = relayGapsOf(this.#store.state.definitions);
     if (this.#relayGaps.events !== before.events)
-      for (const subscriber of this.subscriptions.foreignEventSubscribers()) subscriber.missedMessages();
+      for (const subscriber of this.subscriptions.localWithPrefix(UNLOGGED_PREFIXES))
+        if (subscriber.seesAllShards === true) subscriber.missedMessages();
     if (this.#relayGaps.messages === before.messages) return;
     this.logged.history.recordGap(this.#log.position.historySlot);
     for (const subscriber of this.subscriptions.allLocal(['channel', 'pattern'])) subscriber.missedMessages();
@@ -215,7 +217,10 @@ export class Broker {
       this.logged.record(message);
       if (!isSilent && this.deliver(message)) this.#log.delivered();
     }
-    if (classes !== '' && hasOverflowed(effects)) this.missedMessages();
+    // An overflow spares the messages that the command has published.
+    if (classes !== '' && hasOverflowed(effects))
+      for (const listener of this.subscriptions.localWithPrefix(NOTIFICATION_PREFIXES))
+        listener.missedMessages();
   };
 }
 

@@ -5,7 +5,7 @@ import type { ChannelMessage, TopicKind } from '../kv/keyspace/channel-message.t
 import type { SubscriberCounts } from '../kv/state/subscriber-counts.ts';
 import { Glob, globBytes } from '../../lib/redis/glob.ts';
 import { ENTRY_BYTES } from './limits.ts';
-import { isUnloggedChannel, mayMatchUnloggedChannel } from './unlogged-channels.ts';
+import { isUnloggedChannel, mayMatchPrefix } from './unlogged-channels.ts';
 
 /** These methods are called from within the replica, and must not re-enter it. */
 export interface Subscriber {
@@ -95,12 +95,13 @@ export class Subscriptions implements SubscriberCounts {
     return new Set(topics.flatMap(({ local }) => Array.from(local ?? NONE)));
   }
 
-  /** The clients of this replica that may receive the keyspace notifications of other shards. */
-  foreignEventSubscribers(): Set<Subscriber> {
-    const matching = (kind: TopicKind, matches: (name: string) => boolean): Subscriber[] =>
-      this.names(kind).flatMap((name) => (matches(name) ? Array.from(this.local(kind, name)) : []));
-    const all = [...matching('channel', isUnloggedChannel), ...matching('pattern', mayMatchUnloggedChannel)];
-    return new Set(all.filter(({ seesAllShards }) => seesAllShards === true));
+  /** The clients of this replica that may receive the messages of a channel with one of these prefixes. */
+  localWithPrefix(prefixes: readonly string[]): Set<Subscriber> {
+    const matching = (kind: TopicKind): Subscriber[] =>
+      this.names(kind).flatMap((name) =>
+        mayMatchPrefix(kind, name, prefixes) ? Array.from(this.local(kind, name)) : [],
+      );
+    return new Set([...matching('channel'), ...matching('pattern')]);
   }
 
   /** Returns the names that have a subscriber anywhere in the cluster. */
