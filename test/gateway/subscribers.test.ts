@@ -126,12 +126,12 @@ test('a subscriber that may have missed messages, or has lost its permission, is
   };
   await ask(port, 'ACL', 'SETUSER', 'reader', 'on', '>secret', '+@all', '&news');
   const plain = await subscribe(t, port, 'SUBSCRIBE news');
-  const keyspace = await subscribe(t, port, 'PSUBSCRIBE __keyevent@0__:*');
+  const invalidations = await subscribe(t, port, 'SUBSCRIBE __redis__:invalidate');
   const restricted = await subscribe(t, port, 'AUTH reader secret', 'SUBSCRIBE news');
 
   await failOver('ACL', 'SETUSER', 'reader', 'resetchannels');
   await ask(port, 'PUBLISH', 'news', 'first');
-  await eventually('two subscribers are disconnected', () => keyspace.isClosed && restricted.isClosed);
+  await eventually('two subscribers are disconnected', () => invalidations.isClosed && restricted.isClosed);
   await eventually('the third continues', () => plain.heard.length === 1);
   assert.deepEqual(restricted.heard, []);
 

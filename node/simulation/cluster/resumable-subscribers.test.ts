@@ -152,15 +152,15 @@ test('turning message logging on and off loses, repeats and reorders no message'
     const heardAt = machines.map(({ replica }) => {
       const heard: number[] = [];
       const broker = replica?.clients.broker ?? assert.fail();
-      let recordedBytes = 0;
+      let position = broker.logged.position();
       broker.subscribe('channel', CHANNEL, {
         receive: ({ payload }) => {
-          const { isOn, history } = broker.logged;
+          const { logged } = broker;
           assert(
-            !isOn || history.recordedBytes > recordedBytes,
+            !logged.isOn || (logged.position() !== position && logged.position().count > 0),
             'SubscriberMissesNothing: a message bypassed the log',
           );
-          ({ recordedBytes } = history);
+          position = logged.position();
           heard.push(Number(payload));
         },
         invalidate: ignore,

@@ -49,17 +49,21 @@ export class Broker {
   #store: Store;
   #isMonitored = false;
   #relayGaps: Record<RelayGap, number>;
+  /** Whether every replica records the changes of keys, as they all do to log their notifications. */
+  #isRecordingAgreed = false;
+  /** If the current command has begun that recording, only some replicas have its earlier effects. */
+  #unagreedEffects = 0;
 
   constructor(store: Store, peers: Peers, log: MessageLog) {
     this.#store = store;
     this.#log = log;
     this.exchange = new SubscriptionExchange(this.subscriptions, peers);
     this.redirects = new Redirects(this.subscriptions, this.exchange, peers);
-    this.logged = new LoggedMessages(log.position, store.state.definitions);
+    this.logged = new LoggedMessages(log.position, store.state);
     this.outgoing = new OutgoingMessages(log.position);
     this.#relayGaps = relayGapsOf(store.state.definitions);
     store.state.definitions.onChange('setting', () => {
-      this.logged.review(this.#store.state.definitions);
+      this.logged.review();
       this.#reviewRelayGaps();
       this.#review();
     });
@@ -75,10 +79,11 @@ export class Broker {
     store.effects.listener = this.#takeEffects;
     store.state.beforeShardChange = this.#savePositions;
     store.scripts.liveSubscribers = this.subscriptions;
-    this.logged.restart(store.state.definitions);
+    this.logged.restart(store.state);
     this.outgoing.restart();
     this.#relayGaps = relayGapsOf(store.state.definitions);
     this.#review();
+    this.#unagreedEffects = 0;
     this.tracking.invalidateAll();
     this.missedMessages();
   }
@@ -169,29 +174,37 @@ export class Broker {
   #review(): void {
     this.tracking.keysMax =
       Number(settingOf(this.#store.state.definitions, 'tracking-table-max-keys')) || Number.POSITIVE_INFINITY;
-    // This includes shard 0, because the target of a split has the ownership of its source until `take`.
-    const classes = this.isInShard ? eventClassesOf(this.#store.state.definitions) : this.#localClasses();
-    this.#store.effects.recordsKeys = this.#isMonitored || this.tracking.clients > 0 || classes !== '';
+    const { effects, state } = this.#store;
+    // This includes shard 0, because the target of a split has the ownership of its source until `take`. It
+    // does not depend on the cluster version, which changes without a review.
+    const classes =
+      this.isInShard || this.logged.isOn ? eventClassesOf(state.definitions) : this.#localClasses();
+    effects.recordsKeys = this.#isMonitored || this.tracking.clients > 0 || classes !== '';
+    const isAgreed = this.logged.isOn && classes !== '';
+    if (isAgreed && !this.#isRecordingAgreed) this.#unagreedEffects = effects.gathered.length;
+    this.#isRecordingAgreed = isAgreed;
   }
 
   /** Messages of another shard were lost. All replicas notice that at the same point in the log. */
   #reviewRelayGaps(): void {
     const before = this.#relayGaps;
     this.#relayGaps = relayGapsOf(this.#store.state.definitions);
-    if (this.#relayGaps.events !== before.events)
+    if (this.#relayGaps.events !== before.events) {
+      this.logged.loseEvents();
       for (const subscriber of this.subscriptions.localWithPrefix(UNLOGGED_PREFIXES))
         if (subscriber.seesAllShards === true) subscriber.missedMessages();
+    }
     if (this.#relayGaps.messages === before.messages) return;
-    this.logged.history.recordGap(this.#log.position.historySlot);
+    this.logged.recordGap();
     for (const subscriber of this.subscriptions.allLocal(['channel', 'pattern'])) subscriber.missedMessages();
   }
 
   /** A standby keeps the primary's messages for the subscribers that a switchover will bring. */
-  #recordOnly(effects: readonly Effect[]): void {
+  #recordOnly(effects: readonly Effect[], classes: string): void {
     if (!this.logged.isOn) return;
     // A replica that catches up across a switchover may still have some, whose positions must not advance.
     for (const reader of this.logged.readers) reader.missedMessages();
-    for (const message of messagesOf(effects, '')) this.logged.record(message);
+    for (const message of messagesOf(effects, classes)) this.logged.record(message);
   }
 
   /** The new shard of a split may have been seeded after the last position of an idle subscriber. */
@@ -199,10 +212,23 @@ export class Broker {
     for (const reader of this.logged.readers) reader.advance();
   };
 
-  readonly #takeEffects = (effects: readonly Effect[]): void => {
-    this.tracking.takeEffects(effects);
-    if (!this.#log.position.isPrimary) return this.#recordOnly(effects);
-    const classes = this.#localClasses();
+  /** Returns the effects of a command from which its messages are derived. */
+  #agreedEffects(effects: readonly Effect[]): readonly Effect[] {
+    const first = this.#unagreedEffects;
+    this.#unagreedEffects = 0;
+    if (first === 0 || !this.logged.keepsEvents) return effects;
+    return effects.filter(({ kind }, index) => index >= first || kind === 'message' || kind === 'overflow');
+  }
+
+  readonly #takeEffects = (gathered: readonly Effect[]): void => {
+    this.tracking.takeEffects(gathered);
+    const effects = this.#agreedEffects(gathered);
+    const { keepsEvents, hasLostEvents } = this.logged;
+    if (hasLostEvents || (this.#isRecordingAgreed && (!keepsEvents || hasOverflowed(effects))))
+      this.logged.loseEvents();
+    const loggedClasses = keepsEvents ? eventClassesOf(this.#store.state.definitions) : '';
+    if (!this.#log.position.isPrimary) return this.#recordOnly(effects, loggedClasses);
+    const classes = keepsEvents ? loggedClasses : this.#localClasses();
     let messages: readonly ChannelMessage[] | undefined;
     if (this.isInShard) {
       const relayedClasses = this.#relayedClasses();

@@ -1,15 +1,25 @@
 /**
  * While gateways have subscribers, message logging is on: every message goes through the log, and each
  * replica keeps the most recent ones. This class follows that setting, and keeps the history.
+ *
+ * The history includes *events*, or keyspace notifications. Replicas derive the same events, unless a command
+ * has too many, which they need not agree on. Such a slot counts as lost for the readers of events, and the
+ * positions of published messages do not depend on events.
  */
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
-import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
+import type { VersionedState } from '../kv/rules/selection.ts';
 import { messageLoggingOf } from '../kv/state/message-logging.ts';
 import { BALLOT_NONE, type Slot } from '../paxos/ballot.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
 import type { LogPosition } from './delivery-queue.ts';
 import { isUnloggedChannel } from './unlogged-channels.ts';
 import { POSITION_UPDATE_MS } from './limits.ts';
-import { MessageHistory, type MessagePosition } from './message-history.ts';
+import { isBefore, MessageHistory, type MessagePosition, type RecordedMessage } from './message-history.ts';
+
+/** Published messages are numbered with multiples of this, and events with the numbers in between. */
+const PUBLISHED_STRIDE = 2 ** 26;
+
+type State = Pick<VersionedState, 'definitions' | 'agreedVersion'>;
 
 export interface HistoryPosition extends LogPosition {
   /** Like `applied`, but equal on a primary and its standbys, so that subscribers can move between them. */
@@ -18,6 +28,8 @@ export interface HistoryPosition extends LogPosition {
 
 /** A subscriber of this replica that relies on message logging. */
 export interface HistoryReader {
+  /** Whether one of its subscriptions may match an event. */
+  readonly wantsEvents: boolean;
   /** Saves the current position, before the previous one leaves the histories of the replicas. */
   advance(): void;
   /** Also called when logging ends, because a message could then be lost unnoticed. */
@@ -25,21 +37,36 @@ export interface HistoryReader {
 }
 
 export class LoggedMessages {
-  readonly history = new MessageHistory();
   readonly readers = new Set<HistoryReader>();
+  readonly #all = new MessageHistory();
+  /** It has no events, so that a burst of them displaces no other message. */
+  readonly #published = new MessageHistory();
   readonly #log: HistoryPosition;
+  #state: State;
+  /** The last slot of which some events were not recorded. */
+  #lostEventsSlot: Slot = -1;
   #isOn = false;
   #unchangedSince: LogPosition = { applied: 0, epoch: BALLOT_NONE };
   #advancedAtMs = 0;
   #advancedAtBytes = 0;
 
-  constructor(log: HistoryPosition, definitions: ReadonlyDefinitions) {
+  constructor(log: HistoryPosition, state: State) {
     this.#log = log;
-    this.restart(definitions);
+    this.#state = state;
+    this.restart(state);
   }
 
   get isOn(): boolean {
     return this.#isOn;
+  }
+
+  get keepsEvents(): boolean {
+    return this.#isOn && this.#state.agreedVersion >= SINCE.loggedNotifications;
+  }
+
+  /** Whether the history lacks events of the current slot, whose later events then have no agreed position. */
+  get hasLostEvents(): boolean {
+    return this.#lostEventsSlot === this.#log.historySlot;
   }
 
   /** Before this point in the log, `isOn` may have had another value. */
@@ -47,38 +74,71 @@ export class LoggedMessages {
     return this.#unchangedSince;
   }
 
+  /** Sets the size of each of the two histories. */
+  limitTo(bytesMax: number): void {
+    this.#all.bytesMax = this.#published.bytesMax = bytesMax;
+  }
+
   /** Returns the position after the last message. The object stays the same until the position changes. */
   position(): MessagePosition {
-    this.history.reach(this.#log.historySlot);
-    return this.history.end;
+    this.#all.reach(this.#log.historySlot);
+    return this.#all.end;
+  }
+
+  /** Returns all messages after the position, or undefined if this replica does not know them all. */
+  after(from: MessagePosition, wantsEvents: boolean): RecordedMessage[] | undefined {
+    if (isBefore(this.position(), from)) return undefined;
+    if (wantsEvents) return from.slot > this.#lostEventsSlot ? this.#all.after(from) : undefined;
+    return isBefore(from, this.#published.end) ? this.#published.after(from) : [];
   }
 
   /** Continues after slots whose messages are unknown: at startup, and after a snapshot of a peer. */
-  restart(definitions: ReadonlyDefinitions): void {
-    const logging = messageLoggingOf(definitions);
+  restart(state: State): void {
+    this.#state = state;
+    const logging = messageLoggingOf(state.definitions);
     if (logging !== undefined) this.#set(logging === 'on');
-    this.history.reach(this.#log.historySlot + 1);
-    this.history.clear();
+    this.#all.reach(this.#log.historySlot + 1);
+    this.#all.clear();
+    this.#published.copyLast(this.#all);
   }
 
   /** Called when a command of the current slot has changed a setting. */
-  review(definitions: ReadonlyDefinitions): void {
-    const isOn = messageLoggingOf(definitions) === 'on';
+  review(): void {
+    const isOn = messageLoggingOf(this.#state.definitions) === 'on';
     if (isOn === this.#isOn) return;
     this.#set(isOn);
-    this.history.recordGap(this.#log.historySlot);
+    this.recordGap();
     for (const reader of this.readers) reader.missedMessages();
   }
 
   /** Called for each message of the current slot, directly before it is delivered. */
   record(message: ChannelMessage): void {
-    if (this.#isOn && !isUnloggedChannel(message.channel))
-      this.history.record(this.#log.historySlot, message);
+    if (!this.#isOn) return;
+    const { historySlot } = this.#log;
+    if (!isUnloggedChannel(message.channel)) {
+      this.#all.record(historySlot, message, this.#publishedStride());
+      this.#published.copyLast(this.#all);
+    } else if (!this.keepsEvents) this.#lostEventsSlot = historySlot;
+    else if (!this.hasLostEvents) this.#all.record(historySlot, message);
+  }
+
+  /** Notes that any messages may have been lost at this point of the current slot. */
+  recordGap(): void {
+    this.#all.recordGap(this.#log.historySlot, this.#publishedStride());
+    this.#published.copyLast(this.#all);
+  }
+
+  /** Called before the messages of each command whose events the history will lack. */
+  loseEvents(): void {
+    if (!this.#isOn) return;
+    this.#lostEventsSlot = this.#log.historySlot;
+    if (!this.keepsEvents) return;
+    for (const reader of this.readers) if (reader.wantsEvents) reader.missedMessages();
   }
 
   /** Keeps the positions of idle subscribers recent. Call it in each turn while logging is on. */
   work(nowMs: number): void {
-    const { recordedBytes, bytesMax } = this.history;
+    const { recordedBytes, bytesMax } = this.#all;
     if (
       nowMs - this.#advancedAtMs < POSITION_UPDATE_MS &&
       recordedBytes - this.#advancedAtBytes < bytesMax / 4
@@ -87,6 +147,10 @@ export class LoggedMessages {
     this.#advancedAtMs = nowMs;
     this.#advancedAtBytes = recordedBytes;
     for (const reader of this.readers) reader.advance();
+  }
+
+  #publishedStride(): number {
+    return this.#state.agreedVersion >= SINCE.loggedNotifications ? PUBLISHED_STRIDE : 1;
   }
 
   #set(isOn: boolean): void {

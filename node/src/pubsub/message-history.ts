@@ -4,7 +4,8 @@ import type { Slot } from '../paxos/ballot.ts';
 import { ENTRY_BYTES, HISTORY_BYTES_MAX } from './limits.ts';
 
 /**
- * The point in the log after the first `count` messages of a history slot. It means the same on all replicas.
+ * The point in the log after the messages of a history slot whose numbers are at most `count`. It means the same
+ * on all replicas.
  */
 export interface MessagePosition {
   readonly slot: Slot;
@@ -48,12 +49,13 @@ export class MessageHistory {
     if (slot > this.#end.slot) this.#end = { slot, count: 0 };
   }
 
-  record(slot: Slot, message: ChannelMessage): void {
+  /** The number of the message is the next multiple of `stride`. */
+  record(slot: Slot, message: ChannelMessage, stride = 1): void {
     const bytes = bytesOf(message);
     this.#recordedBytes += bytes;
-    if (bytes > this.bytesMax && !this.sparesOldest) return this.recordGap(slot);
+    if (bytes > this.bytesMax && !this.sparesOldest) return this.recordGap(slot, stride);
     const { isSharded, channel, payload } = message;
-    this.#step(slot);
+    this.#step(slot, stride);
     this.#keep({
       isSharded,
       channel: copyOf(channel),
@@ -77,8 +79,8 @@ export class MessageHistory {
   }
 
   /** A gap takes the position of one message, and no subscriber can continue across it. */
-  recordGap(slot: Slot): void {
-    this.#step(slot);
+  recordGap(slot: Slot, stride = 1): void {
+    this.#step(slot, stride);
     this.clear();
   }
 
@@ -101,8 +103,9 @@ export class MessageHistory {
     return this.sparesOldest ? bytesOf(this.#messages[this.#first] as RecordedMessage) : 0;
   }
 
-  #step(slot: Slot): void {
-    this.#end = { slot, count: slot === this.#end.slot ? this.#end.count + 1 : 1 };
+  #step(slot: Slot, stride: number): void {
+    const count = slot === this.#end.slot ? this.#end.count : 0;
+    this.#end = { slot, count: count - (count % stride) + stride };
   }
 
   #dropOldest(): void {

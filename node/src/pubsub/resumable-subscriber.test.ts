@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandByName } from '../kv/execution/registry.ts';
 import { OwnedSlots } from '../kv/sharding/owned-slots.ts';
+import { countRelayGap } from '../kv/state/relay-cursors.ts';
 import { Store } from '../kv/store.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { BALLOT_NONE } from '../paxos/ballot.ts';
+import { SINCE, VERSION } from '../paxos/cluster-version.ts';
 import { Broker } from './broker.ts';
 import { ResumableSubscriber } from './resumable-subscriber.ts';
 import { isSavedSubscriptions, type SavedSubscriptions, type Topic } from './saved-subscriptions.ts';
@@ -14,6 +16,8 @@ const NEWS: Topic = ['channel', 'news'];
 /** A store with message logging, whose log the test applies. */
 class Replica {
   readonly position = { applied: 0, historySlot: 0, epoch: BALLOT_NONE, isPrimary: true };
+  /** The name of a command whose effects overflow. */
+  overflowsAt: string | undefined;
   readonly store = new Store();
   readonly broker = new Broker(
     this.store,
@@ -21,7 +25,8 @@ class Replica {
     { position: this.position, isReplaying: () => false, delivered: () => undefined },
   );
 
-  constructor() {
+  constructor(version = VERSION) {
+    this.store.state.agreedVersion = version;
     this.applySlot('LOG 1');
   }
 
@@ -31,6 +36,7 @@ class Replica {
     for (const [name = '', ...args] of lines.map((line) => line.split(' '))) {
       const code = name === 'LOG' ? INTERNAL.logMessages : (commandByName(name)?.code ?? assert.fail(name));
       this.store.executor.execute(code, args, { nowMs: 0, random: 0 });
+      if (name === this.overflowsAt) this.store.effects.add({ kind: 'overflow' });
       this.store.effects.release();
     }
   }
@@ -62,7 +68,6 @@ test('a subscriber continues after any of its messages, also in the middle of a 
   const [first, second] = [new Replica(), new Replica()];
   const { heard, saved } = first.subscribe([NEWS, ['pattern', 'n*'], ['shard', 'news']]);
   for (const replica of [first, second]) {
-    // Only the first replica has a listener, and so only it derives keyspace notifications.
     replica.store.state.definitions.set('setting', 'notify-keyspace-events', 'KEA');
     replica.applySlot('SET key value', 'PUBLISH news 1', 'PUBLISH other 0', 'PUBLISH note 2');
     replica.applySlot('SPUBLISH news 3', 'PUBLISH news 4');
@@ -82,7 +87,7 @@ test('a subscriber cannot continue across messages that the replica does not kno
   };
   for (const [name, makeGap] of Object.entries(gaps)) {
     const replica = new Replica();
-    replica.broker.logged.history.bytesMax = 4_000;
+    replica.broker.logged.limitTo(4_000);
     const { saved } = replica.subscribe([NEWS]).subscriber.bookmark;
     assert.deepEqual(replica.resume(saved), []);
     makeGap(replica);
@@ -93,7 +98,7 @@ test('a subscriber cannot continue across messages that the replica does not kno
 
 test('the position of an idle subscriber keeps up with other channels, and with a restarted replica', () => {
   const [replica, restarted] = [new Replica(), new Replica()];
-  replica.broker.logged.history.bytesMax = 4_000;
+  replica.broker.logged.limitTo(4_000);
   const { saved } = replica.subscribe([NEWS]);
   for (let count = 0; count < 50; count += 1) {
     for (const each of [replica, restarted]) each.applySlot('PUBLISH other x');
@@ -106,13 +111,12 @@ test('the position of an idle subscriber keeps up with other channels, and with 
   assert.deepEqual(restarted.resume(saved.at(-1)), []);
 });
 
-test('notifications, invalidations and very long names make a subscriber not resumable', () => {
-  const { subscriber } = new Replica().subscribe([NEWS]);
+test('invalidations, very long names and notifications at version 6 make a subscriber not resumable', () => {
+  const { subscriber } = new Replica(SINCE.loggedNotifications - 1).subscribe([NEWS]);
+  const unsaved = ['__redis__:invalidate', 'x'.repeat(70_000)].map((name): Topic => ['channel', name]);
   const topics: Topic[] = [
-    ...['__keyspace@0__:a', '__redis__:invalidate', 'x'.repeat(70_000)].map((name): Topic => [
-      'channel',
-      name,
-    ]),
+    ...unsaved,
+    ['channel', '__keyspace@0__:a'],
     ...['*', '__key*', '[_]_keyevent@0__:del', '\\__key*', '__keyevent@*'].map((name): Topic => [
       'pattern',
       name,
@@ -121,7 +125,7 @@ test('notifications, invalidations and very long names make a subscriber not res
   for (const topic of topics) {
     subscriber.subscribe(...topic);
     assert.equal(subscriber.bookmark.isResumable, false);
-    assert.equal(isSavedSubscriptions({ slot: 1, count: 1, topics: [topic] }), false);
+    assert.equal(isSavedSubscriptions({ slot: 1, count: 1, topics: [topic] }), !unsaved.includes(topic));
     subscriber.unsubscribe(...topic);
     assert.equal(subscriber.bookmark.isResumable, true);
   }
@@ -187,4 +191,94 @@ test('the position of a subscriber stays before the handover of one of its shard
   subscriber.unsubscribe('shard', 'b');
   assert.deepEqual([heard, saved.map(({ slot }) => slot), subscriber.bookmark.saved?.slot], [['1'], [2], 2]);
   assert.equal(subscriber.isDisplaced, true);
+});
+
+const SETS: Topic = ['channel', '__keyevent@0__:set'];
+
+function notifying(version = VERSION): Replica {
+  const replica = new Replica(version);
+  replica.store.state.definitions.set('setting', 'notify-keyspace-events', 'E$');
+  return replica;
+}
+
+test('a subscriber continues after any notification, at a replica that had no listener or was a standby', () => {
+  for (const isPrimary of [true, false]) {
+    const [first, second] = [notifying(), notifying()];
+    second.position.isPrimary = isPrimary;
+    const { heard, saved } = first.subscribe([['pattern', '*']]);
+    for (const replica of [first, second]) {
+      replica.applySlot('MSET a 1 b 1', 'PUBLISH news c', 'SET d 1');
+      replica.applySlot('PUBLISH __keyevent@0__:set e', 'SET f 1');
+    }
+    const all = ['*a', '*b', '*c', '*d', '*e', '*f'];
+    assert.deepEqual(heard, all);
+    for (const index of all.keys()) assert.deepEqual(second.resume(saved[index]), all.slice(index + 1));
+  }
+});
+
+test('changes of keys are recorded only while notifications and message logging are both on', () => {
+  assert.equal(new Replica().store.effects.recordsKeys, false);
+  const replica = notifying();
+  assert.equal(replica.store.effects.recordsKeys, true);
+  replica.applySlot('LOG 0');
+  assert.equal(replica.store.effects.recordsKeys, false);
+});
+
+test('a burst of notifications displaces no published message', () => {
+  const replica = notifying();
+  replica.broker.logged.limitTo(4_000);
+  const [news, sets] = [NEWS, SETS].map((topic) => replica.subscribe([topic]).subscriber.bookmark.saved);
+  replica.applySlot('PUBLISH news a', ...Array.from({ length: 50 }, () => 'SET key 1'), 'PUBLISH news b');
+  assert.deepEqual([replica.resume(news), replica.resume(sets)], [['a', 'b'], 'refused']);
+});
+
+test('an overflow at one replica is a gap for notifications there, and moves no published message', () => {
+  const [whole, overflowing] = [notifying(), notifying()];
+  const [news, sets] = [whole.subscribe([NEWS]), whole.subscribe([SETS])];
+  const [otherNews, otherSets] = [overflowing.subscribe([NEWS]), overflowing.subscribe([SETS])];
+  overflowing.overflowsAt = 'MSET';
+  for (const replica of [whole, overflowing])
+    replica.applySlot('MSET a 1 b 1', 'PUBLISH news 1', 'SET c 1', 'PUBLISH news 2', 'SET d 1');
+  assert.deepEqual([otherNews.heard, otherSets.heard[0]], [['1', '2'], 'closed']);
+  assert.deepEqual(otherNews.saved, news.saved);
+  for (const saved of sets.saved)
+    assert.equal(overflowing.resume(saved), 'refused', 'SubscriberMissesNothing');
+  for (const replica of [whole, overflowing]) replica.applySlot('SET e 1', 'SET f 1');
+  assert.deepEqual(overflowing.resume(sets.saved.at(-2)), ['f']);
+});
+
+test('the command that enables notifications has the same ones at a replica that recorded keys anyway', () => {
+  const replica = new Replica();
+  const { heard } = replica.subscribe([SETS]);
+  const { store, broker } = replica;
+  broker.setMonitored(true);
+  store.executor.execute(commandByName('SET')?.code ?? assert.fail(), ['a', '1'], { nowMs: 0, random: 0 });
+  store.state.definitions.set('setting', 'notify-keyspace-events', 'E$');
+  store.effects.release();
+  replica.applySlot('SET b 1');
+  assert.deepEqual(heard, ['b']);
+});
+
+test('a subscriber of notifications becomes resumable with version 7, but not from an earlier position', () => {
+  const [first, second] = [
+    notifying(SINCE.loggedNotifications - 1),
+    notifying(SINCE.loggedNotifications - 1),
+  ];
+  const [news, sets] = [first.subscribe([NEWS]), first.subscribe([SETS])];
+  for (const replica of [first, second]) replica.applySlot('PUBLISH news 1', 'SET a 1', 'PUBLISH news 2');
+  assert.deepEqual([news.saved.map(({ count }) => count), sets.saved], [[1, 2], []]);
+  for (const replica of [first, second]) {
+    replica.store.state.agreedVersion = SINCE.loggedNotifications;
+    replica.applySlot('SET b 1', 'SET c 1');
+  }
+  assert.deepEqual(sets.heard, ['a', 'b', 'c']);
+  assert.deepEqual(second.resume(sets.saved[0]), ['c']);
+  assert.equal(second.resume({ slot: 2, count: 1, topics: [SETS] }), 'refused', 'SubscriberMissesNothing');
+});
+
+test('notifications that another shard has lost are a gap only for their subscribers', () => {
+  const replica = notifying();
+  const [news, sets] = [NEWS, SETS].map((topic) => replica.subscribe([topic]).subscriber.bookmark.saved);
+  countRelayGap(replica.store.state.definitions, 'events');
+  assert.deepEqual([replica.resume(news), replica.resume(sets)], [[], 'refused']);
 });

@@ -12,6 +12,7 @@ import type { HistoryReader } from './logged-messages.ts';
 import type { MessagePosition } from './message-history.ts';
 import { savedBytes, type SavedSubscriptions, type Topic } from './saved-subscriptions.ts';
 import type { Subscriber } from './subscriptions.ts';
+import { mayMatchPrefix, UNLOGGED_PREFIXES } from './unlogged-channels.ts';
 
 /** What another replica needs to continue at one point in a subscriber's output. */
 export interface Bookmark {
@@ -55,6 +56,8 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   /** Undefined without subscriptions, and if the first of them began while message logging was off. */
   #position: MessagePosition | undefined;
   #matchSteps = 0;
+  /** The number of subscriptions that may match a keyspace notification. */
+  #eventTopics = 0;
   /** The ownership with which the shard channels were last compared. */
   #ownedSlots: OwnedSlots | undefined;
   #isDisplaced = false;
@@ -91,6 +94,10 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     return this.#isDisplaced;
   }
 
+  get wantsEvents(): boolean {
+    return this.#eventTopics > 0;
+  }
+
   /** The subscriber must not have this subscription yet. */
   subscribe(kind: TopicKind, name: string): void {
     const broker = this.#broker;
@@ -98,6 +105,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
       broker.logged.readers.add(this);
       broker.subscribe('gateway', '', this);
     }
+    if (mayMatchPrefix(kind, name, UNLOGGED_PREFIXES)) this.#eventTopics += 1;
     broker.subscribe(kind, name, this);
     this.#names[kind].set(name, broker.subscriptions.globOf(kind, name));
     this.#savedBytes += savedBytes(kind, name);
@@ -108,6 +116,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   unsubscribe(kind: TopicKind, name: string): void {
     const broker = this.#broker;
     const { isDisplaced } = this;
+    if (mayMatchPrefix(kind, name, UNLOGGED_PREFIXES)) this.#eventTopics -= 1;
     broker.unsubscribe(kind, name, this);
     this.#names[kind].delete(name);
     this.#savedBytes -= savedBytes(kind, name);
@@ -120,7 +129,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
    * If this returns false, the connection must be closed.
    */
   replay(from: MessagePosition): boolean {
-    const missed = this.#isResumable() ? this.#broker.logged.history.after(from) : undefined;
+    const missed = this.#isResumable() ? this.#broker.logged.after(from, this.wantsEvents) : undefined;
     if (missed === undefined) return false;
     this.#matchSteps = 0;
     this.#moveTo(from);
@@ -138,7 +147,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
    * unknown. It shares the limit on steps with `replay`.
    */
   mayHaveMissed(from: MessagePosition, names: readonly string[]): boolean {
-    const messages = this.#isResumable() ? this.#broker.logged.history.after(from) : undefined;
+    const messages = this.#isResumable() ? this.#broker.logged.after(from, this.wantsEvents) : undefined;
     const added = new Set(names);
     const isMissed = (message: ChannelMessage): boolean => {
       const matches = this.#matches(message, REPLAY_STEPS_MAX);
@@ -174,6 +183,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   }
 
   #isResumable(): boolean {
+    if (this.wantsEvents && !this.#broker.logged.keepsEvents) return false;
     return this.#position !== undefined && this.#savedBytes <= SAVED_NAMES_BYTES_MAX;
   }
 

@@ -3,7 +3,7 @@ import { TOPIC_KINDS, type TopicKind } from '../kv/keyspace/channel-message.ts';
 import { PATTERN_BYTES_MAX } from '../kv/limits.ts';
 import { SAVED_NAMES_BYTES_MAX } from './limits.ts';
 import type { MessagePosition } from './message-history.ts';
-import { mayMatchPrefix, UNLOGGED_PREFIXES } from './unlogged-channels.ts';
+import { INVALIDATIONS } from './unlogged-channels.ts';
 
 export type Topic = readonly [kind: TopicKind, name: string];
 
@@ -18,8 +18,7 @@ const TOPIC_BYTES = 16;
  * Returns what a subscription counts towards `SAVED_NAMES_BYTES_MAX`. One that cannot be resumed exceeds it.
  */
 export function savedBytes(kind: TopicKind, name: string): number {
-  const isUnlogged = mayMatchPrefix(kind, name, UNLOGGED_PREFIXES);
-  return TOPIC_BYTES + (isUnlogged ? SAVED_NAMES_BYTES_MAX : name.length);
+  return TOPIC_BYTES + (kind === 'channel' && name === INVALIDATIONS ? SAVED_NAMES_BYTES_MAX : name.length);
 }
 
 /** Checks a value that has come from a gateway, which is not trusted. */

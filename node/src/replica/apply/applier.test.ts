@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeBatch, BundleWriter } from '../../codec/command-batch.ts';
 import { Corruption } from '../../../lib/errors.ts';
+import { commandByName } from '../../kv/execution/registry.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { type Ballot, compareBallots } from '../../paxos/ballot.ts';
 import { type Entry, NOOP } from '../../paxos/entry.ts';
+import { messagesOf } from '../../pubsub/keyspace-events.ts';
 import * as fc from '../../../lib/testing/fast-check.ts';
 import { Applier } from './applier.ts';
 import { PendingWrites } from '../bundles/pending-writes.ts';
@@ -199,6 +201,26 @@ test('a batch pauses between the keys that it deletes, with the same state and e
   });
   assert.deepEqual([whole?.sizes, whole?.expired], [[], ['a', 'b', 'c', 'd']]);
   assert.deepEqual(paused, { ...whole, sizes: [3, 2, 1, 0] });
+});
+
+test('the notifications of expired keys and fields have the same order wherever a batch pauses', () => {
+  const [hset = 0, hpexpire = 0] = ['HSET', 'HPEXPIRE'].map((name) => commandByName(name)?.code);
+  const writes: Command[] = [
+    [hset, 'hash', 'short', '1', 'long', '2'],
+    [hpexpire, 'hash', '5', 'FIELDS', '1', 'short'],
+    [PSETEX, 'key', '10', 'v'],
+  ];
+  for (const isTurnOver of [false, true]) {
+    const { applier } = replica();
+    applier.apply(batch(1, { bundles: [bundle(THEIRS, 1, writes)] }));
+    const keys: string[] = [];
+    applier.store.effects.recordsKeys = true;
+    applier.store.effects.listener = (effects) =>
+      keys.push(...messagesOf(effects, 'Ehx').map(({ payload }) => payload));
+    const entry = batch(2, { stampMs: 20, expire: true });
+    while (applier.applyStep(entry, () => isTurnOver) === undefined);
+    assert.deepEqual(keys, ['hash', 'key']);
+  }
 });
 
 test('a leadership has not opened while its first batch pauses (BatchesInOrder)', () => {

@@ -14,7 +14,7 @@ import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { Broker } from '../../pubsub/broker.ts';
 import { DeliveryQueue, precedes, type Recipient } from '../../pubsub/delivery-queue.ts';
-import { LOGGING_UNUSED_MS } from '../../pubsub/limits.ts';
+import { HISTORY_BYTES_MAX, LOGGING_UNUSED_MS } from '../../pubsub/limits.ts';
 import type { Peers } from '../../pubsub/peers.ts';
 import { Sequencer } from '../../pubsub/sequencer.ts';
 import type { Outbox } from '../peers/outbox.ts';
@@ -66,8 +66,9 @@ export class MessageRelay {
       delivered: () => this.deliveries.noteMessageFromLog(),
     });
     const { tracking, logged } = this.broker;
-    logged.history.bytesMax = Math.min(logged.history.bytesMax, memory.historyBytes / 2);
-    this.broker.outgoing.limitTo(logged.history.bytesMax);
+    const historyBytes = Math.min(HISTORY_BYTES_MAX, memory.historyBytes / 2);
+    logged.limitTo(historyBytes);
+    this.broker.outgoing.limitTo(historyBytes);
     tracking.bytesMax = Math.min(tracking.bytesMax, memory.clientsBytes / 2);
     this.#pending = new PendingMessages(options.incarnation, this.#peers, this.broker, options.write);
     const recipient: Recipient = {
