@@ -111,7 +111,7 @@ test('subscribers receive every message once and in order while leaders are kill
 });
 
 test('a subscriber that may have missed messages, or has lost its permission, is disconnected', async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, { memoryLimit: '256MiB' });
   const gateway = await RealGateway.start(cluster, { t });
   const { port } = gateway;
   /** The gateway is paused, so that the command runs while the subscribers are at no replica. */
@@ -138,7 +138,7 @@ test('a subscriber that may have missed messages, or has lost its permission, is
   const late = await subscribe(t, port, 'SUBSCRIBE other');
   await failOver(
     'EVAL',
-    "for i = 1, 10 do redis.call('PUBLISH', 'other', ('x'):rep(2^20)) end return 0",
+    "for i = 1, 12 do redis.call('PUBLISH', 'other', ('x'):rep(2^20)) end return 0",
     '0',
   );
   await eventually('SubscriberMissesNothing: the history was too short', () => late.isClosed);

@@ -27,6 +27,8 @@ export interface MemoryBudget {
   readonly logCacheBytes: number;
   /** The history of changes from which watches can resume. */
   readonly historyBytes: number;
+  /** The recent messages from which subscribers behind gateways can resume. */
+  readonly messagesBytes: number;
   /** The old versions of data that are kept for snapshots and long reads. */
   readonly copiesBytes: number;
   /** The garbage that may gather beyond what V8 allows, while large values are written. */
@@ -78,12 +80,14 @@ const SHARES = {
   log: { fraction: 1 / 32, mebibytesMin: 2, mebibytesMax: 64 },
   logCache: { fraction: 1 / 64, mebibytesMin: 1, mebibytesMax: 16 },
   history: { fraction: 1 / 32, mebibytesMin: 2, mebibytesMax: 64 },
+  // Each of the two histories gets half. A subscriber may have no more than 32 MiB of unread messages.
+  messages: { fraction: 1 / 6, mebibytesMin: 2, mebibytesMax: 64 },
   copies: { fraction: 1 / 8, mebibytesMin: 8, mebibytesMax: 4096 },
 } satisfies Record<string, Share>;
 
 /** All shares are whole MiB, so that replicas of nearly the same size agree on them. */
 export function memoryBudget({ memoryBytes, heapBytes = Infinity }: MemoryLimits): MemoryBudget {
-  // Commands build their results in the heap, so for them a small heap is like a small machine.
+  // Messages and the results of commands lie in the heap, so for them a small heap is like a small machine.
   const commandLimitBytes = Math.min(memoryBytes, heapBytes / HEAP_SHARE);
   return {
     limitBytes: memoryBytes,
@@ -93,6 +97,7 @@ export function memoryBudget({ memoryBytes, heapBytes = Infinity }: MemoryLimits
     logBytes: shareOf(memoryBytes, SHARES.log),
     logCacheBytes: shareOf(memoryBytes, SHARES.logCache),
     historyBytes: shareOf(memoryBytes, SHARES.history),
+    messagesBytes: shareOf(commandLimitBytes, SHARES.messages),
     copiesBytes: shareOf(memoryBytes, SHARES.copies),
     garbageBytes: memoryBytes >= AMPLE_BYTES ? AMPLE_GARBAGE_BYTES : 0,
   };

@@ -31,10 +31,6 @@ export const PREFIXES_MAX = 1_024;
  * A replica that has been stale for this long invalidates its clients' caches. Most elections take less time.
  */
 export const CUT_OFF_MS = 1_500;
-/**
- * The recent messages that a replica keeps for subscribers that resume. Each resumption may scan them all.
- */
-export const HISTORY_BYTES_MAX = 8 * MIB;
 /** The size of a resumable subscriber's subscriptions, which every checkpoint with a message repeats. */
 export const SAVED_NAMES_BYTES_MAX = 64 * KIB;
 /** The steps of pattern matching that one resumption may take, because it does not pause. */
@@ -43,6 +39,8 @@ export const REPLAY_STEPS_MAX = 4 * MIB;
 export const POSITION_UPDATE_MS = 500;
 /** Message logging ends when a leader has seen no subscriber behind a gateway for this long. */
 export const LOGGING_UNUSED_MS = 60_000;
+/** The recent messages that a replica keeps for the other shards. Each of their requests may scan them all. */
+export const OUTGOING_BYTES_MAX = 8 * MIB;
 /** The messages that another shard gets at once, and publishes in one command. A larger one travels alone. */
 export const RELAYED_BYTES_MAX = 2 * MIB;
 /** The largest channel and payload that reach another shard. Only a script can publish more. */

@@ -1,7 +1,7 @@
 /** The most recent messages of the log, from which a subscriber can continue at this replica. */
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Slot } from '../paxos/ballot.ts';
-import { ENTRY_BYTES, HISTORY_BYTES_MAX } from './limits.ts';
+import { ENTRY_BYTES } from './limits.ts';
 
 /**
  * The point in the log after the messages of a history slot whose numbers are at most `count`. It means the same
@@ -15,10 +15,15 @@ export interface MessagePosition {
 export interface RecordedMessage extends ChannelMessage {
   /** The position directly after the message. */
   readonly position: MessagePosition;
+  /** True if the payload was not kept. A subscriber that needs this message cannot continue. */
+  readonly isOmitted: boolean;
 }
 
+/** The payload of a message above this share of the history is omitted, so that it displaces no others. */
+const MESSAGE_SHARE_MAX = 1 / 4;
+
 export class MessageHistory {
-  bytesMax = HISTORY_BYTES_MAX;
+  bytesMax = Number.POSITIVE_INFINITY;
   /** If set, the oldest message does not count, so that one of any size can be kept. */
   sparesOldest = false;
   /** The entries before `#first` have been dropped. */
@@ -51,16 +56,19 @@ export class MessageHistory {
 
   /** The number of the message is the next multiple of `stride`. */
   record(slot: Slot, message: ChannelMessage, stride = 1): void {
-    const bytes = bytesOf(message);
+    const { isSharded, channel } = message;
+    const isOmitted = !this.sparesOldest && bytesOf(message) > this.bytesMax * MESSAGE_SHARE_MAX;
+    const payload = isOmitted ? '' : message.payload;
+    const bytes = bytesOf({ isSharded, channel, payload });
     this.#recordedBytes += bytes;
-    if (bytes > this.bytesMax && !this.sparesOldest) return this.recordGap(slot, stride);
-    const { isSharded, channel, payload } = message;
+    if (isOmitted && bytes > this.bytesMax) return this.recordGap(slot, stride);
     this.#step(slot, stride);
     this.#keep({
       isSharded,
       channel: copyOf(channel),
       payload: copyOf(payload),
       position: this.#end,
+      isOmitted,
     });
   }
 

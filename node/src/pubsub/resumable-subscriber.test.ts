@@ -282,3 +282,18 @@ test('notifications that another shard has lost are a gap only for their subscri
   countRelayGap(replica.store.state.definitions, 'events');
   assert.deepEqual([replica.resume(news), replica.resume(sets)], [[], 'refused']);
 });
+
+test('a large message keeps only its own subscribers from continuing', () => {
+  const replica = new Replica();
+  replica.broker.logged.limitTo(4_000);
+  const topics: Topic[] = [NEWS, ['channel', 'large'], ['pattern', 'l*']];
+  const saved = topics.map((topic) => replica.subscribe([topic]).subscriber.bookmark.saved);
+  const large = [3_700, 9_000].map((length) => `PUBLISH large ${'x'.repeat(length)}`);
+  replica.applySlot('PUBLISH news a', ...large, 'PUBLISH news b');
+  assert.deepEqual(
+    saved.map((each) => replica.resume(each)),
+    [['a', 'b'], 'refused', 'refused'],
+  );
+  replica.applySlot(`PUBLISH ${'x'.repeat(9_000)} c`);
+  assert.equal(replica.resume(saved[0]), 'refused', 'not even the channel fits');
+});

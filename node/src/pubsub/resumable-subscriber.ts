@@ -136,6 +136,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     for (const message of missed) {
       const matches = this.#matches(message, REPLAY_STEPS_MAX);
       if (this.#matchSteps > REPLAY_STEPS_MAX) return false;
+      if (matches.length > 0 && message.isOmitted) return false;
       if (matches.length > 0) this.#output.send(message, matches, this.#moveTo(message.position));
     }
     this.advance();

@@ -14,7 +14,7 @@ import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { Broker } from '../../pubsub/broker.ts';
 import { DeliveryQueue, precedes, type Recipient } from '../../pubsub/delivery-queue.ts';
-import { HISTORY_BYTES_MAX, LOGGING_UNUSED_MS } from '../../pubsub/limits.ts';
+import { LOGGING_UNUSED_MS, OUTGOING_BYTES_MAX } from '../../pubsub/limits.ts';
 import type { Peers } from '../../pubsub/peers.ts';
 import { Sequencer } from '../../pubsub/sequencer.ts';
 import type { Outbox } from '../peers/outbox.ts';
@@ -65,10 +65,9 @@ export class MessageRelay {
       isReplaying: () => !readiness.wasCaughtUp,
       delivered: () => this.deliveries.noteMessageFromLog(),
     });
-    const { tracking, logged } = this.broker;
-    const historyBytes = Math.min(HISTORY_BYTES_MAX, memory.historyBytes / 2);
-    logged.limitTo(historyBytes);
-    this.broker.outgoing.limitTo(historyBytes);
+    const { tracking, logged, outgoing } = this.broker;
+    logged.limitTo(memory.messagesBytes / 2);
+    outgoing.limitTo(Math.min(OUTGOING_BYTES_MAX, memory.historyBytes / 2));
     tracking.bytesMax = Math.min(tracking.bytesMax, memory.clientsBytes / 2);
     this.#pending = new PendingMessages(options.incarnation, this.#peers, this.broker, options.write);
     const recipient: Recipient = {
@@ -153,7 +152,7 @@ export class MessageRelay {
 
   /** Sends, sequences and delivers queued messages. Called before each round of proposals. */
   work(): void {
-    const { self, applier, connected } = this.#options;
+    const { self, applier, connected, memory } = this.#options;
     const { leader, leadership, promised } = this.#core;
     if (leadership === undefined) this.#sequencer?.decline();
     else if (this.#sequencer?.ballot !== leadership.ballot) {
@@ -167,6 +166,8 @@ export class MessageRelay {
     if (isOpen && leadership?.roomToPropose === true) this.#sequencer?.broadcast(leadership.last);
     this.deliveries.deliverDue();
     this.broker.exchange.work();
+    // The shares change when the replica is resized.
+    this.broker.logged.limitTo(memory.messagesBytes / 2);
     if (this.broker.logged.isOn && applier.isPrimary) this.#reviewLogging();
     else this.#loggingUnusedSinceMs = undefined;
   }
