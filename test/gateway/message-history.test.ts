@@ -27,8 +27,8 @@ test('at 512Mi, a subscriber continues after 9 MB of messages, and after large o
     await cluster.allReady();
   };
 
-  await t.test('many messages', async (t) => {
-    const busy = await subscribe(t, gateway.port, 'PSUBSCRIBE socket.io#/#*');
+  await t.test('many messages', async (subtest) => {
+    const busy = await subscribe(subtest, gateway.port, 'PSUBSCRIBE socket.io#/#*');
     const sent = Array.from({ length: MESSAGES }, (_, number) => String(number).padEnd(MESSAGE_BYTES));
     await failOver(sent.map((payload) => ['PUBLISH', 'socket.io#/#', payload]));
     await eventually('all messages arrive', () => busy.isClosed || busy.heard.length >= MESSAGES);
@@ -36,11 +36,12 @@ test('at 512Mi, a subscriber continues after 9 MB of messages, and after large o
     assert.deepEqual(busy.heard, sent, 'SubscriberMissesNothing');
   });
 
-  await t.test('messages of the largest size', async (t) => {
+  await t.test('messages of the largest size', async (subtest) => {
+    // The history of the restarted replica begins with the next slot.
     await ask(gateway.port, 'SET', 'key', 'value');
     const large = 'x'.repeat(8 * 2 ** 20);
-    const unrelated = await subscribe(t, gateway.port, 'SUBSCRIBE news');
-    const concerned = await subscribe(t, gateway.port, 'SUBSCRIBE large');
+    const unrelated = await subscribe(subtest, gateway.port, 'SUBSCRIBE news');
+    const concerned = await subscribe(subtest, gateway.port, 'SUBSCRIBE large');
     await failOver([
       ['PUBLISH', 'news', 'before'],
       ['PUBLISH', 'large', large],
