@@ -191,6 +191,8 @@ export class ApplicationConnection implements TransportListener {
     const { time, trace, count } = this.#world;
     if (this.onMessage !== undefined && (reply?.[0] === 'message' || reply?.[0] === 'smessage'))
       return this.onMessage(reply[2] as string, reply[1] as string);
+    if (this.onMessage !== undefined && reply?.[0] === 'pmessage')
+      return this.onMessage(reply[3] as string, reply[2] as string);
     const request = this.unanswered.shift();
     const text = `${this.name} got ${brief(reply)} for ${brief(request?.words ?? 'no request')}`;
     if (request === undefined) throw new Violation(`OutputOnce: ${text}`);

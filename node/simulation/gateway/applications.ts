@@ -48,6 +48,8 @@ export class Applications {
     const connection = this.connect();
     const rules = ['on', `>${PASSWORD}`, '~*', '&*', '+@all', '-flushall'];
     connection.send(USERS.map((user) => fixed(['ACL', 'SETUSER', user, ...rules])));
+    if (this.#world.options.notifies === true)
+      connection.send([fixed(['CONFIG', 'SET', 'notify-keyspace-events', 'Es'])]);
     this.#needsPassword = this.#world.options.needsPassword;
     // A connection cannot resume after it has replaced its own password.
     if (this.#needsPassword)
@@ -62,7 +64,7 @@ export class Applications {
   runUntil(endMs: number): void {
     this.#endMs = endMs;
     for (let count = 0; count < this.#world.options.applications; count += 1) this.#startProgram();
-    if (this.#random.chance(0.5)) this.#startSubscriber();
+    if (this.#random.chance(0.5) || this.#world.options.notifies === true) this.#startSubscriber();
   }
 
   /** Reads the counters and the jobs, and publishes the last message. No other request may be open. */
@@ -156,7 +158,9 @@ export class Applications {
     connection.onIdle = () => {
       if (connection.isClosed) this.#after(RECONNECT_MS, () => this.#startSubscriber());
     };
-    connection.send([fixed(['SUBSCRIBE', CHANNEL], ['subscribe', CHANNEL, '1'])]);
+    const [command, name] =
+      this.#world.options.notifies === true ? ['PSUBSCRIBE', '*'] : ['SUBSCRIBE', CHANNEL];
+    connection.send([fixed([command, name], [command.toLowerCase(), name, '1'])]);
   }
 
   #after(delayMs: number, act: () => void): void {

@@ -250,7 +250,9 @@ export class Program {
 
   #publish(): Request {
     const text = this.#unique();
-    return announcing(['PUBLISH', CHANNEL, text], this.#ledger.addMessage(this.#connection.name, text));
+    const isNotification = this.#world.options.notifies === true && this.#serial % 2 === 0;
+    const words = isNotification ? ['SADD', text, 'member'] : ['PUBLISH', CHANNEL, text];
+    return announcing(words, this.#ledger.addMessage(this.#connection.name, text));
   }
 
   #pop(): Request {

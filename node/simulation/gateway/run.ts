@@ -36,6 +36,7 @@ const RECOVERY_MS_MAX = 15_000;
 const ANSWERS_MS_MAX = 60_000;
 /** A dead gateway expires 30 s after its timeout, and the count starts again with each leader. */
 const EXPIRY_MS_MAX = 300_000;
+const NOTIFYING_SHARE = 0.25;
 const STRANGER_SHARE = 0.3;
 const CROWD_SHARE = 0.15;
 /** Every gateway dials a new endpoint many times in this period. */
@@ -46,7 +47,8 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
   const random = new Random(seed).fork('gateways');
   const zones = drawZones(random.fork('zones'));
   const searchingConnections = random.fork('options').fork('searches').pick([0, 0, 0, 6]);
-  const options = { ...drawGatewayRunOptions(random.fork('options')), zones, searchingConnections };
+  const notifies = random.fork('notifications').chance(NOTIFYING_SHARE);
+  const options = { ...drawGatewayRunOptions(random.fork('options')), zones, searchingConnections, notifies };
   const context = beginRun(readable);
   const clusterWorld = drawClusterWorld(random, context, {
     version: VERSION,

@@ -32,6 +32,8 @@ export interface GatewayRunOptions {
   readonly popTimeoutsSeconds: readonly number[];
   /** The number of connections that use a search index instead of the other commands. The default is 0. */
   readonly searchingConnections?: number;
+  /** Whether half of the messages are keyspace notifications. Those of shards would have no common order. */
+  readonly notifies?: boolean;
   /** By default, all replicas are equally near. */
   readonly zones?: Zones | undefined;
 }

@@ -76,6 +76,14 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     },
   },
   {
+    name: 'subscriber of notifications resumed from the published messages',
+    file: 'src/pubsub/logged-messages.ts',
+    replace: 'if (wantsEvents) return',
+    by: 'if (false) return',
+    why: 'the subscriber misses the notifications from the time of its move',
+    subject: 'gateways',
+  },
+  {
     name: 'subscriber counts not logged for a script',
     file: 'src/replica/proposals/subscriber-count-proposer.ts',
     replace: 'else differences.set(name, proposed);',
