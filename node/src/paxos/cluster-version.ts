@@ -110,7 +110,7 @@ export const SINCE = {
   exactWatches: 7,
   /** The state holds the elements of blocking pops until their replies are known to be written. */
   deliveries: 7,
-  /** While message logging is on, every replica derives the keyspace notifications and gives them positions. */
+  /** While message logging is on, all replicas keep the keyspace notifications, at the same positions. */
   loggedNotifications: 7,
 } as const;
 

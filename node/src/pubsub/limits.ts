@@ -39,7 +39,7 @@ export const REPLAY_STEPS_MAX = 4 * MIB;
 export const POSITION_UPDATE_MS = 500;
 /** Message logging ends when a leader has seen no subscriber behind a gateway for this long. */
 export const LOGGING_UNUSED_MS = 60_000;
-/** The recent messages that a replica keeps for the other shards. Each of their requests may scan them all. */
+/** The recent messages that a replica keeps for the other shards. Each request may scan them all. */
 export const OUTGOING_BYTES_MAX = 8 * MIB;
 /** The messages that another shard gets at once, and publishes in one command. A larger one travels alone. */
 export const RELAYED_BYTES_MAX = 2 * MIB;

@@ -7,10 +7,9 @@
  * positions of published messages do not depend on events.
  */
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
-import type { VersionedState } from '../kv/rules/selection.ts';
+import type { ClusterState } from '../kv/state/cluster-state.ts';
 import { messageLoggingOf } from '../kv/state/message-logging.ts';
 import { BALLOT_NONE, type Slot } from '../paxos/ballot.ts';
-import { SINCE } from '../paxos/cluster-version.ts';
 import type { LogPosition } from './delivery-queue.ts';
 import { isUnloggedChannel } from './unlogged-channels.ts';
 import { POSITION_UPDATE_MS } from './limits.ts';
@@ -19,7 +18,7 @@ import { isBefore, MessageHistory, type MessagePosition, type RecordedMessage } 
 /** Published messages are numbered with multiples of this, and events with the numbers in between. */
 const PUBLISHED_STRIDE = 2 ** 26;
 
-type State = Pick<VersionedState, 'definitions' | 'agreedVersion'>;
+type State = Pick<ClusterState, 'definitions' | 'rules'>;
 
 export interface HistoryPosition extends LogPosition {
   /** Like `applied`, but equal on a primary and its standbys, so that subscribers can move between them. */
@@ -61,10 +60,10 @@ export class LoggedMessages {
   }
 
   get keepsEvents(): boolean {
-    return this.#isOn && this.#state.agreedVersion >= SINCE.loggedNotifications;
+    return this.#isOn && this.#state.rules.logsNotifications;
   }
 
-  /** Whether the history lacks events of the current slot, whose later events then have no agreed position. */
+  /** Whether the history lacks events of the current slot, so that its later ones have no position. */
   get hasLostEvents(): boolean {
     return this.#lostEventsSlot === this.#log.historySlot;
   }
@@ -150,7 +149,7 @@ export class LoggedMessages {
   }
 
   #publishedStride(): number {
-    return this.#state.agreedVersion >= SINCE.loggedNotifications ? PUBLISHED_STRIDE : 1;
+    return this.#state.rules.logsNotifications ? PUBLISHED_STRIDE : 1;
   }
 
   #set(isOn: boolean): void {

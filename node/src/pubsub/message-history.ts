@@ -4,8 +4,8 @@ import type { Slot } from '../paxos/ballot.ts';
 import { ENTRY_BYTES } from './limits.ts';
 
 /**
- * The point in the log after the messages of a history slot whose numbers are at most `count`. It means the same
- * on all replicas.
+ * The point in the log after the messages of a history slot whose numbers are at most `count`. It means the
+ * same on all replicas.
  */
 export interface MessagePosition {
   readonly slot: Slot;

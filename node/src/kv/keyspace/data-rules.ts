@@ -27,6 +27,8 @@ export interface DataRules<Keyspace> {
   readonly revisionForWatch: (record: KeyRecord, deletedAt: number) => number;
   /** Whether deletions enter `RecentDeletions` instead of `DeletionHistory`. */
   readonly listsDeletions: boolean;
+  /** Whether keyspace notifications have positions, from which subscribers behind gateways can resume. */
+  readonly logsNotifications: boolean;
   readonly diskFull: ErrorReply;
   /** Whether a lack of space stops a command with `onlyMoves`. `refusesMoves` is that of `Quota`. */
   readonly isMoveGrowth: (move: { readonly grows: boolean }, refusesMoves: boolean) => boolean;

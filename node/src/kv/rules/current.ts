@@ -69,6 +69,7 @@ export const CURRENT_RULES: StoreRules = {
   // it was created later, but not if it had expired already and was merely deleted later.
   revisionForWatch: (record) => record.createRevision,
   listsDeletions: true,
+  logsNotifications: true,
   diskFull: DISK_FULL,
   isMoveGrowth: (_move, refusesMoves) => refusesMoves,
   movesMarginShare: CEILING_MARGINS.workers,

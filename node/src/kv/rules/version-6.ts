@@ -6,6 +6,7 @@ import type { StoreRules } from '../scope/store-scope.ts';
 
 export const VERSION_6: Partial<StoreRules> = {
   limitsHeldReplies: false,
+  logsNotifications: false,
   listsDeletions: false,
   deliveriesBudgetShare: 0,
 };

@@ -12,7 +12,6 @@ import { commandByCode, storesValue } from '../../kv/execution/registry.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { Slot } from '../../paxos/ballot.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Entry } from '../../paxos/entry.ts';
 import { ErrorReply, OK, type Reply } from '../../../lib/redis/reply.ts';
 import { UNPAUSED_WORK_MAX } from '../limits.ts';
@@ -176,15 +175,14 @@ export class BatchExecutor {
    * and among a million of them each deletion takes ten times as long as a write.
    */
   *#expire(log: AppliedLog): Generator<undefined, void> {
-    const { expiry, effects, rules, state } = this.store;
+    const { expiry, effects, rules } = this.store;
     if (log.isOwn) this.#position = EXPIRY_POSITION;
     this.#isExpiring = true;
     if (this.#admits()) {
       const steps = expiry.expireInSteps(log.stampMs, this.#options.expireKeysMax ?? rules.expireKeysMax);
       while (steps.next().done !== true) {
         // `hexpired` is the last notification of a release, and its place must not depend on the pauses.
-        if (effects.gathered.at(-1)?.kind === 'changed' && state.agreedVersion >= SINCE.loggedNotifications)
-          effects.release();
+        if (effects.gathered.at(-1)?.kind === 'changed' && rules.logsNotifications) effects.release();
         if (this.#isTurnOver?.() !== true) continue;
         effects.release();
         yield* this.#pause(undefined, 0);

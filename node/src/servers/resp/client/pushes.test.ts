@@ -150,14 +150,14 @@ test('a snapshot of a peer empties caches and disconnects subscribers', async (t
   await subscriber.expectClosed();
 });
 
-test('a script with more effects than fit into memory empties caches and disconnects subscribers', async (t) => {
+test('a script with more effects than fit into memory empties caches and disconnects listeners', async (t) => {
   const replica = new StoreReplica();
   const [client, subscriber] = await clientsOf(
     t,
     replica,
     'client tracking on\r\nconfig set notify-keyspace-events KA',
   );
-  await subscriber.ask('subscribe c\r\n', `*${SUBSCRIBED}`);
+  await subscriber.ask('psubscribe *\r\n', '*3\r\n$10\r\npsubscribe\r\n$1\r\n*\r\n:1\r\n');
   const script = "local value = ('x'):rep(1e6) for i = 1, 40 do redis.call('set', 'a', value, 'NX') end";
   await client.ask(request('eval', script, '0'), `_\r\n${INVALIDATION_OF_ALL}`);
   await subscriber.expectClosed();
