@@ -34,6 +34,8 @@ export interface GatewayRunOptions {
   readonly searchingConnections?: number;
   /** Whether `unconfirmed-pops` is `return` in all databases. */
   readonly returnsUnconfirmedPops?: boolean;
+  /** Whether half of the messages are keyspace notifications. Those of shards would have no common order. */
+  readonly notifies?: boolean;
   /** By default, all replicas are equally near. */
   readonly zones?: Zones | undefined;
 }

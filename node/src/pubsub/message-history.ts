@@ -1,10 +1,11 @@
 /** The most recent messages of the log, from which a subscriber can continue at this replica. */
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Slot } from '../paxos/ballot.ts';
-import { ENTRY_BYTES, HISTORY_BYTES_MAX } from './limits.ts';
+import { ENTRY_BYTES } from './limits.ts';
 
 /**
- * The point in the log after the first `count` messages of a history slot. It means the same on all replicas.
+ * The point in the log after the messages of a history slot whose numbers are at most `count`. It means the
+ * same on all replicas.
  */
 export interface MessagePosition {
   readonly slot: Slot;
@@ -14,10 +15,15 @@ export interface MessagePosition {
 export interface RecordedMessage extends ChannelMessage {
   /** The position directly after the message. */
   readonly position: MessagePosition;
+  /** True if the payload was not kept. A subscriber that needs this message cannot continue. */
+  readonly isOmitted: boolean;
 }
 
+/** The payload of a message above this share of the history is omitted, so that it displaces no others. */
+const MESSAGE_SHARE_MAX = 1 / 4;
+
 export class MessageHistory {
-  bytesMax = HISTORY_BYTES_MAX;
+  bytesMax = Number.POSITIVE_INFINITY;
   /** If set, the oldest message does not count, so that one of any size can be kept. */
   sparesOldest = false;
   /** The entries before `#first` have been dropped. */
@@ -48,17 +54,21 @@ export class MessageHistory {
     if (slot > this.#end.slot) this.#end = { slot, count: 0 };
   }
 
-  record(slot: Slot, message: ChannelMessage): void {
-    const bytes = bytesOf(message);
+  /** The number of the message is the next multiple of `stride`. */
+  record(slot: Slot, message: ChannelMessage, stride = 1): void {
+    const { isSharded, channel } = message;
+    const isOmitted = !this.sparesOldest && bytesOf(message) > this.bytesMax * MESSAGE_SHARE_MAX;
+    const payload = isOmitted ? '' : message.payload;
+    const bytes = bytesOf({ isSharded, channel, payload });
     this.#recordedBytes += bytes;
-    if (bytes > this.bytesMax && !this.sparesOldest) return this.recordGap(slot);
-    const { isSharded, channel, payload } = message;
-    this.#step(slot);
+    if (isOmitted && bytes > this.bytesMax) return this.recordGap(slot, stride);
+    this.#step(slot, stride);
     this.#keep({
       isSharded,
       channel: copyOf(channel),
       payload: copyOf(payload),
       position: this.#end,
+      isOmitted,
     });
   }
 
@@ -77,8 +87,8 @@ export class MessageHistory {
   }
 
   /** A gap takes the position of one message, and no subscriber can continue across it. */
-  recordGap(slot: Slot): void {
-    this.#step(slot);
+  recordGap(slot: Slot, stride = 1): void {
+    this.#step(slot, stride);
     this.clear();
   }
 
@@ -101,8 +111,9 @@ export class MessageHistory {
     return this.sparesOldest ? bytesOf(this.#messages[this.#first] as RecordedMessage) : 0;
   }
 
-  #step(slot: Slot): void {
-    this.#end = { slot, count: slot === this.#end.slot ? this.#end.count + 1 : 1 };
+  #step(slot: Slot, stride: number): void {
+    const count = slot === this.#end.slot ? this.#end.count : 0;
+    this.#end = { slot, count: count - (count % stride) + stride };
   }
 
   #dropOldest(): void {

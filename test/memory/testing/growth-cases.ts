@@ -5,6 +5,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { folderOf, installAll } from '../../programs/testing/languages.ts';
 import { poll } from '../../testing/poll.ts';
+import { RealGateway } from '../../testing/real-gateway.ts';
 import { type RawReply, RespConnection } from '../../testing/resp-connection.ts';
 import { indexedStore } from './indexed-store.ts';
 import { largestDocument } from './largest-document.ts';
@@ -127,6 +128,31 @@ async function subscriptions(cluster: LimitedCluster): Promise<void> {
   assert.equal(await (await connect(cluster)).ask('EVAL', publish, '0'), ':0\r\n');
 }
 
+/** A subscriber behind a gateway makes every replica keep the recent messages and notifications. */
+async function messageHistories(cluster: LimitedCluster): Promise<void> {
+  const connection = await connect(cluster);
+  const gateway = await RealGateway.start(cluster.replicas.map(({ addresses }) => addresses.redisPort));
+  try {
+    assert.equal(await connection.ask('CONFIG', 'SET', 'notify-keyspace-events', 'EA'), '+OK\r\n');
+    await (await RespConnection.open(gateway.port)).ask('PSUBSCRIBE', '__keyevent@1__:*');
+    await exhaust(connection, 1_000, (at) => ['SET', `filler:${at}`, 'x'.repeat(100_000)]);
+    await connection.ask('DEL', ...names('filler', 5));
+    for (const length of [1_000, 10, 1_000, 100_000]) {
+      const pair = [
+        ['PUBLISH', 'news', 'm'.repeat(length)],
+        ['SET', 'k'.repeat(Math.min(length, 1_000)), '1'],
+      ];
+      const requests = Array.from({ length: length > 1_000 ? 5 : 500 }, () => pair).flat();
+      for (let round = 0; round < 100; round += 1) {
+        const replies = await connection.pipeline(requests);
+        assert.deepEqual(new Set(replies), new Set([':0\r\n', '+OK\r\n']));
+      }
+    }
+  } finally {
+    await gateway.close();
+  }
+}
+
 export const GROWTH_CASES: Readonly<Record<string, (cluster: LimitedCluster) => Promise<void>>> = {
   'scripts that delete before they add stop at their ceiling, and BullMQ drains the store':
     scriptsBesideQueue,
@@ -140,6 +166,7 @@ export const GROWTH_CASES: Readonly<Record<string, (cluster: LimitedCluster) => 
       const streams = names(`stream:${client}`, 1_000);
       return ['XREAD', 'BLOCK', '0', 'STREAMS', ...streams, ...streams.map(() => '$')];
     }),
+  'the histories of messages fit beside a full store': messageHistories,
   'the subscriptions of all replicas together fit each of them': subscriptions,
   'a store that is full of indexed documents serves searches, takes snapshots and builds an index': (
     cluster,

@@ -181,6 +181,8 @@ export class BatchExecutor {
     if (this.#admits()) {
       const steps = expiry.expireInSteps(log.stampMs, this.#options.expireKeysMax ?? rules.expireKeysMax);
       while (steps.next().done !== true) {
+        // `hexpired` is the last notification of a release, and its place must not depend on the pauses.
+        if (effects.gathered.at(-1)?.kind === 'changed' && rules.logsNotifications) effects.release();
         if (this.#isTurnOver?.() !== true) continue;
         effects.release();
         yield* this.#pause(undefined, 0);
