@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RawClient } from '../../node/src/servers/resp/testing/raw-client.ts';
+import { LargeSubscriber } from '../gateway/testing/large-subscriber.ts';
 import { lines } from '../gateway/testing/resumption-scene.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
@@ -64,12 +65,13 @@ const CASES: Cases = {
     }
     links.framesUntilCut = Number.POSITIVE_INFINITY;
   },
-  'a subscriber with too many channels to be resumed still uses all shards': async (client) => {
+  'a subscriber that cannot be resumed still uses all shards': async (client) => {
+    await match(client, 'SSUBSCRIBE __keyspace@0__:{a} __keyspace@0__:{b}', /:2\r\n$/);
     const channels = Array.from({ length: 6_000 }, (_, index) => `socket.io#/#room-${index}#`);
-    await match(client, `SSUBSCRIBE ${channels.slice(0, 2_000).join(' ')}`, /:2000\r\n$/);
-    await match(client, `SSUBSCRIBE ${channels.slice(2_000, 4_000).join(' ')}`, /:4000\r\n$/);
-    await match(client, `SSUBSCRIBE ${channels.slice(4_000).join(' ')}`, /:6000\r\n$/);
-    await ask(client, 'SSUBSCRIBE a,SSUBSCRIBE b', `${joined('a', 6_001)},${joined('b', 6_002)}`);
+    await match(client, `SSUBSCRIBE ${channels.slice(0, 2_000).join(' ')}`, /:2002\r\n$/);
+    await match(client, `SSUBSCRIBE ${channels.slice(2_000, 4_000).join(' ')}`, /:4002\r\n$/);
+    await match(client, `SSUBSCRIBE ${channels.slice(4_000).join(' ')}`, /:6002\r\n$/);
+    await ask(client, 'SSUBSCRIBE a,SSUBSCRIBE b', `${joined('a', 6_003)},${joined('b', 6_004)}`);
     await match(client, 'SUNSUBSCRIBE', /:0\r\n$/);
   },
 };
@@ -115,6 +117,29 @@ test('a subscriber gets each message once and in order, while its channels move 
       Array.from({ length: rounds }, (_, round) => round),
     );
   assert.equal(await subscriber.sunsubscribe('room0'), heard.size - 1);
+});
+
+test('subscribers of many channels miss nothing in a split, or when the replicas of all shards restart', async (t) => {
+  const cluster = await ShardedCluster.start(t, { shards: 1, replicas: 3 });
+  const { port } = await RealGateway.start(cluster.shard(0).cluster, { t });
+  const subscribers = [
+    await LargeSubscriber.start(t, port, 'shard', 20_000),
+    await LargeSubscriber.start(t, port, 'channel', 20_000),
+  ];
+  const work = (): Promise<unknown> => Promise.all(subscribers.map((subscriber) => subscriber.works()));
+  await work();
+  await cluster.growTo(2);
+  await work();
+  for (const { cluster: group } of [cluster.shard(0), cluster.shard(1)]) {
+    for (const index of group.indexes) {
+      await group.kill(index);
+      await work();
+      group.restart(index);
+      await group.allReady();
+    }
+  }
+  await work();
+  for (const subscriber of subscribers) await subscriber.finish();
 });
 
 test('an idle subscriber outlasts a quick split, and others end their channels in the middle of it', async (t) => {

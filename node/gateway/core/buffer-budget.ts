@@ -16,6 +16,8 @@ import {
   WINDOW_BYTES_MIN,
 } from './limits.ts';
 
+/** Subscriptions stay for long, so they must not make memory scarce by themselves. */
+const TOPICS_SHARE = 1 / 3;
 const SCARCE_SHARE = 0.4;
 const EXHAUSTED_SHARE = 2 / 3;
 const OVERDRAWN_SHARE = 1.25;
@@ -32,6 +34,8 @@ export class BufferBudget {
   readonly #waiting = new Set<Holder>();
   readonly #withLongReplies = new Set<Holder>();
   #usedBytes = 0;
+  /** The part of `#usedBytes` that holds subscriptions. */
+  #topicBytes = 0;
   #isExhausted = false;
   #turn: Holder | undefined;
   #turns = 0;
@@ -58,11 +62,15 @@ export class BufferBudget {
 
   /** Whether memory is exhausted, and the holder has at least an average share of it. */
   isExhaustedBy({ heldBytes }: Holder): boolean {
-    return this.#isExhausted && heldBytes * this.#holders.size >= this.#usedBytes;
+    return this.#isExhausted && heldBytes * this.#holders.size >= this.#usedBytes - this.#topicBytes;
   }
 
   get isOverdrawn(): boolean {
     return this.#usedBytes > OVERDRAWN_SHARE * this.limitBytes;
+  }
+
+  get hasTooManyTopics(): boolean {
+    return this.#topicBytes > TOPICS_SHARE * this.limitBytes;
   }
 
   add(holder: Holder): void {
@@ -80,6 +88,12 @@ export class BufferBudget {
     this.#usedBytes += bytes;
     assert(this.#usedBytes >= 0, 'BuffersAreCounted: a connection releases only what it has been charged');
     if (holder === this.#turn && bytes > 0) this.#stepBytes += bytes;
+  }
+
+  /** Like `charge`, for `KeptTopics`. */
+  chargeTopics(bytes: number): void {
+    this.#topicBytes += bytes;
+    this.#usedBytes += bytes;
   }
 
   /** Whether a connection may go on keeping this much input, or this much of a reply. */

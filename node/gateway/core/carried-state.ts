@@ -4,6 +4,7 @@
  * connection.
  */
 import type { StateFields } from '../../lib/gateway-protocol/shard-rules.ts';
+import { countShardChannels } from '../../lib/gateway-protocol/topics.ts';
 
 export class CarriedState {
   static readonly NONE = new CarriedState('');
@@ -36,8 +37,8 @@ export class CarriedState {
   /** The number of shard channels to which the client subscribes at this shard. */
   get shardChannels(): number {
     const { subscriptions, anchoredChannels = 0 } = this.fields;
-    return (this.#shardChannels ??=
-      subscriptions?.topics.filter(([kind]) => kind === 'shard').length ?? anchoredChannels);
+    if (subscriptions?.topics === undefined) return subscriptions?.shardChannels ?? anchoredChannels;
+    return (this.#shardChannels ??= countShardChannels(subscriptions.topics));
   }
 
   /** Whether the shard sends pushes that the client relies on. */

@@ -75,7 +75,7 @@ export class Connection implements RoutedConnection, BufferUser {
     this.#socket = socket;
     this.#context = context;
     this.#opener = new StreamOpener(number, socket);
-    this.upstream = new ResumableStream(context.shards.first, this.#opener);
+    this.upstream = new ResumableStream(context.shards.first, this.#opener, context.budget);
     this.#buffers = new ConnectionBuffers(this, socket, context.budget);
   }
 

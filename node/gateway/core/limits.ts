@@ -127,3 +127,6 @@ export const SLOWED_MS = 60_000;
 
 /** An application may send a slowed pipeline many times per second, so the log mentions only a few. */
 export const SLOWED_LOG_INTERVAL_MS = 600_000;
+
+/** The memory of a kept subscription apart from its name: the header of a string, and its entry in a set. */
+export const KEPT_TOPIC_BYTES = 64;

@@ -8,11 +8,13 @@ import type {
   ReplicaCondition,
   ReplicaFrames,
 } from '../../lib/gateway-protocol/frames.ts';
+import type { TopicChange } from '../../lib/gateway-protocol/topics.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { Distance } from './choice/distance.ts';
 import { Lag } from './choice/lag.ts';
 import type { MeasuredLink } from './choice/measured-link.ts';
 import type { LinkSocket } from './gateway-io.ts';
+import type { KeptTopics } from './kept-topics.ts';
 import { Stream, type StreamOwner } from './stream.ts';
 
 export interface LinkListener {
@@ -65,6 +67,11 @@ export class Link implements ReplicaFrames, MeasuredLink {
     return (this.#lastStatus?.version ?? 0) >= SINCE.spreadChannels;
   }
 
+  /** Whether the replica either understands or ignores `keepsTopics` in an opening. */
+  get acceptsOpeningFlags(): boolean {
+    return this.allowsDormancy;
+  }
+
   /** Whether the replica understands `notes`, and returns the elements of the pops that they abandon. */
   get tracksDeliveries(): boolean {
     return (this.#lastStatus?.version ?? 0) >= SINCE.deliveries;
@@ -75,9 +82,9 @@ export class Link implements ReplicaFrames, MeasuredLink {
     this.suspicionMs = 0;
   }
 
-  open(owner: StreamOwner, opening: Opening): Stream {
+  open(owner: StreamOwner, opening: Opening, topics: KeptTopics): Stream {
     this.#lastStream += 1;
-    const stream = new Stream(this.#lastStream, owner, this.socket, this.#congested);
+    const stream = new Stream(this.#lastStream, owner, topics, this.socket, this.#congested);
     stream.startedAt = opening.answered;
     this.#streams.set(stream.number, stream);
     this.socket.frames.open(stream.number, opening);
@@ -153,6 +160,16 @@ export class Link implements ReplicaFrames, MeasuredLink {
 
   invalidate(stream: number, keys: readonly string[] | null): void {
     this.#streams.get(stream)?.owner.forwardInvalidation(keys);
+  }
+
+  topicChanges(stream: number, changes: readonly TopicChange[]): void {
+    this.#noteFrame();
+    this.#streams.get(stream)?.changeTopics(changes);
+  }
+
+  fetchTopics(stream: number): void {
+    this.#noteFrame();
+    this.#streams.get(stream)?.sendTopics();
   }
 
   noted(connections: readonly number[]): void {

@@ -5,7 +5,12 @@
  */
 import assert from 'node:assert/strict';
 import type { Checkpoint, Reentry } from '../../lib/gateway-protocol/frames.ts';
+import { STATE_BYTES_MAX } from '../../lib/gateway-protocol/limits.ts';
+import type { SavedTopics } from '../../lib/gateway-protocol/shard-rules.ts';
+import { countShardChannels, type Topic } from '../../lib/gateway-protocol/topics.ts';
+import type { BufferBudget } from './buffer-budget.ts';
 import { CarriedState } from './carried-state.ts';
+import { KeptTopics } from './kept-topics.ts';
 import type { Link } from './link.ts';
 import type { Shard } from './shards.ts';
 import type { StreamOpener, StreamStart } from './stream-opener.ts';
@@ -15,15 +20,20 @@ export class ResumableStream {
   readonly shard: Shard;
   state = CarriedState.NONE;
   readonly #opener: StreamOpener;
+  readonly #budget: BufferBudget;
+  /** They are out of date if the state lists its topics, as a replica of release 0.5.0 makes it do. */
+  #topics: KeptTopics;
   #stream: Stream | undefined;
   /** The link of the stream, or of the last one. The next stream avoids its replica. */
   #link: Link | undefined;
   /** The preferred replica that `shouldTryPreferred` has proposed, until another one is preferred. */
   #triedLink: Link | undefined;
 
-  constructor(shard: Shard, opener: StreamOpener) {
+  constructor(shard: Shard, opener: StreamOpener, budget: BufferBudget) {
     this.shard = shard;
     this.#opener = opener;
+    this.#budget = budget;
+    this.#topics = new KeptTopics(budget);
   }
 
   get stream(): Stream | undefined {
@@ -63,7 +73,8 @@ export class ResumableStream {
     const link = this.shard.replicas.choose(this.#link);
     if (link === undefined) return false;
     this.#link = link;
-    this.#stream = this.#opener.open(this.shard, link, owner, this.state.text, start);
+    this.#prepareTopics();
+    this.#stream = this.#opener.open(this.shard, link, owner, this.state.text, start, this.#topics);
     return true;
   }
 
@@ -75,6 +86,7 @@ export class ResumableStream {
   /** Leaves the stream, and ends the session. */
   close(): void {
     this.#leave('close');
+    this.#topics.clear();
   }
 
   #leave(frame: 'abandon' | 'close'): void {
@@ -101,14 +113,49 @@ export class ResumableStream {
     return true;
   }
 
+  // --- Subscriptions ----------------------------------------------------------------------------
+
+  /** Returns undefined if the state has no subscriptions, or if some of them did not fit in the budget. */
+  completeTopics(): KeptTopics | undefined {
+    const saved = this.state.fields.subscriptions;
+    if (saved?.topics !== undefined) this.#topics.replace(saved.topics);
+    else if (saved?.topicCount !== this.#topics.set.size) return undefined;
+    return this.#topics;
+  }
+
+  /** Subscribes to these topics at the position in `saved`. The caller must then replace the stream. */
+  replaceTopics(saved: SavedTopics, topics: readonly Topic[]): void {
+    this.#topics.replace(topics);
+    const counts = { topicCount: topics.length, shardChannels: countShardChannels(topics) };
+    const subscriptions = topics.length === 0 ? null : { ...saved, topics: undefined, ...counts };
+    this.state = this.state.with({ subscriptions });
+  }
+
+  /**
+   * Lists the topics in the state if they fit, so that a replica of any release can resume them. Otherwise the
+   * replica fetches them, and ends the connection if it gets none.
+   */
+  #prepareTopics(): void {
+    this.#topics.discardPending();
+    const set = this.completeTopics()?.set;
+    if (set === undefined) return this.#topics.clear();
+    const saved = this.state.fields.subscriptions;
+    if (saved?.topics !== undefined || !set.isListable) return;
+    const subscriptions = { ...saved, topics: [...set], topicCount: undefined, shardChannels: undefined };
+    const listing = this.state.with({ subscriptions });
+    if (listing.text.length <= STATE_BYTES_MAX) this.state = listing;
+  }
+
   // --- Checkpoints ------------------------------------------------------------------------------
 
-  stateAt({ state }: Checkpoint): CarriedState {
+  /** Applies the changes of the subscriptions. Returns the state, which the caller must adopt or hand over. */
+  advanceTo({ state }: Checkpoint): CarriedState {
+    this.#topics.applyPending();
     return state === undefined ? this.state : new CarriedState(state);
   }
 
   adopt(checkpoint: Checkpoint): void {
-    this.state = this.stateAt(checkpoint);
+    this.state = this.advanceTo(checkpoint);
   }
 
   /**
@@ -116,7 +163,7 @@ export class ResumableStream {
    * since been answered up to `answered`, and only the part of the state that belongs to this shard is news.
    */
   adoptOutdated(checkpoint: Checkpoint, answered: number): void {
-    this.state = this.stateAt(checkpoint).updatedFrom(this.state, answered);
+    this.state = this.advanceTo(checkpoint).updatedFrom(this.state, answered);
     this.confirm();
   }
 
@@ -128,7 +175,8 @@ export class ResumableStream {
 
   /** Passes the stream to a new object with that state. This one keeps the latest state of the connection. */
   handOver(state: CarriedState): ResumableStream {
-    const successor = new ResumableStream(this.shard, this.#opener);
+    const successor = new ResumableStream(this.shard, this.#opener, this.#budget);
+    [successor.#topics, this.#topics] = [this.#topics, successor.#topics];
     successor.state = state;
     successor.#stream = this.#stream;
     successor.#link = this.#link;

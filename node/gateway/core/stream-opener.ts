@@ -1,6 +1,7 @@
 /** Opens the streams of one connection, and numbers them across all shards. */
 import type { Opening } from '../../lib/gateway-protocol/frames.ts';
 import type { ApplicationSocket } from './gateway-io.ts';
+import type { KeptTopics } from './kept-topics.ts';
 import type { Link } from './link.ts';
 import type { Shard } from './shards.ts';
 import type { Stream, StreamOwner } from './stream.ts';
@@ -31,12 +32,19 @@ export class StreamOpener {
     return (this.#reachedShards & (1 << number)) !== 0;
   }
 
-  open(shard: Shard, link: Link, owner: StreamOwner, state: string, start: StreamStart): Stream {
+  open(
+    shard: Shard,
+    link: Link,
+    owner: StreamOwner,
+    state: string,
+    start: StreamStart,
+    topics: KeptTopics,
+  ): Stream {
     const { isSettled, ...progress } = start;
     this.#attempts += 1;
     this.#reachedShards |= 1 << shard.number;
     shard.hasSessions = true;
-    return link.open(owner, {
+    const opening: Opening = {
       connection: this.#connection,
       attempt: this.#attempts,
       remoteAddress: this.#socket.remoteAddress,
@@ -45,6 +53,8 @@ export class StreamOpener {
       ...progress,
       ...(link.spreadsChannels && { spreadsChannels: true }),
       ...(isSettled && link.allowsDormancy && { isSettled }),
-    });
+      ...(link.acceptsOpeningFlags && { keepsTopics: true }),
+    };
+    return link.open(owner, opening, topics);
   }
 }

@@ -1,8 +1,10 @@
 /** One attempt to serve a connection at one replica. It counts credit and confirmations. */
 import type { Checkpoint, Reentry } from '../../lib/gateway-protocol/frames.ts';
 import { INITIAL_CREDIT_BYTES } from '../../lib/gateway-protocol/limits.ts';
+import { inPieces, type Topic, type TopicChange } from '../../lib/gateway-protocol/topics.ts';
 import type { LinkSocket, MoveReason } from './gateway-io.ts';
 import type { KeptInput } from './kept-input.ts';
+import type { KeptTopics } from './kept-topics.ts';
 
 export interface StreamOwner {
   receiveOutput(bytes: string, checkpoint: Checkpoint | undefined): void;
@@ -23,6 +25,9 @@ export class Stream {
   coveredSlot: number | undefined;
   readonly #socket: LinkSocket;
   readonly #congested: Set<Stream>;
+  readonly #topics: KeptTopics;
+  /** The topics that the replica has yet to fetch. They do not change before the stream is attached. */
+  #unsentTopics: Iterator<Topic[], void> | undefined;
   #inputCredit = INITIAL_CREDIT_BYTES;
   #outputCredit = INITIAL_CREDIT_BYTES;
   #windowBytes = INITIAL_CREDIT_BYTES;
@@ -37,9 +42,16 @@ export class Stream {
   #isUnrouted = false;
 
   /** The stream adds itself to `congested` when it has to wait for the socket. */
-  constructor(number: number, owner: StreamOwner, socket: LinkSocket, congested: Set<Stream>) {
+  constructor(
+    number: number,
+    owner: StreamOwner,
+    topics: KeptTopics,
+    socket: LinkSocket,
+    congested: Set<Stream>,
+  ) {
     this.number = number;
     this.owner = owner;
+    this.#topics = topics;
     this.#socket = socket;
     this.#congested = congested;
   }
@@ -62,6 +74,16 @@ export class Stream {
 
   attached(): void {
     this.#isAttached = true;
+    this.#unsentTopics = undefined;
+  }
+
+  sendTopics(): void {
+    this.#unsentTopics ??= inPieces(this.#topics.set);
+    this.#socket.frames.topics(this.number, this.#unsentTopics.next().value ?? []);
+  }
+
+  changeTopics(changes: readonly TopicChange[]): void {
+    this.#topics.addPending(changes);
   }
 
   output(bytes: string, checkpoint: Checkpoint | undefined): void {

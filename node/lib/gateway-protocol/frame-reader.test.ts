@@ -62,6 +62,9 @@ const FROM_GATEWAY: RecordedFrame[] = [
   ['notes', [{ connection: 3, written: 2 ** 40, isUncertain: true }]],
   ['unrouted', 3],
   ['channels', 3, 1_200],
+  ['open', 9, { ...NEW_OPENING, keepsTopics: true }],
+  ['topics', 9, [['shard', '\0ÿ']]],
+  ['topics', 9, []],
   ['probe'],
   ['ping'],
   ['goodbye'],
@@ -69,6 +72,15 @@ const FROM_GATEWAY: RecordedFrame[] = [
 const FROM_REPLICA: RecordedFrame[] = [
   ['locations', [{ ip: 'fd00::1', port: 65_535 }]],
   ['noted', [3, 4]],
+  [
+    'topicChanges',
+    1,
+    [
+      ['channel', '', true],
+      ['pattern', 'ÿ*', false],
+    ],
+  ],
+  ['fetchTopics', 1],
   ['output', 1, '+O', undefined],
   ['output', 1, 'K\r\n', CHECKPOINT],
   [

@@ -26,7 +26,8 @@ import {
   type ShardStatus,
   STATUS_FLAG,
 } from './frames.ts';
-import { BODY_BYTES_MAX, NOTES_MAX, STATE_BYTES_MAX } from './limits.ts';
+import { BODY_BYTES_MAX, NOTES_MAX, STATE_BYTES_MAX, TOPIC_NAME_BYTES_MAX } from './limits.ts';
+import { type Topic, TOPIC_KIND_CODES, type TopicChange } from './topics.ts';
 
 /** The longest host name, with a port. */
 const NAME_BYTES_MAX = 300;
@@ -131,6 +132,8 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         return handler.channels(body.number(), body.last(body.number()));
       case FRAME_TYPE.unrouted:
         return handler.unrouted(body.last(body.number()));
+      case FRAME_TYPE.topics:
+        return handler.topics(body.number(), body.last(body.list(() => readTopic(body))));
       case FRAME_TYPE.renew: {
         const highestConnection = body.number();
         return handler.renew(highestConnection, body.last(readRanges(body, highestConnection)));
@@ -179,6 +182,10 @@ export class ReplicaFrameReader extends FrameReader<ReplicaFrames> {
         return handler.redirect(body.number(), body.last(readSlot(body)));
       case FRAME_TYPE.covered:
         return handler.covered(body.number(), body.last(readSlot(body)));
+      case FRAME_TYPE.topicChanges:
+        return handler.topicChanges(body.number(), body.last(body.list(() => readTopicChange(body))));
+      case FRAME_TYPE.fetchTopics:
+        return handler.fetchTopics(body.last(body.number()));
       case FRAME_TYPE.noted:
         return handler.noted(body.last(body.list(() => body.number())));
       case FRAME_TYPE.locations:
@@ -222,6 +229,21 @@ function readKeys(body: FrameBody): string[] | null {
   return keys.length === 0 ? null : keys;
 }
 
+function readTopic(body: FrameBody): Topic {
+  const code = body.byte();
+  const kind = TOPIC_KIND_CODES[code];
+  if (kind === undefined)
+    throw new MalformedFrame(
+      `the kind of a topic is ${code}, but the limit is ${TOPIC_KIND_CODES.length - 1}`,
+    );
+  return [kind, body.text('topic', TOPIC_NAME_BYTES_MAX)];
+}
+
+function readTopicChange(body: FrameBody): TopicChange {
+  const [kind, name] = readTopic(body);
+  return [kind, name, body.byte() !== 0];
+}
+
 function readOpening(body: FrameBody): Opening {
   const opening = {
     connection: body.number(),
@@ -240,6 +262,7 @@ function readOpening(body: FrameBody): Opening {
     ...opening,
     ...((flags & OPENING_FLAG.isSettled) !== 0 && { isSettled: true }),
     ...((flags & OPENING_FLAG.spreadsChannels) !== 0 && { spreadsChannels: true }),
+    ...((flags & OPENING_FLAG.keepsTopics) !== 0 && { keepsTopics: true }),
   };
 }
 

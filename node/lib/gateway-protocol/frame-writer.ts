@@ -20,6 +20,7 @@ import {
   STATUS_FLAG,
 } from './frames.ts';
 import { PAYLOAD_BYTES_MAX } from './limits.ts';
+import { type Topic, TOPIC_KIND_CODES, type TopicChange } from './topics.ts';
 
 class FrameWriter {
   readonly #onFirstFrame: () => void;
@@ -76,7 +77,8 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
     const texts = text(remoteAddress) + text(localAddress) + text(state);
     const flags =
       (opening.isSettled === true ? OPENING_FLAG.isSettled : 0) |
-      (opening.spreadsChannels === true ? OPENING_FLAG.spreadsChannels : 0);
+      (opening.spreadsChannels === true ? OPENING_FLAG.spreadsChannels : 0) |
+      (opening.keepsTopics === true ? OPENING_FLAG.keepsTopics : 0);
     this.frame(FRAME_TYPE.open, numbers + texts + (flags === 0 ? '' : String.fromCharCode(flags)));
   }
 
@@ -132,6 +134,10 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
 
   unrouted(stream: number): void {
     this.frame(FRAME_TYPE.unrouted, number(stream));
+  }
+
+  topics(stream: number, topics: readonly Topic[]): void {
+    this.frame(FRAME_TYPE.topics, number(stream) + list(topics, topic));
   }
 
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void {
@@ -199,6 +205,14 @@ export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
 
   covered(stream: number, lastSlot: number): void {
     this.frame(FRAME_TYPE.covered, number(stream) + number(lastSlot));
+  }
+
+  topicChanges(stream: number, changes: readonly TopicChange[]): void {
+    this.frame(FRAME_TYPE.topicChanges, number(stream) + list(changes, topicChange));
+  }
+
+  fetchTopics(stream: number): void {
+    this.frame(FRAME_TYPE.fetchTopics, number(stream));
   }
 
   noted(connections: readonly number[]): void {
@@ -276,6 +290,14 @@ function checkpointFields(checkpoint: Checkpoint): string {
 
 function note({ connection, written, isUncertain }: CloseNote): string {
   return number(connection) + number(written) + String.fromCharCode(Number(isUncertain));
+}
+
+function topic([kind, name]: Topic | TopicChange): string {
+  return String.fromCharCode(TOPIC_KIND_CODES.indexOf(kind)) + text(name);
+}
+
+function topicChange(change: TopicChange): string {
+  return topic(change) + String.fromCharCode(Number(change[2]));
 }
 
 function location({ ip, port }: MemberLocation): string {

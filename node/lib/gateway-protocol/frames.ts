@@ -5,6 +5,7 @@
  */
 import type { ClusterRole, Term } from '../admin-api/replication.ts';
 import type { SlotRange } from '../sharding/ownership.ts';
+import type { Topic, TopicChange } from './topics.ts';
 
 /** Starts or resumes a connection of an application. */
 export interface Opening {
@@ -27,6 +28,8 @@ export interface Opening {
    * Set if the gateway keeps each shard channel at its owner, also after a split. It needs cluster version 6.
    */
   readonly spreadsChannels?: boolean;
+  /** Set if the gateway understands `topicChanges` and `fetchTopics`. Release 0.5.0 ignores this flag. */
+  readonly keepsTopics?: boolean;
 }
 
 /** Continues a parked stream, after other shards have answered requests. `state` is '' if it is unchanged. */
@@ -184,6 +187,8 @@ export interface GatewayFrames<Bytes = string> extends CommonFrames {
    * them instead of refusing them. It needs cluster version 6.
    */
   unrouted(stream: number): void;
+  /** Answers `fetchTopics` with the next topics. The list is empty if the gateway has no more. */
+  topics(stream: number, topics: readonly Topic[]): void;
   /** Keeps the listed sessions alive and ends the others up to `highestConnection`. The ranges ascend. */
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
   /** Confirms the replies that were delivered on streams which are lost. It needs cluster version 6. */
@@ -220,6 +225,10 @@ export interface ReplicaFrames extends CommonFrames {
   redirect(stream: number, slot: number): void;
   /** Precedes the reply to a visit, which covers the hash slots up to `lastSlot`. */
   covered(stream: number, lastSlot: number): void;
+  /** These changes of the subscriptions take effect with the next checkpoint. */
+  topicChanges(stream: number, changes: readonly TopicChange[]): void;
+  /** Asks for more of the topics that the state in the opening counts but does not list. */
+  fetchTopics(stream: number): void;
   /** The notes on these connections have taken effect. */
   noted(connections: readonly number[]): void;
   status(status: LinkStatus): void;
@@ -274,9 +283,12 @@ export const FRAME_TYPE = {
   condition: 34,
   notes: 35,
   noted: 36,
+  topicChanges: 37,
+  fetchTopics: 38,
+  topics: 39,
 } as const;
 
-export const OPENING_FLAG = { isSettled: 1, spreadsChannels: 2 } as const;
+export const OPENING_FLAG = { isSettled: 1, spreadsChannels: 2, keepsTopics: 4 } as const;
 
 export const OUTPUT_FLAG = {
   hasCheckpoint: 1,

@@ -6,6 +6,15 @@ export const PAYLOAD_BYTES_MAX = 64 * 1024;
 /** The longest state of a connection. A connection with a longer state cannot be resumed. */
 export const STATE_BYTES_MAX = 512 * 1024;
 
+/** The most that the topics in a state may take. Release 0.5.0 refuses a state with more. */
+export const LISTED_TOPICS_BYTES_MAX = 64 * 1024;
+
+/** A subscription with a longer name cannot be resumed, because a frame holds only whole topics. */
+export const TOPIC_NAME_BYTES_MAX = 64 * 1024;
+
+/** A frame takes no more topics beyond this size. A replica subscribes to those of one frame without a pause. */
+export const TOPICS_PIECE_BYTES = 256 * 1024;
+
 /** The longest body of any frame. */
 export const BODY_BYTES_MAX = 1024 * 1024;
 

@@ -1,6 +1,7 @@
 /** What a gateway and a replica must agree on to present the shards of a cluster as one server. */
 import type { Merge } from './command-route.ts';
 import { CLUSTER_MERGES, DATABASE_MERGES } from './route-table.ts';
+import type { Topic } from './topics.ts';
 
 export { DIVIDED_COMMANDS } from './route-table.ts';
 
@@ -20,10 +21,20 @@ export function shardOfCursor(cursor = ''): number {
   return /^\d{1,20}$/.test(cursor) ? Math.floor(Number(cursor) / CURSORS_PER_SHARD) : 0;
 }
 
-/** What a gateway reads of the saved subscriptions. It passes their position on unchanged. */
-export interface SavedTopics {
-  readonly topics: readonly (readonly [kind: string, name: string])[];
+/** The subscriptions in a state whose topics the gateway keeps apart from it. */
+export interface CountedTopics {
+  readonly topics?: undefined;
+  readonly topicCount: number;
+  readonly shardChannels: number;
 }
+
+/** The subscriptions in a state that lists them, which is the only form that release 0.5.0 knows. */
+export interface ListedTopics {
+  readonly topics: readonly Topic[];
+}
+
+/** What a gateway reads of the saved subscriptions. It passes their position on unchanged. */
+export type SavedTopics = CountedTopics | ListedTopics;
 
 /** The fields of a connection's state that a gateway reads. `SavedState` describes them. */
 export interface StateFields {

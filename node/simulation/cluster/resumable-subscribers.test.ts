@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
+import type { MessagePosition } from '../../src/pubsub/message-history.ts';
 import { type Bookmark, ResumableSubscriber } from '../../src/pubsub/resumable-subscriber.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { THOROUGH } from '../../lib/testing/thorough.ts';
@@ -80,10 +81,12 @@ class MovingSubscriber {
   /** The write stands for the attachment of the session. */
   resume(machine: Machine): void {
     const saved = this.#bookmark?.saved ?? assert.fail('the subscriber is not resumable');
-    this.#story.write(machine, INTERNAL.nop, [], () => assert(this.#subscribe(machine).replay(saved)));
+    this.#story.write(machine, INTERNAL.nop, [], () =>
+      assert.equal(this.#subscribe(machine, saved).replay(), 'done'),
+    );
   }
 
-  #subscribe({ replica }: Machine): ResumableSubscriber {
+  #subscribe({ replica }: Machine, from?: MessagePosition): ResumableSubscriber {
     const output = (bookmark: Bookmark, ...numbers: number[]): void => {
       this.#story.time.schedule(OUTPUT_DELAY_MS, () => {
         if (this.#current !== subscriber) return;
@@ -100,6 +103,7 @@ class MovingSubscriber {
         missedMessages,
       },
     );
+    if (from !== undefined) subscriber.holdAt(from);
     subscriber.subscribe('channel', CHANNEL);
     this.#current = subscriber;
     return subscriber;

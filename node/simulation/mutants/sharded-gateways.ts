@@ -128,8 +128,8 @@ const CHANNELS: readonly Mutant[] = [
   {
     name: 'staying channels forgotten',
     file: 'gateway/core/sharding/subscriptions.ts',
-    replace: 'source.state = source.state.with({ subscriptions: null });',
-    by: 'source.state = source.state.with({ subscriptions: null }); topicsByShard.delete(source.shard);',
+    replace: 'source.replaceTopics(saved, []);',
+    by: 'source.replaceTopics(saved, []); topicsByShard.delete(source.shard);',
     why: 'the channels that stay at the source are dropped',
   },
   {

@@ -35,9 +35,7 @@ export const CUT_OFF_MS = 1_500;
  * The recent messages that a replica keeps for subscribers that resume. Each resumption may scan them all.
  */
 export const HISTORY_BYTES_MAX = 8 * MIB;
-/** The size of a resumable subscriber's subscriptions, which every checkpoint with a message repeats. */
-export const SAVED_NAMES_BYTES_MAX = 64 * KIB;
-/** The steps of pattern matching that one resumption may take, because it does not pause. */
+/** The steps of pattern matching that a resumption may take without a pause. */
 export const REPLAY_STEPS_MAX = 4 * MIB;
 /** An idle subscriber's position is saved this often, because a restarted replica has no older history. */
 export const POSITION_UPDATE_MS = 500;

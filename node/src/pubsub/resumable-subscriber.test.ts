@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Topic } from '../../lib/gateway-protocol/topics.ts';
 import { commandByName } from '../kv/execution/registry.ts';
 import { OwnedSlots } from '../kv/sharding/owned-slots.ts';
 import { Store } from '../kv/store.ts';
@@ -7,7 +8,7 @@ import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { BALLOT_NONE } from '../paxos/ballot.ts';
 import { Broker } from './broker.ts';
 import { ResumableSubscriber } from './resumable-subscriber.ts';
-import { isSavedSubscriptions, type SavedSubscriptions, type Topic } from './saved-subscriptions.ts';
+import { isSavedSubscriptions, type SavedSubscriptions } from './saved-subscriptions.ts';
 
 const NEWS: Topic = ['channel', 'news'];
 
@@ -35,7 +36,7 @@ class Replica {
     }
   }
 
-  subscribe(topics: readonly Topic[]) {
+  subscribe(topics: readonly Topic[], from?: SavedSubscriptions) {
     const heard: string[] = [];
     const saved: SavedSubscriptions[] = [];
     const subscriber = new ResumableSubscriber(this.broker, {
@@ -47,20 +48,22 @@ class Replica {
       invalidate: () => undefined,
       missedMessages: () => void heard.push('closed'),
     });
+    if (from !== undefined) subscriber.holdAt(from);
     for (const [kind, name] of topics) subscriber.subscribe(kind, name);
     return { subscriber, heard, saved };
   }
 
-  resume(saved: SavedSubscriptions | undefined): string[] | 'refused' {
+  resume(saved: SavedSubscriptions | undefined, topics: readonly Topic[] = [NEWS]): string[] | 'refused' {
     assert(isSavedSubscriptions(saved));
-    const { subscriber, heard } = this.subscribe(saved.topics);
-    return subscriber.replay(saved) ? heard : 'refused';
+    const { subscriber, heard } = this.subscribe(topics, saved);
+    return subscriber.replay() === 'done' ? heard : 'refused';
   }
 }
 
 test('a subscriber continues after any of its messages, also in the middle of a slot', () => {
   const [first, second] = [new Replica(), new Replica()];
-  const { heard, saved } = first.subscribe([NEWS, ['pattern', 'n*'], ['shard', 'news']]);
+  const topics: Topic[] = [NEWS, ['pattern', 'n*'], ['shard', 'news']];
+  const { heard, saved } = first.subscribe(topics);
   for (const replica of [first, second]) {
     // Only the first replica has a listener, and so only it derives keyspace notifications.
     replica.store.state.definitions.set('setting', 'notify-keyspace-events', 'KEA');
@@ -69,7 +72,7 @@ test('a subscriber continues after any of its messages, also in the middle of a 
   }
   const all = ['1,n*1', 'n*2', '3', '4,n*4'];
   assert.deepEqual(heard, all);
-  for (const index of all.keys()) assert.deepEqual(second.resume(saved[index]), all.slice(index + 1));
+  for (const index of all.keys()) assert.deepEqual(second.resume(saved[index], topics), all.slice(index + 1));
 });
 
 test('a subscriber cannot continue across messages that the replica does not know', () => {
@@ -89,6 +92,41 @@ test('a subscriber cannot continue across messages that the replica does not kno
     assert.equal(replica.resume(saved), 'refused', `SubscriberMissesNothing: ${name}`);
   }
   assert.equal(new Replica().resume({ slot: 9, count: 0, topics: [NEWS] }), 'refused');
+});
+
+test('a resumption may take many turns, and the messages of that time follow in order', () => {
+  const replica = new Replica();
+  const patterns = Array.from({ length: 200 }, (_, index): Topic => ['pattern', `x*:${index}:*`]);
+  const channel = 'x'.repeat(1_000);
+  const { saved } = replica.subscribe([NEWS]).subscriber.bookmark;
+  const { subscriber, heard } = replica.subscribe([['channel', channel]], saved);
+  const published: string[] = [];
+  const publish = (): void => {
+    replica.applySlot(`PUBLISH ${channel} ${published.length}`);
+    published.push(String(published.length));
+  };
+  for (const [index, topic] of patterns.entries()) {
+    subscriber.subscribe(...topic);
+    if (index % 5 === 0) publish();
+  }
+  subscriber.advance();
+  assert.deepEqual(heard, []);
+  assert.equal(subscriber.replay(), 'unfinished');
+  do publish();
+  while (subscriber.replay() === 'unfinished');
+  publish();
+  assert.deepEqual(heard, published);
+  assert.deepEqual(subscriber.takeChanges(subscriber.bookmark), []);
+});
+
+test('a bookmark covers the changes before it, and each change is taken once', () => {
+  const { subscriber } = new Replica().subscribe([NEWS, ['channel', '__keyspace@0__:a']]);
+  const first = subscriber.bookmark;
+  subscriber.unsubscribe(...NEWS);
+  assert.deepEqual(subscriber.takeChanges(first), [[...NEWS, true]]);
+  assert.deepEqual(subscriber.takeChanges(first), []);
+  assert.deepEqual(subscriber.takeChanges(subscriber.bookmark), [[...NEWS, false]]);
+  assert.equal(subscriber.changeBytes, 0);
 });
 
 test('the position of an idle subscriber keeps up with other channels, and with a restarted replica', () => {
@@ -148,6 +186,8 @@ test('malformed saved subscriptions are rejected', () => {
   const values = [
     null,
     'x',
+    { slot: 1, count: 0 },
+    { slot: 1, count: 0, topicCount: 0, shardChannels: 0 },
     { slot: 0.5, count: 0, topics: [NEWS] },
     ...lists.map((topics) => ({ slot: 1, count: 0, topics })),
   ];
@@ -162,9 +202,7 @@ test('a standby delivers no message, but a subscriber can continue there after a
   assert.deepEqual(new Set(leftOver.heard), new Set(['closed']));
   standby.position.isPrimary = true;
   standby.applySlot('PUBLISH news c');
-  const { subscriber, heard } = standby.subscribe([NEWS]);
-  assert.ok(subscriber.replay(moving.saved[0] ?? assert.fail()));
-  assert.deepEqual(heard, ['b', 'c']);
+  assert.deepEqual(standby.resume(moving.saved[0]), ['b', 'c']);
 });
 
 test('the position of a subscriber stays before the handover of one of its shard channels', () => {

@@ -3,14 +3,15 @@
  * continue without a gap or a repetition (invariant SubscriberMissesNothing).
  */
 import { matchesChannel } from '../kv/commands/pubsub/channel-patterns.ts';
-import { type ChannelMessage, TOPIC_KINDS, type TopicKind } from '../kv/keyspace/channel-message.ts';
+import type { ChannelMessage, TopicKind } from '../kv/keyspace/channel-message.ts';
 import type { OwnedSlots } from '../kv/sharding/owned-slots.ts';
+import type { TopicChange } from '../../lib/gateway-protocol/topics.ts';
 import type { Glob } from '../../lib/redis/glob.ts';
 import type { Broker } from './broker.ts';
-import { REPLAY_STEPS_MAX, SAVED_NAMES_BYTES_MAX } from './limits.ts';
+import { ENTRY_BYTES, REPLAY_STEPS_MAX } from './limits.ts';
 import type { HistoryReader } from './logged-messages.ts';
-import type { MessagePosition } from './message-history.ts';
-import { savedBytes, type SavedSubscriptions, type Topic } from './saved-subscriptions.ts';
+import type { MessagePosition, RecordedMessage } from './message-history.ts';
+import { isResumableTopic, type SavedSubscriptions } from './saved-subscriptions.ts';
 import type { Subscriber } from './subscriptions.ts';
 
 /** What another replica needs to continue at one point in a subscriber's output. */
@@ -21,6 +22,8 @@ export interface Bookmark {
   /** Undefined if the client has no subscription, or cannot be resumed. */
   readonly saved: SavedSubscriptions | undefined;
   readonly shardChannels: number;
+  /** The number of changes of the subscriptions so far. See `takeChanges`. */
+  readonly changes: number;
 }
 
 /** Messages can overtake replies, so bookmarks do not always appear in the output in their order. */
@@ -39,6 +42,8 @@ export interface BookmarkedOutput extends Omit<Subscriber, 'receive'> {
 
 export class ResumableSubscriber implements Subscriber, HistoryReader {
   readonly seesAllShards = true;
+  /** The approximate memory of the changes that have not been taken. */
+  changeBytes = 0;
   readonly #broker: Broker;
   readonly #output: BookmarkedOutput;
   /** Only patterns have a glob. */
@@ -47,9 +52,14 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     pattern: new Map(),
     shard: new Map(),
   };
-  #savedBytes = 0;
-  /** These two are built when they are needed. */
-  #topics: readonly Topic[] | undefined;
+  /** The number of subscriptions, and of those among them that cannot be resumed. */
+  #topicCount = 0;
+  #unresumableCount = 0;
+  readonly #changes: TopicChange[] = [];
+  #takenChanges = 0;
+  /** True from `holdAt` until `replay` is done. */
+  #isHeld = false;
+  /** It is built when it is needed. */
   #bookmark: Bookmark | undefined;
   #bookmarks = 0;
   /** Undefined without subscriptions, and if the first of them began while message logging was off. */
@@ -71,9 +81,10 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     this.#bookmarks += 1;
     this.#bookmark = {
       number: this.#bookmarks,
-      isResumable: saved !== undefined || this.#savedBytes === 0,
+      isResumable: saved !== undefined || this.#topicCount === 0,
       saved,
       shardChannels: this.#names.shard.size,
+      changes: this.#takenChanges + this.#changes.length,
     };
     return this.#bookmark;
   }
@@ -94,14 +105,14 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   /** The subscriber must not have this subscription yet. */
   subscribe(kind: TopicKind, name: string): void {
     const broker = this.#broker;
-    if (this.#savedBytes === 0 && broker.logged.isOn) {
+    if (this.#topicCount === 0 && broker.logged.isOn) {
       broker.logged.readers.add(this);
       broker.subscribe('gateway', '', this);
     }
     broker.subscribe(kind, name, this);
     this.#names[kind].set(name, broker.subscriptions.globOf(kind, name));
-    this.#savedBytes += savedBytes(kind, name);
-    this.#noteChange(this.isDisplaced);
+    this.#topicCount += 1;
+    this.#noteChange([kind, name, true], this.isDisplaced);
   }
 
   /** The subscriber must have this subscription. */
@@ -110,47 +121,69 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     const { isDisplaced } = this;
     broker.unsubscribe(kind, name, this);
     this.#names[kind].delete(name);
-    this.#savedBytes -= savedBytes(kind, name);
-    if (this.#savedBytes === 0 && broker.logged.readers.delete(this)) broker.unsubscribe('gateway', '', this);
-    this.#noteChange(isDisplaced);
+    this.#topicCount -= 1;
+    if (this.#topicCount === 0 && broker.logged.readers.delete(this)) broker.unsubscribe('gateway', '', this);
+    this.#noteChange([kind, name, false], isDisplaced);
+  }
+
+  /** Returns the changes up to the bookmark that have not been taken yet. They omit unresumable topics. */
+  takeChanges({ changes }: Bookmark): TopicChange[] {
+    const taken = this.#changes.splice(0, changes - this.#takenChanges);
+    this.#takenChanges += taken.length;
+    for (const [, name] of taken) this.changeBytes -= ENTRY_BYTES + name.length;
+    return taken;
   }
 
   /**
-   * Sends the messages after a saved position. The saved subscriptions must have been added in the same turn.
-   * If this returns false, the connection must be closed.
+   * Begins a resumption from a saved position. The saved subscriptions are added next, and do not count as
+   * changes. No message is sent until `replay` is called.
    */
-  replay(from: MessagePosition): boolean {
-    const missed = this.#isResumable() ? this.#broker.logged.history.after(from) : undefined;
-    if (missed === undefined) return false;
+  holdAt({ slot, count }: MessagePosition): void {
+    this.#isHeld = true;
+    this.#position = { slot, count };
+    this.#bookmark = undefined;
+  }
+
+  /**
+   * Sends the messages after the held position. After `unfinished`, call it again in a later turn. After `gap`,
+   * the connection must be closed.
+   */
+  replay(): 'done' | 'unfinished' | 'gap' {
+    const missed = this.#messagesAfter(this.#position as MessagePosition);
+    if (missed === undefined) return 'gap';
     this.#matchSteps = 0;
-    this.#moveTo(from);
     for (const message of missed) {
-      const matches = this.#matches(message, REPLAY_STEPS_MAX);
-      if (this.#matchSteps > REPLAY_STEPS_MAX) return false;
+      const matches = this.#matches(message);
       if (matches.length > 0) this.#output.send(message, matches, this.#moveTo(message.position));
+      if (this.#matchSteps <= REPLAY_STEPS_MAX) continue;
+      this.holdAt(message.position);
+      return 'unfinished';
     }
+    this.#isHeld = false;
+    this.#matchSteps = 0;
     this.advance();
-    return true;
+    return 'done';
   }
 
   /**
    * Whether these subscriptions would have received a message if they had begun at `from`, or that is
-   * unknown. It shares the limit on steps with `replay`.
+   * unknown. All calls share one limit on steps.
    */
   mayHaveMissed(from: MessagePosition, names: readonly string[]): boolean {
-    const messages = this.#isResumable() ? this.#broker.logged.history.after(from) : undefined;
     const added = new Set(names);
+    const patterns = names.filter((name) => this.#names.pattern.has(name));
     const isMissed = (message: ChannelMessage): boolean => {
-      const matches = this.#matches(message, REPLAY_STEPS_MAX);
+      const matches = this.#matches(message, patterns, REPLAY_STEPS_MAX);
       return (
         this.#matchSteps > REPLAY_STEPS_MAX ||
         matches.some((pattern) => added.has(pattern ?? message.channel))
       );
     };
-    return messages?.some(isMissed) ?? true;
+    return this.#messagesAfter(from)?.some(isMissed) ?? true;
   }
 
   receive(message: ChannelMessage, pattern: string | undefined): void {
+    if (this.#isHeld) return;
     if (!this.#isResumable()) return this.#output.send(message, [pattern], this.bookmark);
     if (this.isDisplaced) return;
     const position = this.#broker.logged.position();
@@ -161,7 +194,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
 
   advance(): void {
     const position = this.#broker.logged.position();
-    if (this.#isResumable() && position !== this.#position && !this.isDisplaced)
+    if (this.#isResumable() && !this.#isHeld && position !== this.#position && !this.isDisplaced)
       this.#output.sendBookmark(this.#moveTo(position));
   }
 
@@ -174,13 +207,25 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   }
 
   #isResumable(): boolean {
-    return this.#position !== undefined && this.#savedBytes <= SAVED_NAMES_BYTES_MAX;
+    return this.#position !== undefined && this.#unresumableCount === 0;
   }
 
-  #noteChange(keepsPosition: boolean): void {
+  #messagesAfter(from: MessagePosition): RecordedMessage[] | undefined {
+    const { logged } = this.#broker;
+    return this.#isResumable() && logged.readers.has(this) ? logged.history.after(from) : undefined;
+  }
+
+  #noteChange(change: TopicChange, keepsPosition: boolean): void {
+    const [kind, name, isSubscribed] = change;
+    const isResumable = isResumableTopic(kind, name);
+    if (!isResumable) this.#unresumableCount += isSubscribed ? 1 : -1;
+    this.#bookmark = undefined;
+    if (this.#isHeld) return;
     const { logged } = this.#broker;
     if (!keepsPosition) this.#position = logged.readers.has(this) ? logged.position() : undefined;
-    this.#topics = this.#bookmark = undefined;
+    if (!isResumable) return;
+    this.#changes.push(change);
+    this.changeBytes += ENTRY_BYTES + name.length;
   }
 
   #moveTo(position: MessagePosition): Bookmark {
@@ -190,23 +235,25 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   }
 
   #save(): SavedSubscriptions | undefined {
-    if (!this.#isResumable() || this.#savedBytes === 0) return undefined;
+    if (!this.#isResumable() || this.#topicCount === 0) return undefined;
     const { slot, count } = this.#position as MessagePosition;
-    this.#topics ??= TOPIC_KINDS.flatMap((kind) =>
-      Array.from(this.#names[kind].keys(), (name): Topic => [kind, name]),
-    );
-    return { slot, count, topics: this.#topics };
+    return { slot, count, topicCount: this.#topicCount, shardChannels: this.#names.shard.size };
   }
 
   /** The result is incomplete if `#matchSteps` exceeds `stepsMax`. */
-  #matches({ isSharded, channel }: ChannelMessage, stepsMax = Infinity): Matches {
+  #matches(
+    { isSharded, channel }: ChannelMessage,
+    patterns: Iterable<string> = this.#names.pattern.keys(),
+    stepsMax = Infinity,
+  ): Matches {
     const matches: (string | undefined)[] = this.#names[isSharded ? 'shard' : 'channel'].has(channel)
       ? [undefined]
       : [];
     this.#matchSteps += 1;
     if (isSharded) return matches;
-    for (const [pattern, glob] of this.#names.pattern as Map<string, Glob>) {
+    for (const pattern of patterns) {
       if (this.#matchSteps > stepsMax) break;
+      const glob = this.#names.pattern.get(pattern) as Glob;
       const stepsBefore = glob.steps;
       if (matchesChannel(glob, channel)) matches.push(pattern);
       this.#matchSteps += 1 + glob.steps - stepsBefore;

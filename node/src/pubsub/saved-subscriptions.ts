@@ -1,40 +1,38 @@
-/** The subscriptions of a client and its position among the messages, as a gateway keeps them. */
+/** The subscriptions of a client and its position among the messages, as the state of a connection has them. */
+import { LISTED_TOPICS_BYTES_MAX, TOPIC_NAME_BYTES_MAX } from '../../lib/gateway-protocol/limits.ts';
+import type { CountedTopics, ListedTopics } from '../../lib/gateway-protocol/shard-rules.ts';
+import { encodedBytes, type Topic } from '../../lib/gateway-protocol/topics.ts';
 import { TOPIC_KINDS, type TopicKind } from '../kv/keyspace/channel-message.ts';
 import { PATTERN_BYTES_MAX } from '../kv/limits.ts';
-import { SAVED_NAMES_BYTES_MAX } from './limits.ts';
 import type { MessagePosition } from './message-history.ts';
 import { isUnloggedChannel, mayMatchUnloggedChannel } from './unlogged-channels.ts';
 
-export type Topic = readonly [kind: TopicKind, name: string];
+export type SavedSubscriptions = MessagePosition & (CountedTopics | ListedTopics);
 
-export interface SavedSubscriptions extends MessagePosition {
-  readonly topics: readonly Topic[];
-}
-
-/** The approximate size of an encoded topic, without its name. */
-const TOPIC_BYTES = 16;
-
-/**
- * Returns what a subscription counts towards `SAVED_NAMES_BYTES_MAX`. One that cannot be resumed exceeds it.
- */
-export function savedBytes(kind: TopicKind, name: string): number {
-  const isUnlogged = kind === 'pattern' ? mayMatchUnloggedChannel(name) : isUnloggedChannel(name);
-  return TOPIC_BYTES + (isUnlogged ? SAVED_NAMES_BYTES_MAX : name.length);
+/** Whether a subscription can continue at another replica. */
+export function isResumableTopic(kind: TopicKind, name: string): boolean {
+  if (name.length > TOPIC_NAME_BYTES_MAX) return false;
+  return !(kind === 'pattern' ? mayMatchUnloggedChannel(name) : isUnloggedChannel(name));
 }
 
 /** Checks a value that has come from a gateway, which is not trusted. */
 export function isSavedSubscriptions(value: unknown): value is SavedSubscriptions {
   if (typeof value !== 'object' || value === null) return false;
-  const { slot, count, topics } = value as Record<string, unknown>;
+  const { slot, count, topics, topicCount, shardChannels } = value as Record<string, unknown>;
   if (!Number.isSafeInteger(slot) || !Number.isSafeInteger(count)) return false;
+  if (topics === undefined)
+    return (
+      Number.isSafeInteger(topicCount) && (topicCount as number) > 0 && Number.isSafeInteger(shardChannels)
+    );
   if (!Array.isArray(topics) || topics.length === 0 || !topics.every(isTopic)) return false;
-  return topics.reduce((sum, [kind, name]) => sum + savedBytes(kind, name), 0) <= SAVED_NAMES_BYTES_MAX;
+  return encodedBytes(topics) <= LISTED_TOPICS_BYTES_MAX;
 }
 
 function isTopic(value: unknown): value is Topic {
   if (!Array.isArray(value)) return false;
-  const [kind, name] = value as unknown[];
-  if (!TOPIC_KINDS.some((each) => each === kind) || typeof name !== 'string') return false;
+  const [given, name] = value as unknown[];
+  const kind = TOPIC_KINDS.find((each) => each === given);
+  if (kind === undefined || typeof name !== 'string' || !isResumableTopic(kind, name)) return false;
   const isLatin1 = !/[\u0100-\uffff]/.test(name);
   return isLatin1 && (kind !== 'pattern' || name.length <= PATTERN_BYTES_MAX);
 }

@@ -189,7 +189,7 @@ export class Router {
       }
       buffers.output.complete(output);
       const obstacle = connection.obstacleToMoving();
-      if (obstacle === undefined) this.upstreams.leave(checkpoint.answered, upstream.stateAt(checkpoint));
+      if (obstacle === undefined) this.upstreams.leave(checkpoint.answered, upstream.advanceTo(checkpoint));
       else connection.end('not_resumable', `it had to visit another shard while ${obstacle}`);
     } else {
       buffers.output.complete(bytes);

@@ -2,7 +2,7 @@
  * The subscriptions of a connection across its upstreams. Channels and patterns are at shard 0, and each
  * shard channel is at the owner of its hash slot, which it follows after a split.
  */
-import type { SavedTopics } from '../../../lib/gateway-protocol/shard-rules.ts';
+import type { Topic } from '../../../lib/gateway-protocol/topics.ts';
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import type { Shard } from '../shards.ts';
 import type { ResumableStream } from '../resumable-stream.ts';
@@ -108,7 +108,7 @@ export class Subscriptions {
       const saved = source.state.fields.subscriptions;
       const topicsByShard = this.#topicsByShard(source);
       if (!saved || topicsByShard === undefined) continue;
-      source.state = source.state.with({ subscriptions: null });
+      source.replaceTopics(saved, []);
       changed.add(source);
       for (const [shard, topics] of topicsByShard) {
         const target = this.#upstreams.at(shard);
@@ -118,8 +118,8 @@ export class Subscriptions {
             `its shard channels cannot continue at shard ${shard.number}, where it has subscriptions with another position`,
           );
         // In its first fan-out, a connection has a state only at the shards that it has visited.
-        const state = target.state.text === '' ? source.state.withoutSession() : target.state;
-        target.state = state.with({ subscriptions: { ...saved, topics } });
+        if (target.state.text === '') target.state = source.state.withoutSession();
+        target.replaceTopics(saved, topics);
         changed.add(target);
       }
     }
@@ -130,10 +130,15 @@ export class Subscriptions {
   }
 
   /** Returns undefined if all topics stay. A shard with a lower number claims a hash slot only by mistake. */
-  #topicsByShard({ shard, state }: ResumableStream): Map<Shard, SavedTopics['topics']> | undefined {
+  #topicsByShard(upstream: ResumableStream): Map<Shard, Topic[]> | undefined {
     const { shards } = this.#parts;
+    const { shard, state } = upstream;
     if (!shards.spreadsChannels || state.shardChannels === 0) return undefined;
-    const byShard = Map.groupBy(state.fields.subscriptions?.topics ?? [], ([kind, name]) => {
+    const topics = upstream.completeTopics();
+    const mayHaveTaken = ({ number, status }: Shard): boolean =>
+      number > shard.number && status !== undefined && topics?.mayHaveChannelsIn(status.slots) === true;
+    if (topics === undefined || !shards.all.some(mayHaveTaken)) return undefined;
+    const byShard = Map.groupBy(topics.set, ([kind, name]) => {
       const owner = kind === 'shard' ? shards.ownerOf(keySlot(name)) : undefined;
       return owner !== undefined && owner.number > shard.number ? owner : shard;
     });

@@ -136,7 +136,7 @@ export class Upstreams {
 
   #add(shard: Shard): ParkedUpstream {
     const parked = new ParkedUpstream(
-      new ResumableStream(shard, this.#parts.opener),
+      new ResumableStream(shard, this.#parts.opener, this.#parts.budget),
       this.#parts.connection.checkpoint.answered,
       this.#parts,
     );

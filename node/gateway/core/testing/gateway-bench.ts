@@ -11,6 +11,7 @@ import type {
   Reentry,
 } from '../../../lib/gateway-protocol/frames.ts';
 import { INITIAL_CREDIT_BYTES } from '../../../lib/gateway-protocol/limits.ts';
+import type { Topic } from '../../../lib/gateway-protocol/topics.ts';
 import type { Connection } from '../connection.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, LinkSocket } from '../gateway-io.ts';
 import { Gateway } from '../gateway.ts';
@@ -80,6 +81,7 @@ export class PlayedApplication implements ApplicationSocket {
 interface SeenStream {
   readonly opening: Opening;
   readonly signals: string[];
+  readonly topics: (readonly Topic[])[];
   reentry?: Reentry;
   isUnrouted?: true;
   input: string;
@@ -120,6 +122,7 @@ export class PlayedReplica implements LinkSocket {
       this.streams.set(number, {
         opening,
         signals: [],
+        topics: [],
         input: '',
         confirmed: 0,
         credit: INITIAL_CREDIT_BYTES,
@@ -148,6 +151,7 @@ export class PlayedReplica implements LinkSocket {
     slowed: () => (this.slowedReports += 1),
     channels: (number, count) => this.stream(number).signals.push(`channels ${count}`),
     unrouted: (number) => (this.stream(number).isUnrouted = true),
+    topics: (number, topics) => this.stream(number).topics.push(topics),
     probe: () => (this.probes += 1),
     ping: () => undefined,
     goodbye: () => undefined,

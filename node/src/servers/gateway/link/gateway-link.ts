@@ -18,6 +18,7 @@ import type {
 } from '../../../../lib/gateway-protocol/frames.ts';
 import type { LinkRequest } from '../../../../lib/gateway-protocol/handshake.ts';
 import { GATEWAY_SILENCE_MS_MAX, STATUS_INTERVAL_MS } from '../../../../lib/gateway-protocol/limits.ts';
+import type { Topic } from '../../../../lib/gateway-protocol/topics.ts';
 import type { SessionsApi } from '../../../replica/resumable/sessions-api.ts';
 import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
 import { HALF_CLOSED_MS, TOO_MANY_CLIENTS } from '../../resp/limits.ts';
@@ -287,6 +288,10 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   unrouted(id: number): void {
     const stream = this.#streams.get(id);
     if (stream !== undefined) stream.isUnrouted = true;
+  }
+
+  topics(id: number, topics: readonly Topic[]): void {
+    this.#streams.get(id)?.receiveTopics(topics);
   }
 
   invalidate(id: number, keys: readonly string[] | null): void {

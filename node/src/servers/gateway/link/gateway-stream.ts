@@ -1,5 +1,6 @@
 /** The transport of a client that is connected through a gateway. */
 import type { Checkpoint, Opening, Reentry } from '../../../../lib/gateway-protocol/frames.ts';
+import type { Topic, TopicChange } from '../../../../lib/gateway-protocol/topics.ts';
 import type { ClientTransport } from '../../resp/output/client-transport.ts';
 
 export interface StreamOpening extends Opening {
@@ -39,6 +40,10 @@ export interface GatewayStream extends ClientTransport {
   redirect(slot: number): void;
   covered(lastSlot: number): void;
   invalidate(keys: readonly string[] | null): void;
+  /** Asks for the next topics of a resumed connection. This and `changeTopics` need `opening.keepsTopics`. */
+  fetchTopics(receive: (topics: readonly Topic[]) => void): void;
+  /** Reports the changes of the subscriptions that take effect with the next checkpoint. */
+  changeTopics(changes: readonly TopicChange[]): void;
   /** Adds a checkpoint after all output so far. Returns its number, which starts at 1. */
   checkpoint(checkpoint: Checkpoint): number;
   /** The listener is called when `confirmed` grows, before any input that came with the confirmation. */

@@ -5,6 +5,7 @@
 import { MalformedFrame } from '../../../../lib/gateway-protocol/frame-body.ts';
 import type { Checkpoint, Reentry, ReplicaFrames } from '../../../../lib/gateway-protocol/frames.ts';
 import { INITIAL_CREDIT_BYTES, PAYLOAD_BYTES_MAX } from '../../../../lib/gateway-protocol/limits.ts';
+import type { Topic, TopicChange } from '../../../../lib/gateway-protocol/topics.ts';
 import type { TransportListener } from '../../resp/output/client-transport.ts';
 import { UNSENT_BYTES_MIN } from '../../../flow/memory/limits.ts';
 import type { GatewayStream, StreamEnding, StreamOpening } from './gateway-stream.ts';
@@ -57,6 +58,7 @@ export class LinkStream implements GatewayStream {
   #onConfirmed: ((confirmed: number) => void) | undefined;
   #onEntered: ((reentry: Reentry) => void) | undefined;
   #onInvalidated: ((keys: readonly string[] | null) => void) | undefined;
+  #onTopics: ((topics: readonly Topic[]) => void) | undefined;
   /** The link had no room for an invalidation, so all keys are invalidated when it has. */
   #owesInvalidation = false;
   #checkpoints = 0;
@@ -136,6 +138,18 @@ export class LinkStream implements GatewayStream {
     if (this.isOutputEnded) return;
     this.writtenBytes += data.length;
     this.#output.add(typeof data === 'string' ? data : data.latin1Slice());
+    this.#noteOutput();
+  }
+
+  fetchTopics(receive: (topics: readonly Topic[]) => void): void {
+    if (this.isOutputEnded) return;
+    this.#onTopics = receive;
+    this.#link.frames.fetchTopics(this.id);
+  }
+
+  changeTopics(changes: readonly TopicChange[]): void {
+    if (this.isOutputEnded) return;
+    this.#output.addTopicChanges(changes);
     this.#noteOutput();
   }
 
@@ -221,6 +235,14 @@ export class LinkStream implements GatewayStream {
 
   receiveInvalidation(keys: readonly string[] | null): void {
     if (this.ending === undefined) this.#onInvalidated?.(keys);
+  }
+
+  receiveTopics(topics: readonly Topic[]): void {
+    const receive = this.#onTopics;
+    if (receive === undefined)
+      throw new MalformedFrame(`stream ${this.id} gets topics that it has not fetched`);
+    this.#onTopics = undefined;
+    if (!this.isOutputEnded) receive(topics);
   }
 
   finish(): void {

@@ -1,15 +1,18 @@
 /** The output and the checkpoints of one stream, which wait for credit and for room in the link. */
 import type { Checkpoint, ReplicaFrames } from '../../../../lib/gateway-protocol/frames.ts';
 import { INITIAL_CREDIT_BYTES } from '../../../../lib/gateway-protocol/limits.ts';
+import { encodedBytes, inPieces, type TopicChange } from '../../../../lib/gateway-protocol/topics.ts';
 
 interface Piece {
+  /** They are sent before the text, and need room in the link but no credit. */
+  changes?: readonly TopicChange[] | undefined;
   text: string;
   checkpoint: Checkpoint | undefined;
 }
 
 export class StreamOutput {
   credit = INITIAL_CREDIT_BYTES;
-  /** The waiting bytes, including the states in checkpoints. */
+  /** The waiting bytes, including the states in checkpoints and the changes of subscriptions. */
   bytes = 0;
   sentBytes = 0;
   sentCheckpoints = 0;
@@ -28,6 +31,16 @@ export class StreamOutput {
     this.#pieces.push({ text, checkpoint: undefined });
   }
 
+  addTopicChanges(all: readonly TopicChange[]): void {
+    this.bytes += encodedBytes(all);
+    for (const changes of inPieces(all)) {
+      const last = this.#pieces.at(-1);
+      if (last !== undefined && last.checkpoint === undefined && last.changes === undefined)
+        last.changes = changes;
+      else this.#pieces.push({ changes, text: '', checkpoint: undefined });
+    }
+  }
+
   addCheckpoint(checkpoint: Checkpoint): void {
     this.bytes += checkpoint.state?.length ?? 0;
     const last = this.#pieces.at(-1);
@@ -42,10 +55,19 @@ export class StreamOutput {
   }
 
   send(frames: ReplicaFrames, stream: number, bytesMax: number): void {
-    const endBytes = this.sentBytes + bytesMax;
+    let endBytes = this.sentBytes + bytesMax;
     while (this.canSend && this.sentBytes < endBytes) {
       const piece = this.#pieces[0] as Piece;
-      const { text, checkpoint } = piece;
+      const { changes, text, checkpoint } = piece;
+      if (changes !== undefined) {
+        const changeBytes = encodedBytes(changes);
+        this.bytes -= changeBytes;
+        endBytes -= changeBytes;
+        piece.changes = undefined;
+        frames.topicChanges(stream, changes);
+        if (text === '' && checkpoint === undefined) this.#pieces.shift();
+        continue;
+      }
       const bytes = Math.min(text.length, this.credit, endBytes - this.sentBytes);
       this.credit -= bytes;
       this.bytes -= bytes;

@@ -4,9 +4,12 @@
  * carries the state as of its own position.
  */
 import { type Bookmark, laterBookmark } from '../../../pubsub/resumable-subscriber.ts';
+import type { SavedSubscriptions } from '../../../pubsub/saved-subscriptions.ts';
+import type { TopicChange } from '../../../../lib/gateway-protocol/topics.ts';
 import { PAYLOAD_BYTES_MAX, STATE_BYTES_MAX } from '../../../../lib/gateway-protocol/limits.ts';
 import type { GatewayStream } from '../link/gateway-stream.ts';
 import { type Choice, type ConnectionState, encodeState, isPinned } from './connection-state.ts';
+import { type TopicReporter, topicReporterFor } from './topic-reporter.ts';
 
 /** Further checkpoints replace the last record, so a gateway that confirms nothing uses no more memory. */
 const UNCONFIRMED_MAX = 256;
@@ -29,6 +32,8 @@ export interface CheckpointSource {
   /** Whether the request after `answered` is blocked. */
   isBlockedAfter(answered: number): boolean;
   isResumableAt(answered: number, replayFrom: number): boolean;
+  /** See `ResumableSubscriber.takeChanges`. */
+  takeTopicChanges(bookmark: Bookmark): readonly TopicChange[];
 }
 
 export class CheckpointWriter {
@@ -40,6 +45,8 @@ export class CheckpointWriter {
   #current: StateChange;
   readonly #changes: StateChange[] = [];
   #bookmark: Bookmark | undefined;
+  /** It is created at the first bookmark, because most connections never subscribe. */
+  #topics: TopicReporter | undefined;
   #choices: readonly Choice[] = [];
   /** The offsets in the output at which a reply ends, and which have not been written yet. */
   readonly #boundaries: {
@@ -116,10 +123,10 @@ export class CheckpointWriter {
     this.#isDue = this.#isStateStale = true;
   }
 
-  /** Notes that the output has reached a subscriber's bookmark. */
-  passBookmark(bookmark: Bookmark): void {
-    this.#bookmark = laterBookmark(this.#bookmark, bookmark);
-    this.#isStateStale = true;
+  /** Begins with the subscriptions of a resumed connection, until the output reaches a bookmark. */
+  resumeSubscriptions(saved: SavedSubscriptions): void {
+    this.#passBookmark({ number: 0, isResumable: true, saved, shardChannels: 0, changes: 0 });
+    this.#topics?.resume(saved);
   }
 
   /** See `EncodingListener`. */
@@ -162,10 +169,16 @@ export class CheckpointWriter {
     while (boundaries[0] !== undefined && boundaries[0].offset <= this.#writtenBytes) {
       offset = boundaries[0].offset;
       this.#answered = Math.max(this.#answered, boundaries[0].position);
-      if (boundaries[0].bookmark !== undefined) this.passBookmark(boundaries[0].bookmark);
+      if (boundaries[0].bookmark !== undefined) this.#passBookmark(boundaries[0].bookmark);
       boundaries.shift();
     }
     return offset;
+  }
+
+  #passBookmark(bookmark: Bookmark): void {
+    this.#topics ??= topicReporterFor(this.#stream);
+    this.#bookmark = laterBookmark(this.#bookmark, bookmark);
+    this.#isStateStale = true;
   }
 
   #checkpoint(offset: number): void {
@@ -204,7 +217,19 @@ export class CheckpointWriter {
   }
 
   #isAnchored(): boolean {
-    return this.#isRedirectTarget || this.#bookmark?.isResumable === false;
+    return (
+      this.#isRedirectTarget || this.#bookmark?.isResumable === false || this.#topics?.isComplete === false
+    );
+  }
+
+  /** Reports the changes up to the bookmark, and returns the subscriptions for the state. */
+  #reportSubscriptions(): SavedSubscriptions | null {
+    const bookmark = this.#bookmark;
+    const topics = this.#topics;
+    if (bookmark === undefined || topics === undefined) return null;
+    const changes = this.#source.takeTopicChanges(bookmark);
+    if (changes.length > 0) topics.report(changes);
+    return bookmark.saved === undefined ? null : topics.describe(bookmark.saved);
   }
 
   /** Advances the state to `#answered`, and returns its text if that has changed. */
@@ -220,7 +245,7 @@ export class CheckpointWriter {
     this.#choices = this.#choices.filter(([position]) => position > this.#answered);
     const { state } = this.#current;
     const sessionId = this.#source.sessionIdOf(state.user);
-    const subscriptions = this.#bookmark?.saved ?? null;
+    const subscriptions = this.#reportSubscriptions();
     const isAnchored = this.#isAnchored() || undefined;
     const anchoredChannels = isAnchored && this.#bookmark?.shardChannels;
     const choices = this.#choices;

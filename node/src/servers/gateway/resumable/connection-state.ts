@@ -8,7 +8,7 @@ import { usersOf } from '../../../kv/acl/users.ts';
 import { databaseCountOf } from '../../../kv/state/settings.ts';
 import { isSavedSubscriptions, type SavedSubscriptions } from '../../../pubsub/saved-subscriptions.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
-import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
+import { OK } from '../../../../lib/redis/reply.ts';
 import { isWholeNumber } from '../../../../lib/whole-number.ts';
 import type { Client, ReplyMode } from '../../resp/client/client.ts';
 import type { TrackingMode } from '../../resp/client/push-modes.ts';
@@ -105,14 +105,14 @@ export function isPinned({ isWatching, tracking, isResumable }: ConnectionState)
   return isWatching || tracking !== null || !isResumable;
 }
 
-/** Restores everything except the login, which must come first. Returns the reason if it cannot. */
+/** Restores everything after the login and before the subscriptions. Returns the reason if it cannot. */
 export function restoreState(
   caller: Caller,
   transaction: Transaction,
   state: SavedState,
 ): string | undefined {
   restoreWatches(caller, transaction, state);
-  return restoreModes(caller, state) ?? restoreTracking(caller, state) ?? restoreSubscriptions(caller, state);
+  return restoreModes(caller, state) ?? restoreTracking(caller, state);
 }
 
 /**
@@ -158,26 +158,6 @@ export function restoreModes(caller: Caller, state: ConnectionState): string | u
   return undefined;
 }
 
-const SUBSCRIBE_COMMAND = { channel: 'subscribe', pattern: 'psubscribe', shard: 'ssubscribe' } as const;
-
-export function hasMovedChannels({ server }: Caller, { subscriptions }: SavedState): boolean {
-  const slots = server.sharding?.replication.ownership?.slots;
-  if (slots === undefined || subscriptions === null) return false;
-  return subscriptions.topics.some(([kind, name]) => kind === 'shard' && !containsSlot(slots, keySlot(name)));
-}
-
-function restoreSubscriptions(caller: Caller, { subscriptions }: SavedState): string | undefined {
-  if (subscriptions === null) return undefined;
-  for (const [kind, name] of subscriptions.topics) {
-    const command = SUBSCRIBE_COMMAND[kind];
-    if (!mayRun(caller, command, [name])) return 'the client may no longer subscribe to one of its channels';
-    const reply = commandEntry(command)?.run?.(caller, [name]);
-    if (reply instanceof ErrorReply) return reply.message;
-  }
-  if (caller.client.resumableSubscriber?.replay(subscriptions) === true) return undefined;
-  return 'this replica cannot provide all messages that were published while the subscriber moved';
-}
-
 function restoreTracking(caller: Caller, state: ConnectionState): string | undefined {
   if (state.tracking === null) return undefined;
   const args = ['tracking', 'on', ...state.tracking];
@@ -189,7 +169,12 @@ function restoreTracking(caller: Caller, state: ConnectionState): string | undef
   return undefined;
 }
 
-function mayRun({ client, server }: Caller, name: string, args: readonly string[], database = 0): boolean {
+export function mayRun(
+  { client, server }: Caller,
+  name: string,
+  args: readonly string[],
+  database = 0,
+): boolean {
   const request = { name, args, database };
   return client.authenticated && usersOf(server.replica).denialOf(client.login, [request]) === undefined;
 }

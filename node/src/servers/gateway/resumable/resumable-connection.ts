@@ -6,6 +6,7 @@
  */
 import assert from 'node:assert/strict';
 import type { Opening, Reentry } from '../../../../lib/gateway-protocol/frames.ts';
+import type { TopicChange } from '../../../../lib/gateway-protocol/topics.ts';
 import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
 import { SUBSCRIBE_COMMANDS } from '../../../kv/acl/other-commands.ts';
 import { OK } from '../../../../lib/redis/reply.ts';
@@ -17,7 +18,6 @@ import type { CommandEntry } from '../../resp/commands/command-entry.ts';
 import type { ConnectionParts } from '../../resp/dispatch/connection-parts.ts';
 import type { Handling, Resumption } from '../../resp/dispatch/request-hooks.ts';
 import type { ClientReply } from '../../resp/wire/client-reply.ts';
-import { CHANNEL_HAS_MOVED } from '../../sharding/displaced-clients.ts';
 import type { RefusalCounts } from '../../sharding/refusal-counts.ts';
 import { selectAtOnce } from '../../resp/commands/select-command.ts';
 import { drawSessionId } from '../../resp/commands/session-commands.ts';
@@ -26,7 +26,6 @@ import { type CheckpointSource, CheckpointWriter, type StateChange } from './che
 import {
   captureState,
   decodeState,
-  hasMovedChannels,
   isSameState,
   restoreModes,
   restoreState,
@@ -35,6 +34,7 @@ import {
 } from './connection-state.ts';
 import { HARMLESS_COMMANDS, UNREPEATABLE_COMMANDS } from './repetition.ts';
 import { SessionHolder, type StreamSetup } from './session-holder.ts';
+import { SubscriptionRestorer } from './subscription-restorer.ts';
 import { GatewaySlotCheck, type StreamProgress } from '../sharding/gateway-slot-check.ts';
 
 /** Positions have 48 bits, and a stream must not be able to start just below their limit. */
@@ -244,7 +244,7 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
     if (resumableSubscriber === undefined || (request.name !== 'exec' && request.name !== 'pxkv.once'))
       return;
     const { bookmark } = resumableSubscriber;
-    const hasChanged = !bookmark.isResumable || bookmark.saved?.topics !== request.bookmark?.saved?.topics;
+    const hasChanged = !bookmark.isResumable || bookmark.changes !== (request.bookmark?.changes ?? 0);
     if (hasChanged && request.position <= this.#executed) return this.holder.end(LATE_SUBSCRIPTION);
     request.bookmark = bookmark;
     this.#parts.replies.keepAheadOfPushes(request);
@@ -296,6 +296,10 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
 
   sessionIdOf(user: string | null): number | null {
     return this.holder.sessionIdOf(user);
+  }
+
+  takeTopicChanges(bookmark: Bookmark): readonly TopicChange[] {
+    return this.#caller.client.resumableSubscriber?.takeChanges(bookmark) ?? [];
   }
 
   isBlockedAfter(answered: number): boolean {
@@ -351,21 +355,19 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   }
 
   #restore(saved: SavedState): void {
-    if (hasMovedChannels(this.#caller, saved)) {
-      // The gateway takes those channels to their new shard, and then tries again.
-      const mayRetry = this.#stream.opening.spreadsChannels === true;
-      return mayRetry ? this.holder.detach(CHANNEL_HAS_MOVED) : this.holder.end(CHANNEL_HAS_MOVED);
-    }
     this.#executed = this.holder.session?.executed ?? this.#start.answered;
     this.#latest = { ...this.#latest, state: saved };
     this.#writer.addChange(this.#latest);
     this.#writer.addChoices(saved.choices);
-    const subscriptions = saved.subscriptions ?? undefined;
-    this.#writer.passBookmark({ number: 0, isResumable: true, saved: subscriptions, shardChannels: 0 });
+    const { subscriptions } = saved;
+    if (subscriptions !== null) this.#writer.resumeSubscriptions(subscriptions);
     if (this.#stream.opening.blockedMs > 0) this.#blockedAfter = this.#stream.opening.answered;
     const problem = restoreState(this.#caller, this.#parts.transaction, saved);
-    if (problem === undefined) this.#accept();
-    else this.holder.end(problem);
+    if (problem !== undefined) return this.holder.end(problem);
+    if (subscriptions === null) return this.#accept();
+    const { connection } = this.#parts;
+    const restored = { caller: this.#caller, connection, stream: this.#stream, holder: this.holder };
+    new SubscriptionRestorer(restored, () => this.#accept()).start(subscriptions);
   }
 
   #repeatedReply(): void {

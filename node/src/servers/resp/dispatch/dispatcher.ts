@@ -53,7 +53,8 @@ export class Dispatcher {
 
   /** The memory that the transaction and the subscriptions use. */
   get heldBytes(): number {
-    return this.#parts.transaction.bytes + (this.#caller.client.subscriber?.bytes ?? 0);
+    const { subscriber, resumableSubscriber } = this.#caller.client;
+    return this.#parts.transaction.bytes + (subscriber?.bytes ?? 0) + (resumableSubscriber?.changeBytes ?? 0);
   }
 
   get transactionBytes(): number {
