@@ -6,6 +6,7 @@ import type { SimulatedGateway } from './gateway-process.ts';
 import { LAST_MESSAGE, Ledger } from './ledger.ts';
 import { announcing, CHANNEL, DATABASES, fixed, PASSWORD, Program, QUEUE, USERS } from './program.ts';
 import { SearchProgram } from './search-program.ts';
+import { SubscriptionChanges } from './subscription-changes.ts';
 import type { GatewayWorld } from './world.ts';
 
 /** Pipelines are cut anywhere, so that transactions stay open between them. */
@@ -20,6 +21,7 @@ const TIMEOUTS_MS = [100, 500, 1_500];
 /** After this share of its pipelines, a connection stays in a pool, and may never be used again. */
 const POOLING_SHARE = 0.02;
 const POOLED_MEAN_MS = 10_000;
+const SUBSCRIPTION_CHANGE_MEAN_MS = 60;
 
 export class Applications {
   readonly ledger = new Ledger();
@@ -157,8 +159,13 @@ export class Applications {
       this.#world.count(text === LAST_MESSAGE ? 'last message delivered' : 'message delivered');
       heard.push(text);
     };
+    const changes = this.#world.options.changesSubscriptions && new SubscriptionChanges(this.#random);
     connection.onIdle = () => {
       if (connection.isClosed) this.#after(RECONNECT_MS, () => this.#startSubscriber());
+      else if (changes !== false)
+        this.#after(this.#random.exponential(SUBSCRIPTION_CHANGE_MEAN_MS), () => {
+          if (!connection.record.wire.isClosed) connection.send([changes.draw()]);
+        });
     };
     connection.send([fixed(['SUBSCRIBE', CHANNEL], ['subscribe', CHANNEL, '1'])]);
   }

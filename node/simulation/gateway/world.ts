@@ -34,6 +34,8 @@ export interface GatewayRunOptions {
   readonly searchingConnections?: number;
   /** Whether `unconfirmed-pops` is `return` in all databases. */
   readonly returnsUnconfirmedPops?: boolean;
+  /** Whether the subscriber also joins and leaves many other topics. */
+  readonly changesSubscriptions: boolean;
   /** By default, all replicas are equally near. */
   readonly zones?: Zones | undefined;
 }
@@ -53,6 +55,7 @@ export function drawGatewayRunOptions(random: Random): GatewayRunOptions {
     faultGapMeanMs: random.pick([200, 600, 2_000]),
     keyPrefixes: [''],
     popTimeoutsSeconds: [0.05, 0.3, 1.5],
+    changesSubscriptions: random.fork('subscriptions').chance(0.4),
   };
 }
 

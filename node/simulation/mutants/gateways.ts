@@ -262,6 +262,30 @@ const SESSIONS: readonly Mutant[] = [
   },
 ];
 
+const SUBSCRIPTIONS: readonly Mutant[] = [
+  {
+    name: 'topics kept after UNSUBSCRIBE',
+    file: 'gateway/core/kept-topics.ts',
+    replace: 'set.apply(change);',
+    by: 'if (change[2]) set.apply(change);',
+    why: 'the gateway has other subscriptions than its client, which then cannot be resumed',
+  },
+  {
+    name: 'topics fetched only once',
+    file: 'src/servers/gateway/resumable/subscription-restorer.ts',
+    replace: 'if (topics.length < missing)',
+    by: 'if (false)',
+    why: 'a subscriber that moves keeps only the subscriptions of the first frame',
+  },
+  {
+    name: 'topics restored at the present position',
+    file: 'src/pubsub/resumable-subscriber.ts',
+    replace: 'if (this.#isHeld) return;\n    const { logged }',
+    by: 'const { logged }',
+    why: 'a subscriber misses the messages that were published while it moved',
+  },
+];
+
 export const GATEWAY_MUTANTS: readonly Mutant[] = [
   ...CORE,
   ...GIVING_UP,
@@ -270,6 +294,7 @@ export const GATEWAY_MUTANTS: readonly Mutant[] = [
   ...LINEAGES,
   ...SERVER,
   ...SESSIONS,
+  ...SUBSCRIPTIONS,
 ].map(withGateways);
 
 function withGateways(mutant: Mutant): Mutant {
