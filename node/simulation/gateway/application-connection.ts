@@ -61,6 +61,8 @@ export class ApplicationConnection implements TransportListener {
   readonly #world: GatewayWorld;
   readonly #reader = new RespReader(VALUES);
   #answeredAtMs: number;
+  /** The unanswered requests of the closed connection that are not in doubt so far. */
+  #undecided: readonly Request[] = [];
   #isAborted = false;
   #hasGivenUp = false;
   /** Set after a write that was partly dropped, when the model no longer knows the values of its keys. */
@@ -153,8 +155,15 @@ export class ApplicationConnection implements TransportListener {
     const isDrained =
       this.#gateway.isDraining && (end?.reason === 'shutdown' || end?.reason === 'application');
     if (this.#isAborted || this.#hasGivenUp || this.#isEndedByRestore || !isDrained)
-      for (const request of this.unanswered) if (this.#isInDoubt(request)) request.inDoubt?.();
+      this.#undecided = this.unanswered;
+    this.noteDoubts();
     this.onIdle();
+  }
+
+  /** Call this again at the end, because a restore also drops an element that was waiting for its note. */
+  noteDoubts(): void {
+    for (const request of this.#undecided) if (this.#isInDoubt(request)) request.inDoubt?.();
+    this.#undecided = this.#undecided.filter((request) => !this.#isInDoubt(request));
   }
 
   /** The element of an unanswered pop returns to its list, unless the gateway cannot say what it has written. */

@@ -146,6 +146,7 @@ function checkOutcome(world: GatewayWorld<Cluster>, fleet: GatewayFleet, applica
     );
   complete(time, applications.audit());
   within(time, ANSWERS_MS_MAX, 50, () => applications.ledger.fault);
+  for (const connection of applications.connections) connection.noteDoubts();
   applications.ledger.check();
   for (const fate of ['returned', 'requeued'] as const)
     if ((store()?.tallies.poppedElements[fate] ?? 0) > 0) world.count(`job ${fate}`);
