@@ -5,7 +5,7 @@
 import type { Random } from '../random.ts';
 import type { Request, Value } from './application-connection.ts';
 
-const LONG_NAME_BYTES = 40_000;
+const LONG_NAME_BYTES = 60_000;
 const TOPICS: readonly (readonly [prefix: '' | 'p', name: string])[] = [
   ...Array.from({ length: 10 }, (_, index) => ['', `long${index}`.padEnd(LONG_NAME_BYTES, '.')] as const),
   ['', 'quiet'],
@@ -13,7 +13,7 @@ const TOPICS: readonly (readonly [prefix: '' | 'p', name: string])[] = [
   ['p', 'quiet*'],
 ];
 /** Each subscriber has one of these shares of the topics, so that its size hovers around a different limit. */
-const JOINED_SHARES = [0.15, 0.7];
+const JOINED_SHARES = [0.15, 0.85];
 
 export class SubscriptionChanges {
   readonly #random: Random;
