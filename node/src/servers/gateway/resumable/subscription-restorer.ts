@@ -49,12 +49,12 @@ export class SubscriptionRestorer {
 
   start(saved: SavedSubscriptions): void {
     subscriberOf(this.#caller);
-    this.#subscriber.holdAt(saved);
+    this.#subscriber().holdAt(saved);
     if (saved.topics === undefined) this.#fetch(saved.topicCount);
     else if (this.#subscribe(saved.topics)) this.#replay();
   }
 
-  get #subscriber(): ResumableSubscriber {
+  #subscriber(): ResumableSubscriber {
     return this.#caller.client.resumableSubscriber as ResumableSubscriber;
   }
 
@@ -107,8 +107,8 @@ export class SubscriptionRestorer {
 
   #replay(): void {
     if (this.#stream.isOutputEnded) return;
-    if (this.#subscriber.isDisplaced) return this.#leaveMovedChannels();
-    const outcome = this.#subscriber.replay();
+    if (this.#subscriber().isDisplaced) return this.#leaveMovedChannels();
+    const outcome = this.#subscriber().replay();
     if (outcome === 'done') this.#done();
     else if (outcome === 'gap') this.#holder.end(MISSED_MESSAGES);
     else this.#caller.server.loop.defer(() => this.#replay());
