@@ -36,6 +36,8 @@ export interface GatewayRunOptions {
   readonly returnsUnconfirmedPops?: boolean;
   /** Whether half of the messages are keyspace notifications. Those of shards would have no common order. */
   readonly notifies?: boolean;
+  /** Whether the subscriber also joins and leaves many other topics. */
+  readonly changesSubscriptions: boolean;
   /** By default, all replicas are equally near. */
   readonly zones?: Zones | undefined;
 }
@@ -55,6 +57,7 @@ export function drawGatewayRunOptions(random: Random): GatewayRunOptions {
     faultGapMeanMs: random.pick([200, 600, 2_000]),
     keyPrefixes: [''],
     popTimeoutsSeconds: [0.05, 0.3, 1.5],
+    changesSubscriptions: random.fork('subscriptions').chance(0.4),
   };
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Topic } from '../../lib/gateway-protocol/topics.ts';
 import { commandByName } from '../kv/execution/registry.ts';
 import { OwnedSlots } from '../kv/sharding/owned-slots.ts';
 import { countRelayGap } from '../kv/state/relay-cursors.ts';
@@ -9,7 +10,7 @@ import { BALLOT_NONE } from '../paxos/ballot.ts';
 import { SINCE, VERSION } from '../paxos/cluster-version.ts';
 import { Broker } from './broker.ts';
 import { ResumableSubscriber } from './resumable-subscriber.ts';
-import { isSavedSubscriptions, type SavedSubscriptions, type Topic } from './saved-subscriptions.ts';
+import { isSavedSubscriptions, type SavedSubscriptions } from './saved-subscriptions.ts';
 
 const NEWS: Topic = ['channel', 'news'];
 
@@ -41,7 +42,7 @@ class Replica {
     }
   }
 
-  subscribe(topics: readonly Topic[]) {
+  subscribe(topics: readonly Topic[], from?: SavedSubscriptions) {
     const heard: string[] = [];
     const saved: SavedSubscriptions[] = [];
     const subscriber = new ResumableSubscriber(this.broker, {
@@ -53,20 +54,22 @@ class Replica {
       invalidate: () => undefined,
       missedMessages: () => void heard.push('closed'),
     });
+    if (from !== undefined) subscriber.holdAt(from);
     for (const [kind, name] of topics) subscriber.subscribe(kind, name);
     return { subscriber, heard, saved };
   }
 
-  resume(saved: SavedSubscriptions | undefined): string[] | 'refused' {
+  resume(saved: SavedSubscriptions | undefined, topics: readonly Topic[] = [NEWS]): string[] | 'refused' {
     assert(isSavedSubscriptions(saved));
-    const { subscriber, heard } = this.subscribe(saved.topics);
-    return subscriber.replay(saved) ? heard : 'refused';
+    const { subscriber, heard } = this.subscribe(topics, saved);
+    return subscriber.replay() === 'done' ? heard : 'refused';
   }
 }
 
 test('a subscriber continues after any of its messages, also in the middle of a slot', () => {
   const [first, second] = [new Replica(), new Replica()];
-  const { heard, saved } = first.subscribe([NEWS, ['pattern', 'n*'], ['shard', 'news']]);
+  const topics: Topic[] = [NEWS, ['pattern', 'n*'], ['shard', 'news']];
+  const { heard, saved } = first.subscribe(topics);
   for (const replica of [first, second]) {
     replica.store.state.definitions.set('setting', 'notify-keyspace-events', 'KEA');
     replica.applySlot('SET key value', 'PUBLISH news 1', 'PUBLISH other 0', 'PUBLISH note 2');
@@ -74,7 +77,7 @@ test('a subscriber continues after any of its messages, also in the middle of a 
   }
   const all = ['1,n*1', 'n*2', '3', '4,n*4'];
   assert.deepEqual(heard, all);
-  for (const index of all.keys()) assert.deepEqual(second.resume(saved[index]), all.slice(index + 1));
+  for (const index of all.keys()) assert.deepEqual(second.resume(saved[index], topics), all.slice(index + 1));
 });
 
 test('a subscriber cannot continue across messages that the replica does not know', () => {
@@ -94,6 +97,41 @@ test('a subscriber cannot continue across messages that the replica does not kno
     assert.equal(replica.resume(saved), 'refused', `SubscriberMissesNothing: ${name}`);
   }
   assert.equal(new Replica().resume({ slot: 9, count: 0, topics: [NEWS] }), 'refused');
+});
+
+test('a resumption may take many turns, and the messages of that time follow in order', () => {
+  const replica = new Replica();
+  const patterns = Array.from({ length: 200 }, (_, index): Topic => ['pattern', `x*:${index}:*`]);
+  const channel = 'x'.repeat(1_000);
+  const { saved } = replica.subscribe([NEWS]).subscriber.bookmark;
+  const { subscriber, heard } = replica.subscribe([['channel', channel]], saved);
+  const published: string[] = [];
+  const publish = (): void => {
+    replica.applySlot(`PUBLISH ${channel} ${published.length}`);
+    published.push(String(published.length));
+  };
+  for (const [index, topic] of patterns.entries()) {
+    subscriber.subscribe(...topic);
+    if (index % 5 === 0) publish();
+  }
+  subscriber.advance();
+  assert.deepEqual(heard, []);
+  assert.equal(subscriber.replay(), 'unfinished');
+  do publish();
+  while (subscriber.replay() === 'unfinished');
+  publish();
+  assert.deepEqual(heard, published);
+  assert.deepEqual(subscriber.takeChanges(subscriber.bookmark), []);
+});
+
+test('a bookmark covers the changes before it, and each change is taken once', () => {
+  const { subscriber } = new Replica().subscribe([NEWS, ['channel', '__redis__:invalidate']]);
+  const first = subscriber.bookmark;
+  subscriber.unsubscribe(...NEWS);
+  assert.deepEqual(subscriber.takeChanges(first), [[...NEWS, true]]);
+  assert.deepEqual(subscriber.takeChanges(first), []);
+  assert.deepEqual(subscriber.takeChanges(subscriber.bookmark), [[...NEWS, false]]);
+  assert.equal(subscriber.changeBytes, 0);
 });
 
 test('the position of an idle subscriber keeps up with other channels, and with a restarted replica', () => {
@@ -152,6 +190,8 @@ test('malformed saved subscriptions are rejected', () => {
   const values = [
     null,
     'x',
+    { slot: 1, count: 0 },
+    { slot: 1, count: 0, topicCount: 0, shardChannels: 0 },
     { slot: 0.5, count: 0, topics: [NEWS] },
     ...lists.map((topics) => ({ slot: 1, count: 0, topics })),
   ];
@@ -166,9 +206,7 @@ test('a standby delivers no message, but a subscriber can continue there after a
   assert.deepEqual(new Set(leftOver.heard), new Set(['closed']));
   standby.position.isPrimary = true;
   standby.applySlot('PUBLISH news c');
-  const { subscriber, heard } = standby.subscribe([NEWS]);
-  assert.ok(subscriber.replay(moving.saved[0] ?? assert.fail()));
-  assert.deepEqual(heard, ['b', 'c']);
+  assert.deepEqual(standby.resume(moving.saved[0]), ['b', 'c']);
 });
 
 test('the position of a subscriber stays before the handover of one of its shard channels', () => {
@@ -212,7 +250,8 @@ test('a subscriber continues after any notification, at a replica that had no li
     }
     const all = ['*a', '*b', '*c', '*d', '*e', '*f'];
     assert.deepEqual(heard, all);
-    for (const index of all.keys()) assert.deepEqual(second.resume(saved[index]), all.slice(index + 1));
+    for (const index of all.keys())
+      assert.deepEqual(second.resume(saved[index], [['pattern', '*']]), all.slice(index + 1));
   }
 });
 
@@ -229,7 +268,7 @@ test('a burst of notifications displaces no published message', () => {
   replica.broker.logged.limitTo(4_000);
   const [news, sets] = [NEWS, SETS].map((topic) => replica.subscribe([topic]).subscriber.bookmark.saved);
   replica.applySlot('PUBLISH news a', ...Array.from({ length: 50 }, () => 'SET key 1'), 'PUBLISH news b');
-  assert.deepEqual([replica.resume(news), replica.resume(sets)], [['a', 'b'], 'refused']);
+  assert.deepEqual([replica.resume(news), replica.resume(sets, [SETS])], [['a', 'b'], 'refused']);
 });
 
 test('an overflow at one replica is a gap for notifications there, and moves no published message', () => {
@@ -242,9 +281,9 @@ test('an overflow at one replica is a gap for notifications there, and moves no 
   assert.deepEqual([otherNews.heard, otherSets.heard[0]], [['1', '2'], 'closed']);
   assert.deepEqual(otherNews.saved, news.saved);
   for (const saved of sets.saved)
-    assert.equal(overflowing.resume(saved), 'refused', 'SubscriberMissesNothing');
+    assert.equal(overflowing.resume(saved, [SETS]), 'refused', 'SubscriberMissesNothing');
   for (const replica of [whole, overflowing]) replica.applySlot('SET e 1', 'SET f 1');
-  assert.deepEqual(overflowing.resume(sets.saved.at(-2)), ['f']);
+  assert.deepEqual(overflowing.resume(sets.saved.at(-2), [SETS]), ['f']);
 });
 
 test('the command that enables notifications has the same ones at a replica that recorded keys anyway', () => {
@@ -272,15 +311,19 @@ test('a subscriber of notifications becomes resumable with version 7, but not fr
     replica.applySlot('SET b 1', 'SET c 1');
   }
   assert.deepEqual(sets.heard, ['a', 'b', 'c']);
-  assert.deepEqual(second.resume(sets.saved[0]), ['c']);
-  assert.equal(second.resume({ slot: 2, count: 1, topics: [SETS] }), 'refused', 'SubscriberMissesNothing');
+  assert.deepEqual(second.resume(sets.saved[0], [SETS]), ['c']);
+  assert.equal(
+    second.resume({ slot: 2, count: 1, topics: [SETS] }, [SETS]),
+    'refused',
+    'SubscriberMissesNothing',
+  );
 });
 
 test('notifications that another shard has lost are a gap only for their subscribers', () => {
   const replica = notifying();
   const [news, sets] = [NEWS, SETS].map((topic) => replica.subscribe([topic]).subscriber.bookmark.saved);
   countRelayGap(replica.store.state.definitions, 'events');
-  assert.deepEqual([replica.resume(news), replica.resume(sets)], [[], 'refused']);
+  assert.deepEqual([replica.resume(news), replica.resume(sets, [SETS])], [[], 'refused']);
 });
 
 test('a large message keeps only its own subscribers from continuing', () => {
@@ -291,7 +334,7 @@ test('a large message keeps only its own subscribers from continuing', () => {
   const large = [3_700, 9_000].map((length) => `PUBLISH large ${'x'.repeat(length)}`);
   replica.applySlot('PUBLISH news a', ...large, 'PUBLISH news b');
   assert.deepEqual(
-    saved.map((each) => replica.resume(each)),
+    saved.map((each, index) => replica.resume(each, topics.slice(index, index + 1))),
     [['a', 'b'], 'refused', 'refused'],
   );
   replica.applySlot(`PUBLISH ${'x'.repeat(9_000)} c`);
