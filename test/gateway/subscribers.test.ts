@@ -163,22 +163,34 @@ test('subscriptions whose replies are lost, and publishers with their own users'
     return client;
   };
 
-  await t.test('a repeated SUBSCRIBE closes the connection only if it has missed a message', async () => {
-    for (const [channel, expected] of [
-      ['other', '*3\r\n$9\r\nsubscribe\r\n$4\r\ndone\r\n:1\r\n'],
-      ['done', undefined],
-    ] as const) {
+  await t.test('a repeated SUBSCRIBE gets the messages since its first attempt, in their order', async () => {
+    for (const older of [[], ['old']]) {
       const client = await open();
+      const heard: string[] = [];
+      await client.ask('HELLO', '3');
+      client.takesPush = (raw) => heard.push(raw.match(/^\w+/gm)?.join(' ') ?? '') > 0;
+      for (const channel of older) void client.ask('SUBSCRIBE', channel);
+      await eventually('the older subscription has begun', () => heard.length === older.length);
+      await direct.ask('PUBLISH', 'done', 'too-early');
       links.editState = (state) => {
         if (state.includes('"choices":[[')) links.loseOutput();
         return state;
       };
-      const reply = client.ask('SUBSCRIBE', 'done');
+      void client.ask('SUBSCRIBE', 'done');
       await links.hasLost('subscribe');
-      await direct.ask('PUBLISH', channel, 'x');
+      await direct.pipeline(['done', 'old', 'done'].map((channel, at) => ['PUBLISH', channel, String(at)]));
       links.editState = (state) => state;
       links.cut();
-      assert.equal(await reply, expected, 'SubscriberMissesNothing');
+      await eventually(
+        () => `the messages arrive: ${heard.join()}`,
+        () => heard.includes('message done 2'),
+      );
+      assert.deepEqual(
+        heard.slice(older.length),
+        ['subscribe done', 'message done 0', ...older.map(() => 'message old 1'), 'message done 2'],
+        'SubscriberMissesNothing',
+      );
+      client.close();
     }
   });
 

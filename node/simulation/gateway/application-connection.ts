@@ -40,7 +40,7 @@ const DROPPED = /^-CLUSTERDOWN the client ended its input/;
 const PARTLY_DROPPED = /^-UNKNOWNOUTCOME .*: CLUSTERDOWN the client ended its input/;
 const UNAVAILABLE = /^-(?:TRYAGAIN|TIMEOUT|UNKNOWN|CLUSTERDOWN|LOADING)|was not executed|may or may not/;
 /** Matches the reasons for which a replica closes a subscriber instead of leaving a gap in its messages. */
-const MISSED_MESSAGES = /may have missed messages|cannot provide all messages/;
+const MISSED_MESSAGES = /was behind or cut off|cannot provide all messages/;
 
 export class ApplicationConnection implements TransportListener {
   readonly name: string;

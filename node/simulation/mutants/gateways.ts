@@ -278,10 +278,10 @@ const SUBSCRIPTIONS: readonly Mutant[] = [
     why: 'a subscriber that moves keeps only the subscriptions of the first frame',
   },
   {
-    name: 'topics restored at the present position',
+    name: 'repeated SUBSCRIBE begins at the present position',
     file: 'src/pubsub/resumable-subscriber.ts',
-    replace: 'if (this.#isHeld) return;\n    const { logged }',
-    by: 'const { logged }',
+    replace: 'if (!keepsPosition && !this.#isHeld)',
+    by: 'if (!keepsPosition)',
     why: 'a subscriber misses the messages that were published while it moved',
   },
 ];

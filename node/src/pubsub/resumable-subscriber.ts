@@ -10,7 +10,7 @@ import type { Glob } from '../../lib/redis/glob.ts';
 import type { Broker } from './broker.ts';
 import { ENTRY_BYTES, REPLAY_STEPS_MAX } from './limits.ts';
 import type { HistoryReader } from './logged-messages.ts';
-import type { MessagePosition, RecordedMessage } from './message-history.ts';
+import { isBefore, type MessagePosition, type RecordedMessage } from './message-history.ts';
 import { isResumableTopic, type SavedSubscriptions } from './saved-subscriptions.ts';
 import type { Subscriber } from './subscriptions.ts';
 import { mayMatchPrefix, UNLOGGED_PREFIXES } from './unlogged-channels.ts';
@@ -58,7 +58,9 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   #unresumableCount = 0;
   readonly #changes: TopicChange[] = [];
   #takenChanges = 0;
-  /** True from `holdAt` until `replay` is done. */
+  /** True from `holdAt` until `replay` is first called. */
+  #isRestoring = false;
+  /** True from `holdAt` until `replay` has reached the end of the history. */
   #isHeld = false;
   /** It is built when it is needed. */
   #bookmark: Bookmark | undefined;
@@ -148,30 +150,40 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
    * changes. No message is sent until `replay` is called.
    */
   holdAt({ slot, count }: MessagePosition): void {
-    this.#isHeld = true;
+    this.#isHeld = this.#isRestoring = true;
     this.#position = { slot, count };
     this.#bookmark = undefined;
   }
 
+  /** Whether a new subscription would begin at this position. */
+  isHeldAt({ slot, count }: MessagePosition): boolean {
+    return this.#isHeld && this.#position?.slot === slot && this.#position.count === count;
+  }
+
   /**
    * Sends the messages after the held position. After `unfinished`, call it again in a later turn. After `gap`,
-   * the connection must be closed.
+   * the connection must be closed. With `until`, the subscriber is then held at that position.
    */
-  replay(): 'done' | 'unfinished' | 'gap' {
-    const missed = this.#messagesAfter(this.#position as MessagePosition);
+  replay(until?: MessagePosition): 'done' | 'unfinished' | 'gap' {
+    this.#isRestoring = false;
+    if (until !== undefined && !isBefore(this.#position as MessagePosition, until)) return 'done';
+    const missed = this.#topicCount === 0 ? [] : this.#messagesAfter(this.#position as MessagePosition);
     if (missed === undefined) return 'gap';
     this.#matchSteps = 0;
     for (const message of missed) {
+      if (until !== undefined && isBefore(until, message.position)) break;
       const matches = this.#matches(message);
       if (matches.length > 0 && message.isOmitted) return 'gap';
       if (matches.length > 0) this.#output.send(message, matches, this.#moveTo(message.position));
       if (this.#matchSteps <= REPLAY_STEPS_MAX) continue;
-      this.holdAt(message.position);
+      this.#moveTo(message.position);
       return 'unfinished';
     }
-    this.#isHeld = false;
     this.#matchSteps = 0;
-    this.advance();
+    this.#isHeld = until !== undefined;
+    if (until !== undefined) this.#moveTo(until);
+    else if (this.#topicCount === 0) this.#position = undefined;
+    else this.advance();
     return 'done';
   }
 
@@ -231,9 +243,10 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     const isResumable = isResumableTopic(kind, name);
     if (!isResumable) this.#unresumableCount += isSubscribed ? 1 : -1;
     this.#bookmark = undefined;
-    if (this.#isHeld) return;
+    if (this.#isRestoring) return;
     const { logged } = this.#broker;
-    if (!keepsPosition) this.#position = logged.readers.has(this) ? logged.position() : undefined;
+    if (!keepsPosition && !this.#isHeld)
+      this.#position = logged.readers.has(this) ? logged.position() : undefined;
     if (!isResumable) return;
     this.#changes.push(change);
     this.changeBytes += ENTRY_BYTES + name.length;

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import type { Opening, Reentry } from '../../../../lib/gateway-protocol/frames.ts';
 import type { TopicChange } from '../../../../lib/gateway-protocol/topics.ts';
-import type { Bookmark } from '../../../pubsub/resumable-subscriber.ts';
+import type { Bookmark, ResumableSubscriber } from '../../../pubsub/resumable-subscriber.ts';
 import { SUBSCRIBE_COMMANDS } from '../../../kv/acl/other-commands.ts';
 import { OK } from '../../../../lib/redis/reply.ts';
 import { Failure, type ReplySink } from '../../../replica/replica-api.ts';
@@ -35,6 +35,7 @@ import {
 import { HARMLESS_COMMANDS, UNREPEATABLE_COMMANDS } from './repetition.ts';
 import { SessionHolder, type StreamSetup } from './session-holder.ts';
 import { SubscriptionRestorer } from './subscription-restorer.ts';
+import { choiceOf, startOf } from './subscription-starts.ts';
 import { GatewaySlotCheck, type StreamProgress } from '../sharding/gateway-slot-check.ts';
 
 /** Positions have 48 bits, and a stream must not be able to start just below their limit. */
@@ -75,6 +76,9 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   #unrepeatable = 0;
   /** The position of the request before the last one that blocked. */
   #blockedAfter = -1;
+  /** Set if the connection has moved here with subscriptions. */
+  #restorer: SubscriptionRestorer | undefined;
+  #isAccepted = false;
 
   constructor(setup: StreamSetup, caller: Caller, parts: ConnectionParts, counts: RefusalCounts) {
     const { stream } = setup;
@@ -93,8 +97,7 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
       transactionStart: replayFrom < answered ? replayFrom : undefined,
     };
     this.#writer = new CheckpointWriter(stream, this, this.#latest);
-    if ((this.slots.ownership?.shard ?? 0) !== 0)
-      caller.client.forwardInvalidation = (keys) => stream.invalidate(keys);
+    if (this.#shard() !== 0) caller.client.forwardInvalidation = (keys) => stream.invalidate(keys);
     parts.replies.encodingListener = this;
     parts.wait.begin('resumption');
   }
@@ -186,6 +189,10 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   }
 
   admits(entry: CommandEntry, args: readonly string[], isWrite: boolean): boolean {
+    if (this.#restorer?.catchUpWith(this.#position) === false) {
+      this.#parts.wait.begin('resumption');
+      return false;
+    }
     const { replyMode, tracking } = this.#caller.client;
     const isData = entry.kind === 'data';
     this.#mayChangeState = !isData || replyMode === 'skipNext' || tracking?.isException === true;
@@ -364,10 +371,18 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
     if (this.#stream.opening.blockedMs > 0) this.#blockedAfter = this.#stream.opening.answered;
     const problem = restoreState(this.#caller, this.#parts.transaction, saved);
     if (problem !== undefined) return this.holder.end(problem);
-    if (subscriptions === null) return this.#accept();
+    const starts = saved.choices
+      .flatMap((choice) => startOf(choice) ?? [])
+      .filter(({ position, shard }) => position > this.#start.answered && shard === this.#shard());
+    if (subscriptions === null && starts.length === 0) return this.#accept();
     const { connection } = this.#parts;
     const restored = { caller: this.#caller, connection, stream: this.#stream, holder: this.holder };
-    new SubscriptionRestorer(restored, () => this.#accept()).start(subscriptions);
+    this.#restorer = new SubscriptionRestorer(restored, () => this.#accept());
+    this.#restorer.start(subscriptions, starts);
+  }
+
+  #shard(): number {
+    return this.slots.ownership?.shard ?? 0;
   }
 
   #repeatedReply(): void {
@@ -384,19 +399,23 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   #subscribed(names: readonly string[]): void {
     const { client, server } = this.#caller;
     if (client.subscriber?.isSubscribed !== true) return;
-    const earlier = this.choice;
-    const shard = String(this.slots.ownership?.shard ?? 0);
+    const [position, shard] = [this.#position, this.#shard()];
+    const earlier = this.choice && startOf([position, this.choice]);
     // In a fan-out, each shard begins its own subscriptions.
-    if (earlier === undefined || (this.#previous === this.#stream.visitAfter && earlier[2] !== shard)) {
-      const { slot, count } = server.replica.broker.logged.position();
-      return this.#writer.addChoices([[this.#position, [String(slot), String(count), shard]]]);
+    if (earlier === undefined || (this.#previous === this.#stream.visitAfter && earlier.shard !== shard)) {
+      const from = server.replica.broker.logged.position();
+      return this.#writer.addChoices([choiceOf({ position, from, shard })]);
     }
-    const from = { slot: Number(earlier[0]), count: Number(earlier[1]) };
-    if (client.resumableSubscriber?.mayHaveMissed(from, names) !== false) this.holder.end(LATE_SUBSCRIPTION);
+    const subscriber = client.resumableSubscriber as ResumableSubscriber;
+    if (!subscriber.isHeldAt(earlier.from) && subscriber.mayHaveMissed(earlier.from, names))
+      return this.holder.end(LATE_SUBSCRIPTION);
+    // The messages must follow the confirmation, which is not queued yet.
+    server.loop.defer(() => void this.#restorer?.catchUpWith(position + 1));
   }
 
   #accept(): void {
-    this.#stream.attached();
+    if (!this.#isAccepted) this.#stream.attached();
+    this.#isAccepted = true;
     this.#parts.wait.resume('resumption');
   }
 

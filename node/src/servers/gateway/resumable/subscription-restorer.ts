@@ -1,11 +1,15 @@
 /**
  * Restores the subscriptions of a connection that has moved here, and sends the messages that it has missed.
  * Both happen in steps, so that a subscriber of any size leaves the replica time for its other work.
+ *
+ * A `SUBSCRIBE` whose reply was lost is sent again. The messages stop where it first ran, until it has run
+ * again, so that its messages and the older subscriptions' keep their order.
  */
 import type { Topic } from '../../../../lib/gateway-protocol/topics.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { containsSlot } from '../../../../lib/sharding/ownership.ts';
+import { isBefore } from '../../../pubsub/message-history.ts';
 import type { ResumableSubscriber } from '../../../pubsub/resumable-subscriber.ts';
 import type { SavedSubscriptions } from '../../../pubsub/saved-subscriptions.ts';
 import type { Caller } from '../../resp/client/caller.ts';
@@ -16,6 +20,7 @@ import { CHANNEL_HAS_MOVED } from '../../sharding/displaced-clients.ts';
 import type { GatewayStream } from '../link/gateway-stream.ts';
 import { mayRun } from './connection-state.ts';
 import type { SessionHolder } from './session-holder.ts';
+import type { SubscriptionStart } from './subscription-starts.ts';
 
 const SUBSCRIBE_COMMAND = { channel: 'subscribe', pattern: 'psubscribe', shard: 'ssubscribe' } as const;
 
@@ -23,6 +28,11 @@ const NOT_PERMITTED = 'the client may no longer subscribe to one of its channels
 const NOT_KEPT = 'its subscriptions did not fit in the memory of the gateway';
 const MISSED_MESSAGES =
   'this replica cannot provide all messages that were published while the subscriber moved';
+
+/**
+ * The messages wait this long for a repeated `SUBSCRIBE`, which the gateway may have sent to another shard.
+ */
+const REPETITION_MS_MAX = 2_000;
 
 export interface RestoredConnection {
   readonly caller: Caller;
@@ -37,8 +47,14 @@ export class SubscriptionRestorer {
   readonly #stream: GatewayStream;
   readonly #holder: SessionHolder;
   readonly #done: () => void;
+  /** The subscriptions that have yet to be repeated, oldest first. */
+  #starts: readonly SubscriptionStart[] = [];
+  #isReplaying = false;
 
-  /** `done` is called on success. Otherwise the stream is ended or detached. */
+  /**
+   * `done` is called whenever requests may be dispatched again. After a failure, the stream is ended or
+   * detached.
+   */
   constructor({ caller, connection, stream, holder }: RestoredConnection, done: () => void) {
     this.#caller = caller;
     this.#connection = connection;
@@ -47,11 +63,22 @@ export class SubscriptionRestorer {
     this.#done = done;
   }
 
-  start(saved: SavedSubscriptions): void {
+  /** There must be saved subscriptions, or some that will be repeated. */
+  start(saved: SavedSubscriptions | null, starts: readonly SubscriptionStart[]): void {
+    this.#starts = starts.filter(({ from }) => saved === null || !isBefore(from, saved));
     subscriberOf(this.#caller);
-    this.#subscriber().holdAt(saved);
-    if (saved.topics === undefined) this.#fetch(saved.topicCount);
-    else if (this.#subscribe(saved.topics)) this.#replay();
+    this.#subscriber().holdAt(saved ?? (starts[0] as SubscriptionStart).from);
+    if (saved !== null && saved.topics === undefined) this.#fetch(saved.topicCount);
+    else if (this.#subscribe(saved?.topics ?? [])) this.#replayFirst();
+  }
+
+  /** Sends the messages that precede the request at `position`. Returns false if that is not complete yet. */
+  catchUpWith(position: number): boolean {
+    if ((this.#starts[0]?.position ?? Infinity) < position) {
+      this.#starts = this.#starts.filter((start) => start.position >= position);
+      if (!this.#isReplaying) this.#replay();
+    }
+    return !this.#isReplaying;
   }
 
   #subscriber(): ResumableSubscriber {
@@ -64,7 +91,7 @@ export class SubscriptionRestorer {
       if (topics.length === 0) return this.#holder.end(NOT_KEPT);
       if (!this.#subscribe(topics)) return;
       if (topics.length < missing) this.#fetch(missing - topics.length);
-      else this.#replay();
+      else this.#replayFirst();
     });
   }
 
@@ -105,10 +132,18 @@ export class SubscriptionRestorer {
     return undefined;
   }
 
+  #replayFirst(): void {
+    if (this.#starts.length > 0)
+      this.#caller.server.loop.after(REPETITION_MS_MAX, () => void this.catchUpWith(Infinity));
+    this.#replay();
+  }
+
   #replay(): void {
+    this.#isReplaying = true;
     if (this.#stream.isOutputEnded) return;
     if (this.#subscriber().isDisplaced) return this.#leaveMovedChannels();
-    const outcome = this.#subscriber().replay();
+    const outcome = this.#subscriber().replay(this.#starts[0]?.from);
+    this.#isReplaying = outcome !== 'done';
     if (outcome === 'done') this.#done();
     else if (outcome === 'gap') this.#holder.end(MISSED_MESSAGES);
     else this.#caller.server.loop.defer(() => this.#replay());
