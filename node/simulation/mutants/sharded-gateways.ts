@@ -60,6 +60,13 @@ const ORDER: readonly Mutant[] = [
 
 const EXACTLY_ONCE: readonly Mutant[] = [
   {
+    name: 'watches lost at a shard that has given their keys away',
+    file: 'src/servers/gateway/resumable/connection-state.ts',
+    replace: ' || !isServed(key, database)) &&',
+    by: ') && isServed(key, database) &&',
+    why: 'a failover during a split aborts a transaction whose watched key has not changed',
+  },
+  {
     name: 'lane resumes without its session',
     file: `${LANES}/lane.ts`,
     replace: 'this.#input.rewind(this.#answered);',

@@ -117,7 +117,7 @@ export function restoreState(
 
 /**
  * Revisions are the same on all replicas. They are valid at whichever shard serves the key, because a new shard
- * has replayed the history of its hash slots.
+ * has replayed the history of its hash slots. Any other shard redirects the transaction.
  */
 export function restoreWatches(caller: Caller, transaction: Transaction, state: ConnectionState): void {
   if (!state.isWatching) return;
@@ -130,9 +130,8 @@ export function restoreWatches(caller: Caller, transaction: Transaction, state: 
     state.watches,
     ([key, database, , storeRevision]) =>
       // A restore of data directories may have taken the store back, and its revisions are then issued again.
-      storeRevision <= replica.appliedRevision &&
+      (storeRevision <= replica.appliedRevision || !isServed(key, database)) &&
       database < databaseCountOf(replica.definitions) &&
-      isServed(key, database) &&
       mayRun(caller, 'watch', [key], database),
   );
 }

@@ -65,7 +65,7 @@ export class WatchedKeys {
 
   /**
    * Continues the watches of a connection that has moved here. If `isValidHere` rejects one of them, they are
-   * lost for this replica, but stay saved for the shard to which they belong.
+   * lost for this replica, but stay saved.
    */
   restore(saved: readonly KeyWatch[] | undefined, isValidHere: (watch: KeyWatch) => boolean): void {
     this.clear();
