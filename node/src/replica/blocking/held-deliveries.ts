@@ -150,7 +150,7 @@ export class HeldDeliveries implements DeliveryListener {
 
   #send(): void {
     const { process, clock } = this.#options;
-    const numbers = this.#unsent.values().take(VERDICTS_MAX).toArray();
+    const numbers = [...this.#unsent].slice(0, VERDICTS_MAX);
     const written: string[] = [];
     const abandoned: string[] = [];
     for (const number of numbers) {
@@ -160,7 +160,7 @@ export class HeldDeliveries implements DeliveryListener {
     this.#renewAtMs = clock.nowMs() + RENEWAL_MS;
     this.#write(
       INTERNAL.settleDeliveries,
-      [process, String(written.length), ...written, ...abandoned],
+      [process, String(written.length)].concat(written, abandoned),
       () => {
         for (const number of numbers) if (this.#verdicts.has(number)) this.#unsent.add(number);
       },

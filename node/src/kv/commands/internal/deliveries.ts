@@ -48,29 +48,30 @@ export const DELIVERY_COMMANDS: readonly Command[] = [
 export function addDelivery(
   { state, rules, units, executor }: StoreScope,
   { process, number }: Pick<Wait, 'process' | 'number'>,
-  popped: PoppedElements,
+  { database, key, end, elements, expiresAtMs }: PoppedElements,
 ): void {
   if (rules.deliveriesBudgetShare === 0) return;
   const bytesMax = units.memoryBudgetBytes * rules.deliveriesBudgetShare;
   const request = executor.sessionRequest;
-  const kept = { ...popped, key: detachedText(popped.key), elements: popped.elements.map(detachedText) };
+  const kept = { database, key: detachedText(key), end, elements: elements.map(detachedText), expiresAtMs };
   units.afterCommit(() =>
     state.deliveries.add(request?.holder ?? process, request?.position ?? Number(number), kept, bytesMax),
   );
 }
 
 /** The numbers of the written deliveries come first. A repetition of the command has no effect. */
-function settle(store: StoreScope, [process, writtenCount, ...numbers]: Arguments<2>): Reply {
+function settle(store: StoreScope, args: Arguments<2>): Reply {
   const { deliveries } = store.state;
-  const holder = deliveries.holder(process);
+  const holder = deliveries.holder(args[0]);
   if (holder === undefined) return OK;
-  store.work.charge(numbers.length / DELIVERIES_PER_WORK);
+  const writtenEnd = 2 + Number(args[1]);
+  store.work.charge((args.length - 2) / DELIVERIES_PER_WORK);
   deliveries.renew(holder);
   const abandoned: Delivery[] = [];
-  for (const [index, number] of numbers.entries()) {
-    const delivery = holder.deliveries.get(Number(number));
+  for (let index = 2; index < args.length; index += 1) {
+    const delivery = holder.deliveries.get(Number(args[index]));
     if (delivery === undefined) continue;
-    if (index < Number(writtenCount)) deliveries.settle(delivery, 'written');
+    if (index < writtenEnd) deliveries.settle(delivery, 'written');
     else abandoned.push(delivery);
   }
   if (abandoned.length > 0) resolveDeliveries(store, abandoned);
