@@ -23,11 +23,12 @@ function popUndecided(replica: Waiting): PopReceipt {
 const undecided = (replica: Waiting): number => replica.store.state.deliveries.size;
 
 describe('the verdict on a direct pop', () => {
-  it('precedes the next pop in the log, or goes alone after 250 ms', () => {
+  it('rides with a pop after 20 ms, or goes alone after 250 ms', () => {
     const replica = withJobs();
     popUndecided(replica).settle(true);
     replica.apply();
     assert.equal(undecided(replica), 1);
+    replica.clockMs = 20;
     replica.wait('BLPOP jobs 0');
     assert.deepEqual(
       replica.log.map(({ code }) => code),
@@ -35,7 +36,7 @@ describe('the verdict on a direct pop', () => {
     );
     replica.apply();
     assert.ok(replica.clients.isEndingWaits, 'a planned exit waits for the last verdict');
-    replica.clockMs = 250;
+    replica.clockMs = 270;
     replica.apply();
     assert.deepEqual([undecided(replica), replica.clients.isEndingWaits], [0, false]);
   });

@@ -14,8 +14,14 @@ import { WAIT_RETRY_MS } from '../limits.ts';
 import { Failure, type Outcome, type PopReceipt, type ReplySink } from '../replica-api.ts';
 import { DoubtfulPops } from './doubtful-pops.ts';
 
-/** The next blocking command of a busy queue carries the verdicts within this time. */
+/** Verdicts are logged alone after this time. */
 const DELAY_MS = 250;
+/**
+ * They ride with the next blocking command after this time, or once they are so many. Clients that
+ * `Gathering` waits for reach that number in every round, so the rounds keep their size.
+ */
+const RIDING_MS = 20;
+const RIDING_VERDICTS_MIN = 8;
 /** A process shows that it is alive this often while a reply waits for a client that does not read. */
 const RENEWAL_MS = 5_000;
 /** This keeps the command far below the size of a batch. */
@@ -43,9 +49,10 @@ export class HeldDeliveries implements DeliveryListener {
   /** Whether each reply was written. A verdict is remembered until its delivery is gone. */
   readonly #verdicts = new Map<number, boolean>();
   readonly #unsent = new Set<number>();
+  /** When the oldest of those was given. An urgent verdict counts as infinitely old. */
+  #unsentSinceMs = 0;
   /** The earlier processes of this replica that have left deliveries. */
   readonly #predecessors = new Set<string>();
-  #dueAtMs = 0;
   #renewAtMs = 0;
   #retryAtMs = 0;
   #hasFailed = false;
@@ -95,13 +102,15 @@ export class HeldDeliveries implements DeliveryListener {
     this.#doubtful.report(nowMs);
     if (this.#undecided.size === 0) this.#renewAtMs = nowMs + RENEWAL_MS;
     if (nowMs < this.#retryAtMs) return;
-    if (nowMs >= this.#renewAtMs || (this.#unsent.size > 0 && nowMs >= this.#dueAtMs)) this.#send();
+    if (nowMs >= this.#renewAtMs || (this.#unsent.size > 0 && this.#hasWaited(DELAY_MS, nowMs))) this.#send();
     if (this.#predecessors.size > 0) this.#expirePredecessors();
   }
 
-  /** Called before a command that may pop. The verdicts precede it in the log (invariant RepeatsAreBounded). */
+  /** Called before a command that may pop. Urgent verdicts precede it in the log (RepeatsAreBounded). */
   sendAhead(): void {
-    if (this.#unsent.size > 0) this.#send();
+    const { size } = this.#unsent;
+    if (size >= RIDING_VERDICTS_MIN || (size > 0 && this.#hasWaited(RIDING_MS, this.#options.clock.nowMs())))
+      this.#send();
   }
 
   // --- Called by the store while commands are applied ---------------------------------------------
@@ -130,6 +139,10 @@ export class HeldDeliveries implements DeliveryListener {
     return this.#store.state.deliveries.holder(this.#options.process)?.deliveries.get(number);
   }
 
+  #hasWaited(durationMs: number, nowMs: number): boolean {
+    return nowMs - this.#unsentSinceMs >= durationMs;
+  }
+
   #forget(number: number): void {
     this.#verdicts.delete(number);
     this.#unsent.delete(number);
@@ -139,12 +152,12 @@ export class HeldDeliveries implements DeliveryListener {
     this.#undecided.delete(number);
     const delivery = this.#find(number);
     if (delivery === undefined) return;
-    if (this.#unsent.size === 0) this.#dueAtMs = this.#options.clock.nowMs() + DELAY_MS;
+    if (this.#unsent.size === 0) this.#unsentSinceMs = this.#options.clock.nowMs();
     this.#verdicts.set(number, isWritten);
     this.#unsent.add(number);
     // With `return`, a crash would repeat every job whose verdict is still here.
     if (isWritten && !returningDatabasesOf(this.#store.state.definitions).has(delivery.database)) return;
-    this.#dueAtMs = 0;
+    this.#unsentSinceMs = Number.NEGATIVE_INFINITY;
     this.#options.wake();
   }
 
