@@ -9,6 +9,7 @@ import {
   EXHAUSTED_UNREAD_MS_MAX,
   HELD_BYTES_MAX,
   SENDING_BYTES_MIN,
+  SENDING_MS_MAX,
   UNREAD_MS_MAX,
   UNSENT_BYTES_MAX,
   UNUSED_WINDOW_MS_MAX,
@@ -36,8 +37,11 @@ export class ConnectionBuffers implements Holder {
   #sinceGrantMs = 0;
   /** How long the application has read nothing while its replies took memory that others need. */
   #unreadMs = 0;
-  /** The part of that time in which memory was exhausted. */
-  #exhaustedUnreadMs = 0;
+  /**
+   * The part of that time in which it has not been sending either, and the part of that with no memory left.
+   */
+  #stoppedMs = 0;
+  #exhaustedMs = 0;
   /** The end of the input when the application last made progress. */
   #progressAt = 0;
   #isReading = true;
@@ -57,17 +61,18 @@ export class ConnectionBuffers implements Holder {
   }
 
   get isUnreadTooLong(): boolean {
-    if (this.#unreadMs >= UNREAD_MS_MAX) return true;
-    return this.#exhaustedUnreadMs >= EXHAUSTED_UNREAD_MS_MAX && this.#budget.isExhaustedBy(this);
+    if (this.#unreadMs >= SENDING_MS_MAX || this.#stoppedMs >= UNREAD_MS_MAX) return true;
+    return this.#exhaustedMs >= EXHAUSTED_UNREAD_MS_MAX && this.#budget.isExhaustedBy(this);
   }
 
   writable(): void {
+    this.#unreadMs = 0;
     this.#noteProgress();
     this.output.writable();
   }
 
   #noteProgress(): void {
-    this.#unreadMs = this.#exhaustedUnreadMs = 0;
+    this.#stoppedMs = this.#exhaustedMs = 0;
     this.#progressAt = this.input.end;
   }
 
@@ -109,9 +114,10 @@ export class ConnectionBuffers implements Holder {
   tick(elapsedMs: number, hasEnded: boolean): void {
     // Some clients send their whole pipeline before they read.
     if (this.input.end - this.#progressAt >= SENDING_BYTES_MIN) this.#noteProgress();
-    else if (this.output.unreadBytes > 0 && (hasEnded || this.#budget.isScarce)) {
+    if (this.output.unreadBytes > 0 && (hasEnded || this.#budget.isScarce)) {
       this.#unreadMs += elapsedMs;
-      if (this.#budget.isExhausted) this.#exhaustedUnreadMs += elapsedMs;
+      this.#stoppedMs += elapsedMs;
+      if (this.#budget.isExhausted) this.#exhaustedMs += elapsedMs;
     }
     this.#sinceGrantMs += elapsedMs;
     if (this.#sinceGrantMs >= UNUSED_WINDOW_MS_MAX && this.#budget.forgetLongReplies(this))

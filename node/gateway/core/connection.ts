@@ -148,7 +148,7 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   get heldBytes(): number {
-    return this.#buffers.heldBytes;
+    return this.#buffers.heldBytes + this.upstream.topicBytes + (this.#router?.upstreams.topicBytes ?? 0);
   }
 
   // --- Events of the application's socket -------------------------------------------------------

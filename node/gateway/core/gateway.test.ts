@@ -323,19 +323,25 @@ test('an application that does not read delays nobody, and is disconnected if me
   assert.deepEqual([bench.closings, bench.gateway.budget.usedBytes], [['memory'], 0]);
 });
 
-test('an application that reads only after its pipeline stays connected while it is sending', () => {
+test('an application that reads only after its pipeline may keep sending for five minutes', () => {
   const bench = new GatewayBench();
   const [leader] = bench.replicas;
   const application = bench.connect('a'.repeat(1_000));
   application.reads = false;
   for (let answered = 1; leader.stream(1).credit >= 4_000; answered += 1)
     leader.send(1, PIECE.slice(0, 4_000), answered);
-  for (let step = 0; step < 2; step += 1) {
-    bench.pass(20_000);
-    application.connection.receive('b'.repeat(270_000));
-  }
-  bench.pass(20_000);
+  const sendFor = (seconds: number): void => {
+    for (let second = 0; second < seconds && !application.isClosed; second += 1) {
+      leader.link.credit(1, 20_000);
+      application.connection.receive('b'.repeat(20_000));
+      leader.send(1, '', leader.stream(1).input.length);
+      bench.pass(1_000);
+    }
+  };
+  sendFor(290);
   assert.deepEqual(bench.closings, []);
+  sendFor(20);
+  assert.deepEqual(bench.closings, ['memory']);
 });
 
 test('a short pause of a reader is tolerated while another application exhausts the memory', () => {

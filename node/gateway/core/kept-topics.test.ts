@@ -104,3 +104,16 @@ test('a range of hash slots is ruled out again when its shard channel has ended'
   });
   assert.deepEqual(results, [true, false]);
 });
+
+test('if subscriptions exhaust the memory, a subscriber is closed, and no worker', () => {
+  const bench = new GatewayBench();
+  const [leader] = bench.replicas;
+  const worker = bench.connect('x'.repeat(1_000));
+  const subscribers = [];
+  while (!bench.gateway.budget.isExhausted) {
+    subscribers.push(bench.connect('a'));
+    report(leader, 1 + subscribers.length, joining(channels(1_000)), 1_000);
+  }
+  bench.pass(11_000);
+  assert.deepEqual([worker.isClosed, subscribers.some(({ isClosed }) => isClosed)], [false, true]);
+});

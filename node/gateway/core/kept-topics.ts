@@ -28,6 +28,10 @@ export class KeptTopics {
     return this.#set;
   }
 
+  get memoryBytes(): number {
+    return this.#chargedBytes;
+  }
+
   /** If this is false, no shard channel is in the range. It visits the topics only if one has been. */
   mayHaveChannelsIn({ first, last }: SlotRange): boolean {
     const overlaps = (): boolean => this.#lowestSlot <= last && this.#highestSlot >= first;

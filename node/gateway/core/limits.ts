@@ -94,6 +94,8 @@ export const EXHAUSTED_UNREAD_MS_MAX = 2_000;
 
 /** An application that has sent this much since it last read is still sending its pipeline. */
 export const SENDING_BYTES_MIN = 256 * KIB;
+/** It may do so for this long without reading, while memory is scarce. */
+export const SENDING_MS_MAX = 300_000;
 
 /** If memory stays exhausted this long without any reply, the largest connections are closed. */
 export const EXHAUSTED_MS_MAX = 10_000;

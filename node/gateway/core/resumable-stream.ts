@@ -40,6 +40,11 @@ export class ResumableStream {
     return this.#stream;
   }
 
+  /** The budget is charged for this memory apart from the connection's buffers. */
+  get topicBytes(): number {
+    return this.#topics.memoryBytes;
+  }
+
   get isServed(): boolean {
     return this.#stream?.isAttached === true && !this.isCutOff;
   }

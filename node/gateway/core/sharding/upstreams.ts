@@ -56,6 +56,10 @@ export class Upstreams {
     return bytes;
   }
 
+  get topicBytes(): number {
+    return this.#parked.values().reduce((sum, { upstream }) => sum + upstream.topicBytes, 0);
+  }
+
   get isWaiting(): boolean {
     return this.#parked.values().some((parked) => parked.isWaiting);
   }

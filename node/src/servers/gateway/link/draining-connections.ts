@@ -7,6 +7,11 @@ export class DrainingConnections {
   /** How long each connection has been draining. One that moves here begins later than the others. */
   readonly #elapsedMs = new Map<StreamConnection, number>();
   #isSweepDue = false;
+  /**
+   * Whether jobs have been delayed since the last sweep, which covers all connections that begin until the
+   * next.
+   */
+  #hasDelayedJobs = false;
 
   constructor(host: LinkHost) {
     this.#host = host;
@@ -15,10 +20,12 @@ export class DrainingConnections {
   add(connection: StreamConnection): void {
     if (this.#elapsedMs.has(connection)) return;
     this.#elapsedMs.set(connection, 0);
-    if (!this.#isSweepDue) {
+    // A link needs no password, so only a client that has one may affect the others.
+    if (connection.client.authenticated && !this.#hasDelayedJobs) {
+      this.#hasDelayedJobs = true;
       this.#host.clusterClients.delayJobs();
-      this.#sweepLater();
     }
+    if (!this.#isSweepDue) this.#sweepLater();
     connection.closeGracefully(0, true);
   }
 
@@ -33,6 +40,7 @@ export class DrainingConnections {
 
   #sweep(): void {
     const { clusterClients } = this.#host;
+    this.#hasDelayedJobs = false;
     const isJobDue = this.#elapsedMs.keys().some(({ awaitsJob }) => awaitsJob);
     for (const [connection, beforeMs] of this.#elapsedMs) {
       const elapsedMs = beforeMs + CLOSE_SWEEP_MS;

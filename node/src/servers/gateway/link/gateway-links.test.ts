@@ -222,6 +222,21 @@ test('a drained stream ends only when the gateway has confirmed its replies', ()
   assert.deepEqual([link.fieldsOf('end').length, world.port.clients.size], [1, 0]);
 });
 
+test('each client that begins to drain has the jobs of Celery delayed, unless it has not authenticated', (t) => {
+  const world = new VirtualPort();
+  const delayJobs = t.mock.method(world.port.clusterClients, 'delayJobs');
+  const link = world.connect();
+  for (const id of [1, 2, 3]) link.open(id, 'PING\r\n');
+  const [stranger = assert.fail()] = world.port.clients.values();
+  stranger.client.authenticated = false;
+  const calls = [1, 2, 3].map((id) => {
+    link.frames.drain(id);
+    idle(world, link, 1);
+    return delayJobs.mock.callCount();
+  });
+  assert.deepEqual(calls, [0, 1, 2]);
+});
+
 test('a replica that stops refuses new streams, and then detaches the others', () => {
   const world = new VirtualPort();
   const link = world.connect();

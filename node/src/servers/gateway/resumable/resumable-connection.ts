@@ -78,7 +78,6 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   #blockedAfter = -1;
   /** Set if the connection has moved here with subscriptions. */
   #restorer: SubscriptionRestorer | undefined;
-  #isAccepted = false;
 
   constructor(setup: StreamSetup, caller: Caller, parts: ConnectionParts, counts: RefusalCounts) {
     const { stream } = setup;
@@ -414,8 +413,7 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   }
 
   #accept(): void {
-    if (!this.#isAccepted) this.#stream.attached();
-    this.#isAccepted = true;
+    this.#stream.attached();
     this.#parts.wait.resume('resumption');
   }
 

@@ -14,12 +14,12 @@
 import type { ReplicaId } from '../../../paxos/ballot.ts';
 import type { PeerQueryApi } from '../../../replica/replica-api.ts';
 import {
+  AWAIT_JOB_DELAY_MS,
   CLIENT_PAGE_BYTES,
   CLIENT_PAGES_MS_MAX,
   QUERIED_FILTER_BYTES_MAX,
   QUERIED_IDS_MAX,
 } from '../limits.ts';
-import { AWAIT_JOB_DELAY_MS } from '../limits.ts';
 import type { CountingRole } from '../topology.ts';
 import { type ClientFilter, filterOfWords, filterWords } from './client-filter.ts';
 import { idInLine } from './client-line.ts';
