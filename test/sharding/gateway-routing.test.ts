@@ -122,17 +122,20 @@ const CASES: Cases = {
       await ask(other, '', `${message},*1,$1,${key}`);
     }
   },
-  'a RESP3 subscriber to notifications uses all shards, and closes if it may have missed one': async (
+  'a RESP3 subscriber to notifications uses all shards, and misses none after a failure': async (
     client,
-    { links },
+    { other, links },
   ) => {
     await useResp3(client);
     await match(client, 'SUBSCRIBE __keyevent@0__:del', /:1\r\n$/);
     await ask(client, 'CONFIG SET notify-keyspace-events Eg,INCR a,INCR b,INCR d', '+OK,:1,:1,:1');
     await ask(client, 'CLIENT REPLY SKIP,DEL a', '>3,$7,message,$18,__keyevent@0__:del,$1,a');
-    await ask(client, 'CONFIG SET notify-keyspace-events "",INCR d', '+OK,:2');
-    links.cut();
-    await client.expectClosed();
+    for (const key of ['b', 'd']) {
+      links.cut();
+      await ask(other, `DEL ${key}`, ':1');
+      await ask(client, '', `>3,$7,message,$18,__keyevent@0__:del,$1,${key}`);
+    }
+    await ask(client, 'CONFIG SET notify-keyspace-events "",INCR d', '+OK,:1');
   },
   'the idle timeout spares a client until its subscription at another shard ends': async (
     client,
