@@ -53,8 +53,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     pattern: new Map(),
     shard: new Map(),
   };
-  /** The number of subscriptions, and of those among them that cannot be resumed. */
-  #topicCount = 0;
+  /** The number of subscriptions that cannot be resumed. */
   #unresumableCount = 0;
   readonly #changes: TopicChange[] = [];
   #takenChanges = 0;
@@ -86,7 +85,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     this.#bookmarks += 1;
     this.#bookmark = {
       number: this.#bookmarks,
-      isResumable: saved !== undefined || this.#topicCount === 0,
+      isResumable: saved !== undefined || this.#topicCount() === 0,
       saved,
       shardChannels: this.#names.shard.size,
       changes: this.#takenChanges + this.#changes.length,
@@ -114,14 +113,13 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   /** The subscriber must not have this subscription yet. */
   subscribe(kind: TopicKind, name: string): void {
     const broker = this.#broker;
-    if (this.#topicCount === 0 && broker.logged.isOn) {
+    if (this.#topicCount() === 0 && broker.logged.isOn) {
       broker.logged.readers.add(this);
       broker.subscribe('gateway', '', this);
     }
     if (mayMatchPrefix(kind, name, UNLOGGED_PREFIXES)) this.#eventTopics += 1;
     broker.subscribe(kind, name, this);
     this.#names[kind].set(name, broker.subscriptions.globOf(kind, name));
-    this.#topicCount += 1;
     this.#noteChange([kind, name, true], this.isDisplaced);
   }
 
@@ -132,8 +130,8 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     if (mayMatchPrefix(kind, name, UNLOGGED_PREFIXES)) this.#eventTopics -= 1;
     broker.unsubscribe(kind, name, this);
     this.#names[kind].delete(name);
-    this.#topicCount -= 1;
-    if (this.#topicCount === 0 && broker.logged.readers.delete(this)) broker.unsubscribe('gateway', '', this);
+    if (this.#topicCount() === 0 && broker.logged.readers.delete(this))
+      broker.unsubscribe('gateway', '', this);
     this.#noteChange([kind, name, false], isDisplaced);
   }
 
@@ -167,7 +165,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   replay(until?: MessagePosition): 'done' | 'unfinished' | 'gap' {
     this.#isRestoring = false;
     if (until !== undefined && !isBefore(this.#position as MessagePosition, until)) return 'done';
-    const missed = this.#topicCount === 0 ? [] : this.#messagesAfter(this.#position as MessagePosition);
+    const missed = this.#topicCount() === 0 ? [] : this.#messagesAfter(this.#position as MessagePosition);
     if (missed === undefined) return 'gap';
     this.#matchSteps = 0;
     for (const message of missed) {
@@ -182,7 +180,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     this.#matchSteps = 0;
     this.#isHeld = until !== undefined;
     if (until !== undefined) this.#moveTo(until);
-    else if (this.#topicCount === 0) this.#position = undefined;
+    else if (this.#topicCount() === 0) this.#position = undefined;
     else this.advance();
     return 'done';
   }
@@ -228,6 +226,11 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     this.#output.missedMessages();
   }
 
+  #topicCount(): number {
+    const { channel, pattern, shard } = this.#names;
+    return channel.size + pattern.size + shard.size;
+  }
+
   #isResumable(): boolean {
     if (this.wantsEvents && !this.#broker.logged.keepsEvents) return false;
     return this.#position !== undefined && this.#unresumableCount === 0;
@@ -259,9 +262,9 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   }
 
   #save(): SavedSubscriptions | undefined {
-    if (!this.#isResumable() || this.#topicCount === 0) return undefined;
+    if (!this.#isResumable() || this.#topicCount() === 0) return undefined;
     const { slot, count } = this.#position as MessagePosition;
-    return { slot, count, topicCount: this.#topicCount, shardChannels: this.#names.shard.size };
+    return { slot, count, topicCount: this.#topicCount(), shardChannels: this.#names.shard.size };
   }
 
   /** The result is incomplete if `#matchSteps` exceeds `stepsMax`. */
