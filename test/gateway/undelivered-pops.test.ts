@@ -8,22 +8,15 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
-import { RespConnection } from '../testing/resp-connection.ts';
+import { askOnce } from '../testing/resp-connection.ts';
 
 const JOBS = Array.from({ length: 10 }, (_, index) => `job${index}`);
 /** How long the workers wait for a reply. It exceeds the time for which a half-closed client is answered. */
 const WORKER_TIMEOUT_MS = 1_000;
 
-async function ask(port: number, ...words: string[]): Promise<string> {
-  const connection = await RespConnection.open(port);
-  const reply = await connection.ask(...words);
-  connection.close();
-  return reply ?? '';
-}
-
 /** Fills a list, and connects a worker for each job. Their first write opens a session behind a gateway. */
 async function workersOf(port: number, list: string): Promise<Socket[]> {
-  assert.equal(await ask(port, 'RPUSH', list, ...JOBS), `:${JOBS.length}\r\n`);
+  assert.equal(await askOnce(port, 'RPUSH', list, ...JOBS), `:${JOBS.length}\r\n`);
   return Promise.all(
     JOBS.map(async () => {
       const socket = connect(port, '127.0.0.1');
@@ -58,17 +51,17 @@ async function assertAllReturned(
 ): Promise<void> {
   await cluster.allReady();
   await eventually('the cluster serves', async () =>
-    (await ask(port, 'INCR', 'connections')).startsWith(':'),
+    (await askOnce(port, 'INCR', 'connections')).startsWith(':'),
   );
   for (const list of lists) {
     await eventually('no pop is undecided', async () =>
-      /mem_blocked_clients:0\r/.test(await ask(port, 'INFO', 'memory')),
+      /mem_blocked_clients:0\r/.test(await askOnce(port, 'INFO', 'memory')),
     );
     await eventually(
       `${list} is full again`,
-      async () => (await ask(port, 'LLEN', list)) === `:${JOBS.length}\r\n`,
+      async () => (await askOnce(port, 'LLEN', list)) === `:${JOBS.length}\r\n`,
     );
-    const listed = (await ask(port, 'LRANGE', list, '0', '-1')).match(/job\d/g);
+    const listed = (await askOnce(port, 'LRANGE', list, '0', '-1')).match(/job\d/g);
     assert.deepEqual(listed?.toSorted(), JOBS, list);
   }
 }
@@ -112,7 +105,7 @@ test('jobs whose workers have given up return to their lists', async (t) => {
   await t.test('but a client that only half-closes gets its jobs', async () => {
     for (const port of [cluster.address(await cluster.leader()).redisPort, gateway.port]) {
       const list = `half-closed${port}`;
-      await ask(port, 'RPUSH', list, ...JOBS);
+      await askOnce(port, 'RPUSH', list, ...JOBS);
       const received: string[] = [];
       // A machine that stalls for half a second makes a reply late. Its job must then be in the list again.
       await eventually('all jobs have arrived', async () => {

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
-import { RespConnection } from '../testing/resp-connection.ts';
+import { askOnce } from '../testing/resp-connection.ts';
 import { ApplicationProcess } from './testing/application-process.ts';
 import { folderOf, installAll } from './testing/languages.ts';
 
@@ -49,7 +49,7 @@ class Workers {
       return JSON.stringify({ class: 'Job', args: [number, ''], jid: String(number), queue: 'default' });
     });
     const before = this.#runs.size;
-    assert.match(await ask(port, 'LPUSH', 'queue:default', ...jobs), /^:/);
+    assert.match(await askOnce(port, 'LPUSH', 'queue:default', ...jobs), /^:/);
     this.#pushed += jobs.length;
     await eventually(
       () => `the workers are busy\n${this.#lines.slice(-30).join('\n')}`,
@@ -62,13 +62,6 @@ class Workers {
     if (number !== undefined) this.#runs.set(Number(number), 1 + (this.#runs.get(Number(number)) ?? 0));
     else if (!/ INFO: (?:start|done)$/.test(line)) this.#lines.push(line);
   }
-}
-
-async function ask(port: number, ...words: string[]): Promise<string> {
-  const connection = await RespConnection.open(port);
-  const reply = await connection.ask(...words);
-  connection.close();
-  return reply ?? '';
 }
 
 const count = (text: string, fate: string): number =>
@@ -85,7 +78,7 @@ async function settle(cluster: RealCluster, witness: number, workers: Workers): 
     async () => {
       await pause(200);
       const text = await metrics();
-      const isEmpty = (await ask(redisPort, 'LLEN', 'queue:default')) === ':0\r\n';
+      const isEmpty = (await askOnce(redisPort, 'LLEN', 'queue:default')) === ':0\r\n';
       const dropped = count(text, 'dropped');
       return gateways(text) <= 1 && isEmpty && workers.lost <= dropped && { dropped };
     },
@@ -109,7 +102,7 @@ for (const route of ['directly', 'through a gateway']) {
       for (const index of paused) cluster.signal(index, 'SIGCONT');
       await cluster.allReady();
       await eventually('the cluster serves', async () =>
-        (await ask(cluster.address(survivor).redisPort, 'INCR', 'n')).startsWith(':'),
+        (await askOnce(cluster.address(survivor).redisPort, 'INCR', 'n')).startsWith(':'),
       );
     }
     const { dropped } = await settle(cluster, first, workers);
@@ -125,7 +118,7 @@ for (const route of ['directly', 'through a gateway']) {
         const cluster = await RealCluster.start(t);
         const [victim, witness] = [0, 1];
         const { redisPort } = cluster.address(witness);
-        assert.equal(await ask(redisPort, 'CONFIG', 'SET', 'db0-unconfirmed-pops', setting), '+OK\r\n');
+        assert.equal(await askOnce(redisPort, 'CONFIG', 'SET', 'db0-unconfirmed-pops', setting), '+OK\r\n');
         // A dead gateway expires 30 s after this timeout.
         const args = ['--quorum-timeout=3s'];
         let gateway = isDirect ? undefined : await RealGateway.start(cluster, { t, args });

@@ -145,3 +145,11 @@ function readValue(text: string, start: number): { value: ReplyValue; end: numbe
       throw new Error(`not a RESP2 reply: ${JSON.stringify(text.slice(start, start + 80))}`);
   }
 }
+
+/** Sends one request on a connection of its own. Returns an empty text if that closes without a reply. */
+export async function askOnce(port: number, ...words: string[]): Promise<string> {
+  const connection = await RespConnection.open(port);
+  const reply = await connection.ask(...words);
+  connection.close();
+  return reply ?? '';
+}
