@@ -12,6 +12,7 @@ import { Load } from './testing/load.ts';
 import { ON_CONTROL_PLANE } from './testing/nodes.ts';
 import { installOperator, replicaOn } from './testing/placement.ts';
 import { assertFilled, fill, shardsReady, SPLIT_MS } from './testing/shards.ts';
+import { SLOWDOWN } from './testing/slowdown.ts';
 import { BOUNDED_CLASS, story, type World } from './testing/story.ts';
 import { assertLevel, type Container, type Usage, usageDuring } from './testing/usage.ts';
 import { untilTrue } from './testing/waiting.ts';
@@ -26,7 +27,7 @@ const UPDATED_MS = 900_000;
 const FILLED = 'before the split';
 const GATEWAY = 'demo-gateway';
 /** The client keeps every key that it writes. At this pace, their size is small enough not to hide a leak. */
-const LOAD_PACE_MS = 100;
+const LOAD_PACE_MS = 100 * SLOWDOWN;
 const NO_FAILURES = { notDone: 0, unknown: 0, refusedConnections: 0, broken: 0, reopened: 0 };
 
 interface Scene extends World {

@@ -8,7 +8,7 @@ import { ApplicationProcess } from '../../programs/testing/application-process.t
 import type { CommandLine } from '../../programs/testing/languages.ts';
 import { CONTROL_PORT, REDIS_PORT } from './load-protocol.ts';
 
-const PACE_MS = Number(process.env['PACE_MS'] ?? 100);
+const PACE_MS = Number(process.env['PACE_MS']);
 const SHOWN_MAX = 20;
 
 export interface JobsReport {

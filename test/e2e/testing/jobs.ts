@@ -8,10 +8,13 @@ import { CONTROL_PORT } from './load-protocol.ts';
 import { OUTAGE_MS } from './load.ts';
 import { type ProgramPod, startProgramPod } from './program-pod.ts';
 import { sidecarSample } from './sidecar.ts';
+import { SLOWDOWN } from './slowdown.ts';
 import { until } from './waiting.ts';
 
 /** With jobs of this size, each shard takes a snapshot and trims its log every few minutes. */
-const PAYLOAD_BYTES = 48_000;
+const PAYLOAD_BYTES = 48_000 * SLOWDOWN;
+const QUEUE_PACE_MS = 100 * SLOWDOWN;
+const AGENT_PACE_MS = 1_000 * SLOWDOWN;
 /** This is longer than Sidekiq takes to poll for scheduled jobs, and BullMQ to repeat a stalled one. */
 const DRAIN_MS = 90_000;
 const POLL_MS = 2_000;
@@ -38,14 +41,14 @@ export function startSidekiqPod(namespace: Namespace): Promise<Jobs> {
     env: [...env, { name: 'SIDEKIQ_URL', value: '$(REDIS_URL)/1' }],
     spec: { initContainers },
   } as const;
-  return startJobs(namespace, pod, ['ruby', file], ['sidekiq', '--require', `./${file}`]);
+  return startJobs(namespace, pod, QUEUE_PACE_MS, ['ruby', file], ['sidekiq', '--require', `./${file}`]);
 }
 
 /** Uses database 0 through the gateway of its node. */
 export function startBullMqPod(namespace: Namespace): Promise<Jobs> {
   const files = ['test/programs/node/bullmq-tagged.mjs', 'test/programs/node/driver.mjs'] as const;
   const env = [fromGatewayBinding('REDIS_URL', 'uri')];
-  return startJobs(namespace, { name: 'bullmq', files, env }, ['node', files[0]]);
+  return startJobs(namespace, { name: 'bullmq', files, env }, QUEUE_PACE_MS, ['node', files[0]]);
 }
 
 /**
@@ -58,10 +61,10 @@ export async function startAgentPod(namespace: Namespace): Promise<Jobs> {
   const pod = {
     name: 'langgraph',
     files,
-    env: [...env, { name: 'AGENT_URL', value: '$(REDIS_URL)/2' }, { name: 'PACE_MS', value: '1000' }],
+    env: [...env, { name: 'AGENT_URL', value: '$(REDIS_URL)/2' }],
     spec: { initContainers },
   };
-  const jobs = await startJobs(namespace, pod, ['node', files[0]]);
+  const jobs = await startJobs(namespace, pod, AGENT_PACE_MS, ['node', files[0]]);
   // A thread sends dozens of commands in sequence, whose time adds to that of a failover.
   return { ...jobs, waitLimitMs: 2 * OUTAGE_MS };
 }
@@ -69,6 +72,7 @@ export async function startAgentPod(namespace: Namespace): Promise<Jobs> {
 async function startJobs(
   namespace: Namespace,
   pod: Pick<ProgramPod, 'name' | 'files' | 'env' | 'spec'>,
+  paceMs: number,
   ...commands: readonly (readonly string[])[]
 ): Promise<Jobs> {
   const { name, files, env = [] } = pod;
@@ -84,6 +88,7 @@ async function startJobs(
     env: [
       ...env,
       { name: 'JOB_COMMANDS', value: JSON.stringify(commands) },
+      { name: 'PACE_MS', value: String(paceMs) },
       { name: 'PAYLOAD_BYTES', value: String(PAYLOAD_BYTES) },
     ],
     readiness: { path: '/report', port: CONTROL_PORT },
