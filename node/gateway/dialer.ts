@@ -180,7 +180,10 @@ function problemOf(status: LinkStatus, isSuperseded: boolean): string | undefine
   const { cluster, role, version, isServing, hasQuorum } = status;
   if (cluster === '') return 'it is starting, or has not joined a cluster yet';
   if (version > 0 && version < SINCE.resumableSessions)
-    return `the cluster version is ${version}, but gateways need ${SINCE.resumableSessions}. Finish the upgrade of the cluster`;
+    return (
+      `the cluster version is ${version}, but gateways need ${SINCE.resumableSessions}. ` +
+      'It rises by itself once all members support that version, unless --max-cluster-version holds it back'
+    );
   if (!isServing) return 'it is not serving clients';
   if (role === 'fenced' || isSuperseded) return 'another cluster has become the primary';
   return hasQuorum ? undefined : 'it has no quorum';
