@@ -60,7 +60,8 @@ class Writer {
   readonly #name: string;
   readonly #process: ApplicationProcess;
   readonly #output = new Set<string>();
-  #answered = 0;
+  /** The duration of each answered request. It shows whether a client repeated one after its own timeout. */
+  readonly #durationsMs: number[] = [];
   #failures = 0;
   #isStopped = false;
 
@@ -78,29 +79,34 @@ class Writer {
     await eventually(`${this.#name} gets replies`, () => this.#answered >= wanted, PROGRESS_MS_MAX);
   }
 
+  get #answered(): number {
+    return this.#durationsMs.length;
+  }
+
   async assertExact(cluster: ShardedCluster): Promise<void> {
     assert.equal(this.#failures, 0, [...this.#output].join('\n'));
-    const keys = Array.from({ length: this.#answered }, (_, number) => `${this.#name}:${number}`);
+    const requests = this.#durationsMs.map((ms, number) => ({ key: `${this.#name}:${number}`, ms }));
     this.#stop();
     for (const [shard, site] of cluster.shards.entries()) {
       const connection = await RespConnection.open(
         cluster.address(shard, await site.cluster.leader()).clusterPort,
       );
-      const own = keys.filter((key) => cluster.shardOf(keySlot(key)) === shard);
-      const values = await connection.pipeline(own.map((key) => ['GET', key]));
+      const own = requests.filter(({ key }) => cluster.shardOf(keySlot(key)) === shard);
+      const values = await connection.pipeline(own.map(({ key }) => ['GET', key]));
       connection.close();
-      assert.deepEqual(
-        new Set(values),
-        new Set(['$1\r\n3\r\n']),
-        `a write to shard ${shard} was lost or repeated`,
-      );
+      assert.ok(own.length > 0, `no write has reached shard ${shard}`);
+      const wrong = own
+        .map((request, index) => ({ ...request, value: values[index] }))
+        .filter(({ value }) => value !== '$1\r\n3\r\n');
+      assert.deepEqual(wrong, [], `a write to shard ${shard} was lost or repeated`);
     }
   }
 
   async #write(): Promise<void> {
     while (!this.#isStopped) {
+      const startMs = performance.now();
       if (!(await this.#process.ask(this.#answered)).startsWith('@ok')) this.#failures += 1;
-      this.#answered += 1;
+      this.#durationsMs.push(Math.round(performance.now() - startMs));
       await pause(REQUEST_INTERVAL_MS);
     }
   }

@@ -1,6 +1,7 @@
 /** What the clients of the Redis port and the cluster port see. The key `foo` moves, and `bar` stays. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { poll } from '../testing/poll.ts';
 import { PushClient } from '../testing/push-client.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
@@ -26,6 +27,22 @@ test('the ports follow a cluster from no shards to two', async (t) => {
   await t.test('a shard that restarts while another is down still has a complete map', () =>
     restart(cluster),
   );
+});
+
+test('Jedis is redirected when its request has been held for so long that it might time out', async (t) => {
+  const cluster = await ShardedCluster.start(t, { shards: 1 });
+  const split = await cluster.beginSplit();
+  const target = split.target.cluster.address(0).clusterPort;
+  const jedis = await PushClient.open(t, target);
+  await jedis.ask('CLIENT SETINFO LIB-NAME jedis');
+  await split.runThrough('give');
+  const held = jedis.ask('INCR foo');
+  // The handover ends when a third of the client's timeout of 2 s has passed.
+  await pause(700);
+  await split.runThrough('take');
+  assert.equal(String(await held), `Error: MOVED 12182 127.0.0.1:${target}`);
+  assert.equal(String(await jedis.ask('INCR foo')), '1');
+  await split.finish();
 });
 
 async function enable(t: TestContext, cluster: ShardedCluster): Promise<void> {

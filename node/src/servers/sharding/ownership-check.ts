@@ -9,6 +9,7 @@ import { keysOfCommand } from '../../kv/acl/catalog.ts';
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
+import { isJedis, JEDIS_RELEASE_MS_MAX } from '../resp/client/quirks/jedis.ts';
 import { mistakesSelfRedirection } from '../resp/client/quirks/redis-py.ts';
 import type { Caller } from '../resp/client/caller.ts';
 import type { CommandEntry } from '../resp/commands/command-entry.ts';
@@ -40,6 +41,8 @@ export class OwnershipCheck {
   #arrivedMs = -1;
   #hasCaughtUp = false;
   #deadlineMs: number | undefined;
+  /** If the handover ends after this time, the held requests are redirected instead of executed. */
+  #releaseDeadlineMs: number | undefined;
 
   constructor(caller: Caller, parts: ConnectionParts, shards: PortShards, readiness: ShardReadinessCounter) {
     this.#caller = caller;
@@ -54,6 +57,7 @@ export class OwnershipCheck {
     if (arrivedMs !== this.#arrivedMs && !this.#isHolding) {
       this.#hasCaughtUp = false;
       this.#deadlineMs = undefined;
+      this.#releaseDeadlineMs = undefined;
     }
     this.#arrivedMs = arrivedMs;
     const place = placeOf(entry, args, currentDatabase(this.#parts));
@@ -102,9 +106,14 @@ export class OwnershipCheck {
   /** Only the range of a pending split can return, so other redirections need no quorum. */
   #forSlot(entry: CommandEntry, slot: number): Verdict {
     const { ownership, isSplitPending } = this.#shards.replication;
-    if (servesSlot(ownership, slot)) return this.#holdForLeader(entry);
+    if (servesSlot(ownership, slot))
+      return this.#isReleasedLate() ? this.#askAgain(slot) : this.#holdForLeader(entry);
     const mayBeOutdated = isSplitPending || ownership?.needsJoin === true;
     return mayBeOutdated && !this.#hasCaughtUp ? this.#catchUp() : this.#redirect(slot);
+  }
+
+  #isReleasedLate(): boolean {
+    return this.#releaseDeadlineMs !== undefined && this.#parts.server.loop.nowMs() > this.#releaseDeadlineMs;
   }
 
   /** Jedis and Lettuce do not retry after `CLUSTERDOWN`, so requests wait for the end of an election. */
@@ -119,6 +128,8 @@ export class OwnershipCheck {
   /** The source may have sent the client here, and clients follow only a few redirections. */
   #forSlotAtTarget(slot: number, { slots, number }: SplitTarget): Verdict {
     if (!containsSlot(slots, slot)) return this.#redirect(slot);
+    if (isJedis(this.#caller.client))
+      this.#releaseDeadlineMs ??= this.#parts.server.loop.nowMs() + JEDIS_RELEASE_MS_MAX;
     const hasDeclined = (this.#shards.replication.status()?.declined ?? 0) >= number;
     return (
       (hasDeclined ? this.#shards.redirectionTo(slot) : undefined) ?? this.#hold() ?? this.#askAgain(slot)
