@@ -104,7 +104,7 @@ export const LONG_STAGES: readonly Stage[] = [
   {
     name: 'sentinel',
     commands: [programs('sentinel', 'read-from-replicas', 'topology', 'timeouts')],
-    needs: [...LANGUAGES, 'nchan'],
+    needs: [...LANGUAGES, 'iptables', 'nchan', 'network namespaces'],
   },
   { name: 'scale', commands: [programs('scale')], needs: LANGUAGES },
   { name: 'superset', commands: [programs('superset')], needs: ['python'] },

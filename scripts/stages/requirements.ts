@@ -13,6 +13,10 @@ const REQUIREMENTS = {
   'git history': ['test "$(git rev-parse --is-shallow-repository)" = false', 'run "git fetch --unshallow"'],
   go: ['go version', 'install Go'],
   helm: ['helm version', 'install Helm'],
+  iptables: [
+    'unshare --map-root-user --net iptables -t nat -S',
+    'install iptables, and allow user namespaces',
+  ],
   java: ['javac --release 17 --version && mvn --version', 'install Maven and JDK 17 or newer'],
   kubectl: ['kubectl version --client', 'install kubectl'],
   'kubectl 1.35': [
