@@ -9,8 +9,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 /** Each request fills a cache of Spring, and clears it. */
 public class SpringCache {
   private static final int ENTRIES = 200;
-  /** Only a failing request reaches this timeout. */
-  private static final long WAIT_MS_MAX = 30_000;
+  /** clear() waits for the end of a handover, which the test prolongs. Lettuce gives up after this time. */
+  private static final long WAIT_MS_MAX = 60_000;
 
   public static void main(String[] arguments) throws InterruptedException {
     var connections = new LettuceConnectionFactory("127.0.0.1", Integer.parseInt(System.getenv("REDIS_PORT")));
