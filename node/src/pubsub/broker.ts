@@ -18,6 +18,7 @@ import { type HistoryPosition, LoggedMessages } from './logged-messages.ts';
 import { OutgoingMessages } from './outgoing-messages.ts';
 import type { Peers } from './peers.ts';
 import { Redirects } from './redirects.ts';
+import { SubscriberMoves } from './subscriber-moves.ts';
 import { SubscriptionExchange } from './subscription-exchange.ts';
 import { type Subscriber, Subscriptions } from './subscriptions.ts';
 import { TrackingTable } from './tracking-table.ts';
@@ -39,6 +40,7 @@ export interface MessageLog {
 export class Broker {
   readonly subscriptions = new Subscriptions();
   readonly exchange: SubscriptionExchange;
+  readonly moves: SubscriberMoves;
   readonly redirects: Redirects;
   readonly logged: LoggedMessages;
   readonly outgoing: OutgoingMessages;
@@ -58,6 +60,7 @@ export class Broker {
     this.#store = store;
     this.#log = log;
     this.exchange = new SubscriptionExchange(this.subscriptions, peers);
+    this.moves = new SubscriberMoves(this.subscriptions, this.exchange, peers);
     this.redirects = new Redirects(this.subscriptions, this.exchange, peers);
     this.logged = new LoggedMessages(log.position, store.state);
     this.outgoing = new OutgoingMessages(log.position);
@@ -115,6 +118,8 @@ export class Broker {
   }
 
   noteOwnershipChange(): void {
+    // Subscribers behind gateways follow their shard channels. Messages are logged while there are any.
+    if (this.logged.isOn) this.moves.note();
     this.#review();
   }
 
@@ -155,6 +160,8 @@ export class Broker {
   }
 
   linkDown(peer: ReplicaId): void {
+    // The peer may also have held the only marker of a move.
+    if (this.exchange.hasGatewaySubscribers(peer) || this.moves.areInProgress) this.moves.note();
     this.exchange.linkDown(peer);
     this.redirects.linkDown();
   }

@@ -35,6 +35,10 @@ export const CUT_OFF_MS = 1_500;
 export const REPLAY_STEPS_MAX = 4 * MIB;
 /** An idle subscriber's position is saved this often, because a restarted replica has no older history. */
 export const POSITION_UPDATE_MS = 500;
+/** Subscribers behind gateways count as moving for this long after one has left or arrived. */
+export const MOVE_MS = 1_000;
+/** `PUBSUB` waits for them for at most this long, which covers an election and the moves after it. */
+export const MOVES_WAIT_MS_MAX = 3_000;
 /** Message logging ends when a leader has seen no subscriber behind a gateway for this long. */
 export const LOGGING_UNUSED_MS = 60_000;
 /** The recent messages that a replica keeps for the other shards. Each request may scan them all. */

@@ -148,6 +148,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
    * changes. No message is sent until `replay` is called.
    */
   holdAt({ slot, count }: MessagePosition): void {
+    this.#broker.moves.note();
     this.#isHeld = this.#isRestoring = true;
     this.#position = { slot, count };
     this.#bookmark = undefined;

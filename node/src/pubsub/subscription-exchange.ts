@@ -30,6 +30,12 @@ class Peer {
   receivedNumber = 0;
   inFlight: Report | undefined;
   confirmed = 0;
+  /** Whether `received` is left out of the counts until the peer answers again. */
+  isOmitted = false;
+
+  get hasGatewaySubscribers(): boolean {
+    return this.received.has(idOf('gateway', ''));
+  }
 }
 
 export class SubscriptionExchange {
@@ -58,10 +64,22 @@ export class SubscriptionExchange {
   }
 
   linkDown(id: ReplicaId): void {
-    for (const { kind, name, count } of this.#peers.get(id)?.received.values() ?? []) {
-      this.#subscriptions.changeRemote(kind, name, -count);
-    }
+    const peer = this.#peers.get(id);
+    if (peer !== undefined) this.#setOmitted(peer, true);
     this.#peers.delete(id);
+  }
+
+  hasGatewaySubscribers(id: ReplicaId): boolean {
+    return this.#peers.get(id)?.hasGatewaySubscribers === true;
+  }
+
+  /** Gateways leave a silent peer long before its link goes down, and their subscribers then count twice. */
+  omitAbandonedPeers(silenceMs: number): void {
+    const nowMs = this.#links.nowMs();
+    for (const peer of this.#peers.values()) {
+      const isSilent = peer.inFlight !== undefined && nowMs - peer.inFlight.madeAtMs >= silenceMs;
+      if (isSilent && peer.hasGatewaySubscribers) this.#setOmitted(peer, true);
+    }
   }
 
   /** Called when a client of this replica has subscribed or unsubscribed. */
@@ -90,6 +108,7 @@ export class SubscriptionExchange {
     this.#links.send(id, { kind: 'subscriptionsAck', number });
     if (number <= peer.receivedNumber) return;
     peer.receivedNumber = number;
+    this.#setOmitted(peer, false);
     for (const each of counts) {
       const key = idOf(each.kind, each.name);
       this.#subscriptions.changeRemote(
@@ -107,6 +126,7 @@ export class SubscriptionExchange {
     if (peer?.inFlight?.number !== number) return;
     peer.confirmed = peer.inFlight.through;
     peer.inFlight = undefined;
+    this.#setOmitted(peer, false);
   }
 
   /** Call this in each turn of the replica's loop. */
@@ -127,6 +147,13 @@ export class SubscriptionExchange {
       ({ change, sinceMs }) => nowMs - sinceMs < SLOW_PEER_MS && !this.#isKnown(change, nowMs),
     );
     for (const { done } of this.#waiting.splice(0, left < 0 ? this.#waiting.length : left)) done();
+  }
+
+  #setOmitted(peer: Peer, isOmitted: boolean): void {
+    if (peer.isOmitted === isOmitted) return;
+    peer.isOmitted = isOmitted;
+    for (const { kind, name, count } of peer.received.values())
+      this.#subscriptions.changeRemote(kind, name, isOmitted ? -count : count);
   }
 
   #note(peer: Peer, kind: SubscriptionKind, name: string): void {

@@ -1,9 +1,11 @@
 /** The connection of a client behind a gateway, for as long as one stream carries it to this replica. */
 import type { DisconnectReason } from '../../events/replica-events.ts';
+import type { SubscriberMoves } from '../../pubsub/subscriber-moves.ts';
 import type { Client } from '../resp/client/client.ts';
 import { Connection, type ConnectionOwner } from '../resp/connection/connection.ts';
 import type { RequestHooks } from '../resp/dispatch/request-hooks.ts';
 import type { RefusalCounts } from '../sharding/refusal-counts.ts';
+import { mayResume } from './link/gateway-stream.ts';
 import type { LinkStream } from './link/link-stream.ts';
 import { ResumableConnection } from './resumable/resumable-connection.ts';
 import type { StreamSetup } from './resumable/session-holder.ts';
@@ -14,6 +16,7 @@ interface GatewayHooks extends RequestHooks {
 
 export class GatewayConnection extends Connection<GatewayHooks> {
   readonly #stream: LinkStream;
+  readonly #moves: SubscriberMoves;
 
   constructor(
     setup: StreamSetup & { readonly stream: LinkStream },
@@ -27,6 +30,7 @@ export class GatewayConnection extends Connection<GatewayHooks> {
       return { slots: resumption.slots, resumption };
     });
     this.#stream = setup.stream;
+    this.#moves = port.replica.broker.moves;
   }
 
   /** Accepts or resumes the stream. The port must have registered the connection. */
@@ -101,6 +105,7 @@ export class GatewayConnection extends Connection<GatewayHooks> {
   }
 
   protected override released(): void {
+    if (this.client.resumableSubscriber !== undefined && mayResume(this.#stream.ending)) this.#moves.note();
     this.hooks.resumption.holder.release();
   }
 }

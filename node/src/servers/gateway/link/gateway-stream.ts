@@ -16,6 +16,10 @@ export interface StreamOpening extends Opening {
  */
 export type StreamEnding = 'closed' | 'ended' | 'abandoned' | 'detached' | 'link-lost';
 
+export function mayResume(ending: StreamEnding | undefined): boolean {
+  return ending !== 'closed' && ending !== 'ended';
+}
+
 /**
  * The input begins at the offset `opening.replayFrom`. The gateway discards the output after the last
  * checkpoint when the stream is over. `endOutput` and `closeAfterOutput` act like `end`. `destroy` also ends

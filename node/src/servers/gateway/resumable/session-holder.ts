@@ -19,7 +19,7 @@ import { isSpaceFailure } from '../../../replica/space-failures.ts';
 import type { ClientHandle } from '../../resp/client/client.ts';
 import type { Caller } from '../../resp/client/caller.ts';
 import { logIn } from '../../resp/commands/handshake-commands.ts';
-import type { GatewayStream } from '../link/gateway-stream.ts';
+import { type GatewayStream, mayResume } from '../link/gateway-stream.ts';
 import type { SavedState } from './connection-state.ts';
 
 /** `CLIENT KILL` also works without a quorum, and a peer that passes it on waits only for a second. */
@@ -211,11 +211,10 @@ export class SessionHolder {
   }
 
   #letGo(done: () => void): void {
-    const { ending } = this.#stream;
     if (this.#isKilled && this.session !== undefined) return this.session.end(done);
     // If the end fails, the gateway's next renewal or its expiry removes the session.
-    if (ending === 'closed' || ending === 'ended') this.session?.end();
-    else this.session?.detach();
+    if (mayResume(this.#stream.ending)) this.session?.detach();
+    else this.session?.end();
     done();
   }
 

@@ -1,5 +1,6 @@
 /** The subscriptions that `PUBSUB` and `INFO` report. Cluster clients add them up over all nodes. */
 import type { TopicKind } from '../../../kv/keyspace/channel-message.ts';
+import { MOVES_WAIT_MS_MAX } from '../../../pubsub/limits.ts';
 import {
   type CountedSubscriptions,
   countSubscribers,
@@ -27,12 +28,32 @@ const REFUSALS: Readonly<Record<SurveyRefusal, ErrorReply>> = {
 
 const NONE: CountedSubscriptions = { names: () => [], nameCount: () => 0, count: () => 0 };
 
+const MOVES_POLL_MS = 50;
+
+type CountsReply = (counts: ReadonlyMap<string, number>) => Reply;
+
 /** Makes a reply from the numbers of subscribers, which cover all shards for a client behind a gateway. */
-export function replyFromCounts(
-  { server, client }: Caller,
-  query: SubscriptionQuery,
-  reply: (counts: ReadonlyMap<string, number>) => Reply,
-): CommandResult {
+export function replyFromCounts(caller: Caller, query: SubscriptionQuery, reply: CountsReply): CommandResult {
+  return afterMoves(caller.server, () => countNow(caller, query, reply));
+}
+
+/** Calls `count` when no subscriber behind a gateway is moving, or when that takes too long. */
+function afterMoves({ replica, loop }: ServerContext, count: () => CommandResult): CommandResult {
+  const { moves } = replica.broker;
+  if (!moves.areInProgress) return count();
+  const deadlineMs = loop.nowMs() + MOVES_WAIT_MS_MAX;
+  return new LaterReply((resolve) => {
+    const poll = (): void => {
+      if (moves.areInProgress && loop.nowMs() < deadlineMs) return void loop.after(MOVES_POLL_MS, poll);
+      const result = count();
+      if (result instanceof LaterReply) result.whenKnown(resolve);
+      else resolve(result);
+    };
+    poll();
+  });
+}
+
+function countNow({ server, client }: Caller, query: SubscriptionQuery, reply: CountsReply): CommandResult {
   const replyWith = (elsewhere?: ReadonlyMap<string, number>): Reply =>
     reply(countSubscribers(countedSubscriptions(server, client), query, elsewhere));
   const survey = server.sharding?.surveyFor(client);
@@ -48,7 +69,7 @@ export function replyFromCounts(
 export function countPatterns(caller: Caller): CommandResult {
   const { server, client } = caller;
   if (server.sharding?.surveyFor(client) === undefined)
-    return countedSubscriptions(server, client).nameCount('pattern');
+    return afterMoves(server, () => countedSubscriptions(server, client).nameCount('pattern'));
   return replyFromCounts(caller, { kind: 'pattern', pattern: '*' }, (counts) => counts.size);
 }
 
