@@ -113,6 +113,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   /** The subscriber must not have this subscription yet. */
   subscribe(kind: TopicKind, name: string): void {
     const broker = this.#broker;
+    if (this.#isRestoring) broker.moves.note();
     if (this.#topicCount() === 0 && broker.logged.isOn) {
       broker.logged.readers.add(this);
       broker.subscribe('gateway', '', this);

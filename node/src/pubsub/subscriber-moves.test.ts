@@ -13,6 +13,7 @@ const BEHIND_GATEWAY: SubscriberCount[] = [...DIRECT, { kind: 'gateway', name: '
 /** A replica with one peer, which has a subscriber of `news`. */
 class Replica {
   isPeerSilent = false;
+  busyPeers: number[] = [];
   readonly subscriptions = new Subscriptions();
   readonly exchange: SubscriptionExchange;
   readonly moves: SubscriberMoves;
@@ -40,7 +41,7 @@ class Replica {
 
   run(durationMs: number, hasLeader = true): void {
     for (const endMs = this.#nowMs + durationMs; this.#nowMs < endMs; this.#nowMs += 50) {
-      this.moves.work(hasLeader);
+      this.moves.work(hasLeader, this);
       this.exchange.work();
     }
   }
@@ -50,11 +51,23 @@ test('a move lasts until a second has passed with a leader', () => {
   const replica = new Replica(BEHIND_GATEWAY);
   assert.equal(replica.moves.areInProgress, false);
   replica.moves.note();
-  replica.run(5_000, false);
+  replica.run(2_500, false);
+  assert.equal(replica.moves.areInProgress, true);
   replica.run(900);
   assert.equal(replica.moves.areInProgress, true);
   replica.run(200);
   assert.deepEqual([replica.moves.areInProgress, replica.count], [false, 1]);
+});
+
+test('a replica that stays without a leader drops its marker, and sets it again when it has one', () => {
+  const replica = new Replica(BEHIND_GATEWAY);
+  replica.moves.note();
+  replica.run(3_100, false);
+  assert.equal(replica.moves.areInProgress, false);
+  replica.run(50);
+  assert.equal(replica.moves.areInProgress, true);
+  replica.run(1_100);
+  assert.equal(replica.moves.areInProgress, false);
 });
 
 test('a move lasts for as long as a peer says so', () => {
@@ -66,8 +79,9 @@ test('a move lasts for as long as a peer says so', () => {
   assert.equal(replica.moves.areInProgress, false);
 });
 
-function afterMoveFromSilentPeer(counts: readonly SubscriberCount[]): Replica {
+function afterMoveFromSilentPeer(counts: readonly SubscriberCount[], busyPeers: number[] = []): Replica {
   const replica = new Replica(counts);
+  replica.busyPeers = busyPeers;
   replica.isPeerSilent = true;
   replica.moves.note();
   replica.run(1_100);
@@ -88,6 +102,7 @@ test('the subscribers of a silent peer are not subtracted again when its link go
   assert.deepEqual([replica.count, replica.subscriptions.bytes], [0, 0]);
 });
 
-test('a silent peer that serves no gateway keeps its subscribers', () => {
+test('a silent peer keeps its subscribers if it is busy or serves no gateway', () => {
+  assert.equal(afterMoveFromSilentPeer(BEHIND_GATEWAY, [PEER]).count, 1);
   assert.equal(afterMoveFromSilentPeer(DIRECT).count, 1);
 });

@@ -5,7 +5,8 @@
  * A replica that notices a move holds a marker for a while. The marker is a subscription, so it reaches the
  * peers together with the counts that the move has changed.
  */
-import { MOVE_MS } from './limits.ts';
+import type { ReplicaId } from '../paxos/ballot.ts';
+import { MOVE_MS, MOVES_WAIT_MS_MAX } from './limits.ts';
 import type { Peers } from './peers.ts';
 import type { SubscriptionExchange } from './subscription-exchange.ts';
 import type { Subscriber, Subscriptions } from './subscriptions.ts';
@@ -18,8 +19,10 @@ export class SubscriberMoves {
   readonly #subscriptions: Subscriptions;
   readonly #exchange: SubscriptionExchange;
   readonly #peers: Peers;
-  /** Undefined while this replica holds no marker. */
-  #markedUntilMs: number | undefined;
+  #holdsMarker = false;
+  #notedMs = 0;
+  /** Whether there has been no leader since the last move. No subscriber can resume without one. */
+  #awaitsLeader = false;
   /** Whether there was a marker anywhere in the last turn. */
   #wasMarked = false;
 
@@ -35,24 +38,26 @@ export class SubscriberMoves {
 
   /** Call this when a subscriber has left for another replica, is expected here, or has arrived. */
   note(): void {
-    if (this.#markedUntilMs === undefined) {
+    if (!this.#holdsMarker) {
+      this.#holdsMarker = true;
       this.#subscriptions.add('gateway', MARKER, MARKER_HOLDER);
       this.#exchange.changed('gateway', MARKER);
     }
-    this.#markedUntilMs = this.#peers.nowMs() + MOVE_MS;
+    this.#notedMs = this.#peers.nowMs();
   }
 
-  /** Call this in each turn of the replica's loop. No subscriber can resume without a leader. */
-  work(hasLeader: boolean): void {
-    if (this.#markedUntilMs !== undefined) {
-      if (!hasLeader) this.note();
-      else if (this.#peers.nowMs() >= this.#markedUntilMs) this.#removeMarker();
-    }
+  /** Call this in each turn of the replica's loop. */
+  work(hasLeader: boolean, consensus: { readonly busyPeers: readonly ReplicaId[] }): void {
+    if (hasLeader && this.#awaitsLeader) this.note();
+    this.#awaitsLeader = !hasLeader && (this.#awaitsLeader || this.#holdsMarker);
+    // This replica may be the only one without a leader, and must not delay the others for long.
+    const markerMs = hasLeader ? MOVE_MS : MOVES_WAIT_MS_MAX;
+    if (this.#holdsMarker && this.#peers.nowMs() - this.#notedMs >= markerMs) this.#removeMarker();
     if (this.#wasMarked === this.#isMarked()) return;
     this.#wasMarked = !this.#wasMarked;
     // Every peer must confirm this report, so the end of the move shows which of them have fallen silent.
     if (this.#wasMarked) this.#exchange.changed('gateway', MARKER);
-    else this.#exchange.omitAbandonedPeers(MOVE_MS / 2);
+    else this.#exchange.omitAbandonedPeers(MOVE_MS / 2, consensus.busyPeers);
   }
 
   #isMarked(): boolean {
@@ -60,7 +65,7 @@ export class SubscriberMoves {
   }
 
   #removeMarker(): void {
-    this.#markedUntilMs = undefined;
+    this.#holdsMarker = false;
     this.#subscriptions.remove('gateway', MARKER, MARKER_HOLDER);
     this.#exchange.changed('gateway', MARKER);
   }

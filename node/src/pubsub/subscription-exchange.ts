@@ -73,12 +73,15 @@ export class SubscriptionExchange {
     return this.#peers.get(id)?.hasGatewaySubscribers === true;
   }
 
-  /** Gateways leave a silent peer long before its link goes down, and their subscribers then count twice. */
-  omitAbandonedPeers(silenceMs: number): void {
+  /**
+   * Gateways leave a silent peer long before its link goes down, and their subscribers then count twice. They
+   * stay with a peer that is busy.
+   */
+  omitAbandonedPeers(silenceMs: number, busyPeers: readonly ReplicaId[]): void {
     const nowMs = this.#links.nowMs();
-    for (const peer of this.#peers.values()) {
+    for (const [id, peer] of this.#peers) {
       const isSilent = peer.inFlight !== undefined && nowMs - peer.inFlight.madeAtMs >= silenceMs;
-      if (isSilent && peer.hasGatewaySubscribers) this.#setOmitted(peer, true);
+      if (isSilent && peer.hasGatewaySubscribers && !busyPeers.includes(id)) this.#setOmitted(peer, true);
     }
   }
 

@@ -165,7 +165,7 @@ export class MessageRelay {
     // Hold messages during a leadership transfer: the batch could arrive after those of the next leader.
     if (isOpen && leadership?.roomToPropose === true) this.#sequencer?.broadcast(leadership.last);
     this.deliveries.deliverDue();
-    this.broker.moves.work(isOpen);
+    this.broker.moves.work(isOpen, this.#core);
     this.broker.exchange.work();
     // The shares change when the replica is resized.
     this.broker.logged.limitTo(memory.messagesBytes / 2);

@@ -112,8 +112,11 @@ export class OwnershipCheck {
     return mayBeOutdated && !this.#hasCaughtUp ? this.#catchUp() : this.#redirect(slot);
   }
 
+  /** The first request after the handover decides for all that were held with it. */
   #isReleasedLate(): boolean {
-    return this.#releaseDeadlineMs !== undefined && this.#parts.server.loop.nowMs() > this.#releaseDeadlineMs;
+    if (this.#releaseDeadlineMs === undefined) return false;
+    if (this.#parts.server.loop.nowMs() <= this.#releaseDeadlineMs) this.#releaseDeadlineMs = undefined;
+    return this.#releaseDeadlineMs !== undefined;
   }
 
   /** Jedis and Lettuce do not retry after `CLUSTERDOWN`, so requests wait for the end of an election. */
