@@ -39,6 +39,10 @@ story(
       await Promise.all([reaches(application, FOR_CLIENTS), reaches(monitor, FOR_MONITORS)]);
       log('with networkPolicy.clients, they reach nothing');
 
+      const put = ['--container=node', '--', 'paxosctl', 'put', 'key', 'value'];
+      for (const { metadata } of await cluster.pods()) await namespace.must('exec', metadata.name, ...put);
+      log('paxosctl reaches the leader from every replica');
+
       // A policy may spare existing connections, so the cluster must make new ones.
       await cluster.patch({
         pod: { annotations: { restarted: 'once' } },

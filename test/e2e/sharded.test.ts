@@ -17,7 +17,8 @@ story(
   async (world) => {
     const { namespace, log } = world;
     const cluster = new Cluster(namespace, 'demo');
-    const spec = { ...SMALL_SPEC, replicas: 1, shards: 2, tls: { managed: true } };
+    const networkPolicy = { clients: [{ podSelector: { matchLabels: { 'paxoskv.dev/e2e': 'client' } } }] };
+    const spec = { ...SMALL_SPEC, replicas: 1, shards: 2, tls: { managed: true }, networkPolicy };
     await cluster.apply({ ...spec, gateway: {} });
     await shardsReady(world, cluster, 2);
     await assert.rejects(cluster.patch({ shards: 3 }), /must be a multiple of its previous value/);

@@ -47,13 +47,13 @@ test('networkPolicy() opens peer ports to replicas, client ports to all, and the
   for (const port of CLIENT_PORTS) assert.equal(whoReaches(port, ingress), 'all');
 });
 
-test('networkPolicy() allows the peers in the spec, and none if the list is empty', () => {
+test('networkPolicy() allows the peers in the spec, and only the replicas if the list is empty', () => {
   const shop = { podSelector: { matchLabels: { app: 'shop' } } };
   const named = specOf(networkPolicy(inputExample({ networkPolicy: { clients: [shop], monitors: [shop] } })));
-  assert.deepEqual(whoReaches('redis', named.ingress), [shop]);
+  assert.deepEqual(whoReaches('redis', named.ingress), [PEERS, shop]);
   assert.deepEqual(whoReaches('admin', named.ingress), [PEERS, OPERATOR, shop]);
   const closed = specOf(networkPolicy(inputExample({ networkPolicy: { clients: [], monitors: [] } })));
-  assert.deepEqual(whoReaches('redis', closed.ingress), []);
+  for (const port of CLIENT_PORTS) assert.deepEqual(whoReaches(port, closed.ingress), [PEERS]);
   assert.deepEqual(whoReaches('admin', closed.ingress), [PEERS, OPERATOR]);
 });
 

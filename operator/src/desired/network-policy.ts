@@ -10,7 +10,7 @@ import type {
 import { archivePodSelector, gatewayPodSelector, podSelector, SHARD_OF_LABEL } from './labels.ts';
 import type { Manifest } from './manifest.ts';
 import { ownedMetadata, type Owned } from './owned-object.ts';
-import { CLIENT_PORTS, PEER_PORTS, policyPorts, type PortName } from './ports.ts';
+import { CLIENT_PORTS, PAXOSCTL_PORTS, policyPorts, type PortName } from './ports.ts';
 import { sentinelPorts } from './sentinel.ts';
 import type { OperatorPods, DesiredStateInput } from './desired-state-input.ts';
 import { isSharded, rootName } from './shard-labels.ts';
@@ -48,9 +48,9 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
       podSelector: { matchLabels: pods },
       policyTypes: ['Ingress'],
       ingress: [
-        ...allow([{ podSelector: { matchLabels: pods } }], PEER_PORTS),
+        ...allow([{ podSelector: { matchLabels: pods } }], ['peer', ...PAXOSCTL_PORTS]),
         ...allow(clients, [...CLIENT_PORTS, ...sentinelPorts(spec)]),
-        ...allow(spec.backup === undefined ? [] : [keyRestore], ['admin', ...CLIENT_PORTS]),
+        ...allow(spec.backup === undefined ? [] : [keyRestore], PAXOSCTL_PORTS),
         ...allow(adminPeers(input), ['admin']),
         ...allow(spec.backup === undefined ? [] : [archiver], ['admin']),
         // Without their own policy, the gateways would let every pod in.
@@ -68,7 +68,7 @@ function shardRules(input: DesiredStateInput): Manifest<V1NetworkPolicyIngressRu
   const selectors = [podSelector(rootName(input)), { [SHARD_OF_LABEL]: rootName(input) }];
   return allow(
     selectors.map((matchLabels) => ({ podSelector: { matchLabels } })),
-    ['admin'],
+    PAXOSCTL_PORTS,
   );
 }
 

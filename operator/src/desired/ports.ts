@@ -7,8 +7,8 @@ export const PORTS = { ...DEFAULT_PORTS, sentinel: SENTINEL_PORT } as const;
 export type PortName = keyof typeof PORTS;
 
 export const CLIENT_PORTS: readonly PortName[] = ['redis', 'http', 'cluster'];
-/** For connections between pods: replication, and `paxosctl` in a pod. */
-export const PEER_PORTS: readonly PortName[] = ['peer', 'admin'];
+/** `paxosctl` finds the leader of each shard at the admin ports, and sends commands on keys to it. */
+export const PAXOSCTL_PORTS: readonly PortName[] = ['admin', ...CLIENT_PORTS];
 /** Without the optional Sentinel port. */
 export const ALL_PORTS: readonly PortName[] = ['redis', 'peer', 'http', 'admin', 'cluster'];
 

@@ -81,7 +81,7 @@ test('the policy of a shard admits its siblings, their replicators and the gatew
       from: [{ podSelector: { matchLabels: { 'paxoskv.dev/gateway-of': 'demo' } } }],
       ports: [{ port: 6379 }],
     },
-    { from: [{ podSelector: { matchLabels: family } }], ports: [{ port: 9379 }] },
+    { from: [{ podSelector: { matchLabels: family } }], ports: [9379, 6379, 8379].map((port) => ({ port })) },
   ]);
   for (const pod of [
     podTemplate(shardOf()),
