@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 15c7ff43494b193d03fc1e623326a90d3622b51628245c9799ec58477de1dda1
+# sha256 of the chart's files: 783aac2da6a9be3f3ce45ca3c2fdea6cbeee8ab09c74967e66fe74d984e99533
 ---
 apiVersion: v1
 kind: Namespace
@@ -2199,7 +2199,7 @@ spec:
                       type: boolean
                       default: true
                     clients:
-                      description: The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list denies all.
+                      description: The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list leaves only the cluster's own pods.
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: atomic

@@ -112,7 +112,7 @@ mesh: null
 networkPolicy:
   # -- Whether the operator creates a NetworkPolicy. The policy lets the replicas connect to each other. It also lets the operator and the sources in networkPolicy.monitors connect to the admin port.
   enabled: true
-  # -- The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list denies all.
+  # -- The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list leaves only the cluster's own pods.
   clients: null
   # -- The sources that may connect to the admin port to read metrics. The operator is always allowed. By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
   monitors: null

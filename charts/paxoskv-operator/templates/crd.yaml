@@ -2132,7 +2132,7 @@ spec:
                       type: boolean
                       default: true
                     clients:
-                      description: The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list denies all.
+                      description: The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list leaves only the cluster's own pods.
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: atomic

@@ -13,7 +13,7 @@ import { ownedMetadata, type Owned } from './owned-object.ts';
 import { CLIENT_PORTS, PAXOSCTL_PORTS, policyPorts, type PortName } from './ports.ts';
 import { sentinelPorts } from './sentinel.ts';
 import type { OperatorPods, DesiredStateInput } from './desired-state-input.ts';
-import { isSharded, rootName } from './shard-labels.ts';
+import { isSharded, rootName, shardsSelector } from './shard-labels.ts';
 
 /** Kubernetes sets this label. */
 const NAMESPACE_NAME_LABEL = 'kubernetes.io/metadata.name';
@@ -62,14 +62,18 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
   };
 }
 
-/** The label covers the replicas, seed pods and replicators. A new pod of shard 0 does not have it yet. */
 function shardRules(input: DesiredStateInput): Manifest<V1NetworkPolicyIngressRule>[] {
   if (!isSharded(input)) return [];
-  const selectors = [podSelector(rootName(input)), { [SHARD_OF_LABEL]: rootName(input) }];
-  return allow(
-    selectors.map((matchLabels) => ({ podSelector: { matchLabels } })),
-    PAXOSCTL_PORTS,
-  );
+  // A new pod of shard 0 does not have the labels of a shard yet.
+  const replicas = [podSelector(rootName(input)), shardsSelector(input)];
+  const withSeedPodsAndReplicators = { [SHARD_OF_LABEL]: rootName(input) };
+  return [
+    ...allow(
+      replicas.map((matchLabels) => ({ podSelector: { matchLabels } })),
+      PAXOSCTL_PORTS,
+    ),
+    ...allow([{ podSelector: { matchLabels: withSeedPodsAndReplicators } }], ['admin']),
+  ];
 }
 
 function standbyRules({

@@ -76,13 +76,20 @@ test('the seed pod and two replicators read the source, until the split has comp
 
 test('the policy of a shard admits its siblings, their replicators and the gateways of the cluster', () => {
   const family = { 'paxoskv.dev/shard-of': 'demo' };
-  assert.partialDeepStrictEqual(specOf(networkPolicy(shardOf())).ingress.slice(-2), [
+  assert.partialDeepStrictEqual(specOf(networkPolicy(shardOf())).ingress.slice(-3, -1), [
     {
       from: [{ podSelector: { matchLabels: { 'paxoskv.dev/gateway-of': 'demo' } } }],
       ports: [{ port: 6379 }],
     },
-    { from: [{ podSelector: { matchLabels: family } }], ports: [9379, 6379, 8379].map((port) => ({ port })) },
+    {
+      from: [{ podSelector: { matchLabels: { ...family, 'app.kubernetes.io/component': 'replica' } } }],
+      ports: [9379, 6379, 8379, 5379].map((port) => ({ port })),
+    },
   ]);
+  assert.deepEqual(specOf(networkPolicy(shardOf())).ingress.at(-1), {
+    from: [{ podSelector: { matchLabels: family } }],
+    ports: [{ port: 9379, protocol: 'TCP' }],
+  });
   for (const pod of [
     podTemplate(shardOf()),
     shardSeedPod(shardOf(), split, 1),

@@ -65,7 +65,7 @@ export const NETWORK_POLICY = record(
     ),
     clients: optional(
       policyPeers(
-        'The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list denies all.',
+        'The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list leaves only the cluster\'s own pods.',
       ),
     ),
     monitors: optional(
