@@ -10,7 +10,7 @@ import type {
 import { archivePodSelector, gatewayPodSelector, podSelector, SHARD_OF_LABEL } from './labels.ts';
 import type { Manifest } from './manifest.ts';
 import { ownedMetadata, type Owned } from './owned-object.ts';
-import { CLIENT_PORTS, PAXOSCTL_PORTS, policyPorts, type PortName } from './ports.ts';
+import { ALL_PORTS, CLIENT_PORTS, PAXOSCTL_PORTS, policyPorts, type PortName } from './ports.ts';
 import { sentinelPorts } from './sentinel.ts';
 import type { OperatorPods, DesiredStateInput } from './desired-state-input.ts';
 import { isSharded, rootName, shardsSelector } from './shard-labels.ts';
@@ -48,7 +48,7 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
       podSelector: { matchLabels: pods },
       policyTypes: ['Ingress'],
       ingress: [
-        ...allow([{ podSelector: { matchLabels: pods } }], ['peer', ...PAXOSCTL_PORTS]),
+        ...allow([{ podSelector: { matchLabels: pods } }], ALL_PORTS),
         ...allow(clients, [...CLIENT_PORTS, ...sentinelPorts(spec)]),
         ...allow(spec.backup === undefined ? [] : [keyRestore], PAXOSCTL_PORTS),
         ...allow(adminPeers(input), ['admin']),

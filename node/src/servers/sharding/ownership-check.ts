@@ -106,17 +106,18 @@ export class OwnershipCheck {
   /** Only the range of a pending split can return, so other redirections need no quorum. */
   #forSlot(entry: CommandEntry, slot: number): Verdict {
     const { ownership, isSplitPending } = this.#shards.replication;
-    if (servesSlot(ownership, slot))
-      return this.#isReleasedLate() ? this.#askAgain(slot) : this.#holdForLeader(entry);
+    if (servesSlot(ownership, slot)) return this.#forOwnSlot(entry, slot);
     const mayBeOutdated = isSplitPending || ownership?.needsJoin === true;
     return mayBeOutdated && !this.#hasCaughtUp ? this.#catchUp() : this.#redirect(slot);
   }
 
-  /** The first request after the handover decides for all that were held with it. */
-  #isReleasedLate(): boolean {
-    if (this.#releaseDeadlineMs === undefined) return false;
-    if (this.#parts.server.loop.nowMs() <= this.#releaseDeadlineMs) this.#releaseDeadlineMs = undefined;
-    return this.#releaseDeadlineMs !== undefined;
+  #forOwnSlot(entry: CommandEntry, slot: number): Verdict {
+    if (this.#releaseDeadlineMs !== undefined) {
+      if (this.#parts.server.loop.nowMs() > this.#releaseDeadlineMs) return this.#askAgain(slot);
+      // The first request after the handover decides for all that were held with it.
+      this.#releaseDeadlineMs = undefined;
+    }
+    return this.#holdForLeader(entry);
   }
 
   /** Jedis and Lettuce do not retry after `CLUSTERDOWN`, so requests wait for the end of an election. */
