@@ -46,6 +46,11 @@ const GIVING_UP: readonly Mutant[] = [
     replace: "if (isPop || (!wasSent && forbidden === 'unsent'))",
     by: "if (!wasSent && forbidden === 'unsent')",
     why: 'a job is taken for a closed socket',
+    // Only one seed in several hundred detects it.
+    seenBy: {
+      file: 'gateway/core/ended-input.test.ts',
+      name: 'a client that sends and closes during an election has its requests run, up to the first pop',
+    },
   },
   {
     name: 'request refused although it was sent',

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import path from 'node:path';
 import { test } from 'node:test';
+import { readKnownSeeds } from './known-seeds.ts';
 import { mutate, type Mutant } from './mutant.ts';
 import { MUTANTS } from './mutants.ts';
 
@@ -33,6 +34,14 @@ test('the test that detects a mutant is below node/, which is all that is copied
   const files = MUTANTS.flatMap(({ seenBy }) => seenBy?.file ?? []);
   assert.deepEqual(
     files.filter((file) => !existsSync(path.join(nodeFolder, file))),
+    [],
+  );
+});
+
+test('every mutant names the test that detects it, or has a seed that --record has saved', () => {
+  const seeds = readKnownSeeds();
+  assert.deepEqual(
+    MUTANTS.filter(({ name, seenBy }) => seenBy === undefined && !seeds.has(name)).map(({ name }) => name),
     [],
   );
 });

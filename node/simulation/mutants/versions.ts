@@ -16,8 +16,8 @@ export const VERSION_MUTANTS: readonly Mutant[] = [
   {
     name: 'version: rises without a request',
     file: 'src/replica/members/cluster-version-upgrade.ts',
-    replace: 'configuration.version >= VERSION_AUTOMATIC_MAX) return;',
-    by: 'configuration.version >= VERSION) return;',
+    replace: 'version > VERSION_AUTOMATIC_MAX || ',
+    by: '',
     why: 'the previous release can no longer take over, although nobody has finished the upgrade',
   },
   {

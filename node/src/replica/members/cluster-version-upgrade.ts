@@ -69,10 +69,9 @@ export class ClusterVersionUpgrade {
   /** Proposes the next version if all members support it. Called in every turn. */
   review(step: (event: Event) => void): void {
     const configuration = this.#core.configurations.latest;
-    if (configuration === undefined || configuration.version >= VERSION_AUTOMATIC_MAX) return;
-    if (this.#core.leadership?.mayConfigure !== true) return;
+    if (configuration === undefined) return;
     const version = configuration.version + 1;
-    if (this.isHeldBelow(version)) return;
+    if (this.isHeldBelow(version) || this.#core.leadership?.mayConfigure !== true) return;
     if (!configuration.members.every(({ id }) => this.supports(id) >= version)) return;
     const isAsBootstrapped = this.#core.configurations.all.at(-1)?.from === FIRST_CONFIGURED;
     if (isAsBootstrapped && configuration.version === VERSION_OLDEST)
