@@ -49,6 +49,20 @@ test('a new connection does not get the id of a resumed one, although a wrong cl
 
 // --- Requests that are sent again -----------------------------------------------------------------
 
+test('the first write of a connection runs once, although the gateway has missed its session', () => {
+  const lone = new LoneReplica();
+  const connection = lone.connect();
+  connection.delaysConfirmations = true;
+  assert.equal(connection.send('PING'), '+PONG');
+  connection.losesOutput = true;
+  connection.send('INCR n');
+  // This confirms only the checkpoint from before the session.
+  connection.delaysConfirmations = false;
+  connection.read();
+  assert.equal(connection.move().read(), ':1');
+  assert.equal(lone.connect().send('GET n'), '$1 1');
+});
+
 test('a read that followed a write into the log gets its kept reply, although the write is confirmed', () => {
   const lone = new LoneReplica();
   const connection = lone.connectWithSession();

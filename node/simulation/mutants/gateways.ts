@@ -193,6 +193,11 @@ const SERVER: readonly Mutant[] = [
     replace: 'return this.#stream.confirmed >= this.#announcement;',
     by: 'return true;',
     why: 'a resumption opens another session, and the write runs twice',
+    // Few seeds confirm an earlier checkpoint and then lose the one that names the session.
+    seenBy: {
+      file: 'simulation/gateway/resumption.test.ts',
+      name: 'the first write of a connection runs once, although the gateway has missed its session',
+    },
   },
   {
     name: 'lost WATCH forgotten',

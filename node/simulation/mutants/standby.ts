@@ -123,6 +123,11 @@ const HANDOVER: readonly Mutant[] = [
     replace: 'const { admission, flow, pendingReads, waitingReads, turn } = this.#options;',
     by: "const { admission, flow, pendingReads, waitingReads, turn } = this.#options;\nconst { notPrimary } = this.#options.applier;\nif (notPrimary !== undefined && args.length > 0) return sink.settle(token, notPrimary);\nObject.defineProperty(pendingReads, 'refusal', { get() {}, set() {} });",
     why: 'a lagging replica of the former primary misses the writes of the new one',
+    // Only about one seed in a thousand detects it.
+    seenBy: {
+      file: 'simulation/cluster/late-reads.test.ts',
+      name: 'a read that is admitted before give and runs after it is refused',
+    },
   },
   {
     name: 'read without a position',
