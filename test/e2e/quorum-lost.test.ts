@@ -1,7 +1,7 @@
 /** Two of three volumes are lost. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { conditionOf } from './testing/cluster.ts';
+import { type Cluster, conditionOf } from './testing/cluster.ts';
 import { story } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 
@@ -9,6 +9,15 @@ const REPORT_TIMEOUT_MS = 10_000;
 /** Long enough for an unwanted recovery to begin. */
 const LEFT_ALONE_MS = 20_000;
 const RECOVERED_MS = 240_000;
+
+async function recoverFrom(cluster: Cluster, survivor: string, lostId: string | undefined) {
+  await cluster.annotate({ 'paxoskv.dev/recover': `demo=${survivor}` });
+  await until('the cluster has a new id', RECOVERED_MS, async () => {
+    const { status } = await cluster.read();
+    return status?.clusterId !== lostId ? { done: status } : { yet: JSON.stringify(status?.conditions) };
+  });
+  return await cluster.healthy(RECOVERED_MS);
+}
 
 story(
   'the operator reports a lost quorum, and recovers it only when an administrator requests it',
@@ -58,7 +67,7 @@ story(
       RECOVERED_MS,
     );
     await pause(LEFT_ALONE_MS);
-    assert.match(await cluster.names('VolumeLost'), / QuorumLost,VolumeLost /);
+    assert.match(await cluster.names('VolumeLost'), / QuorumLost,VolumeLost,RecoveryRefused /);
     const untouched = await cluster.read();
     assert.equal(
       conditionOf(untouched, 'QuorumAvailable')?.status,
@@ -74,15 +83,16 @@ story(
     assert.equal((await cluster.read()).status?.clusterId, clusterId);
 
     // Only the volume of demo-0 is left.
-    await cluster.annotate({ 'paxoskv.dev/recover': 'demo=demo-0' });
-    await until('the cluster has a new id', RECOVERED_MS, async () => {
-      const { status } = await cluster.read();
-      return status?.clusterId !== clusterId ? { done: status } : { yet: JSON.stringify(status?.conditions) };
-    });
-    const { status } = await cluster.healthy(RECOVERED_MS);
+    const { status } = await recoverFrom(cluster, 'demo-0', clusterId);
     world.log(`recovered as cluster ${status?.clusterId}`);
     const after = await world.load(cluster);
     assert.equal(await after.command(['GET', 'kept']), '$3\r\nyes\r\n');
     world.log(await after.assertNothingLost());
+
+    // As in the manual, the request follows the deletions at once, so the new pods start after it.
+    await world.namespace.must('delete', 'pvc', 'data-demo-0', 'data-demo-1', '--wait=false');
+    for (const pod of ['demo-0', 'demo-1']) await world.namespace.killPod(pod);
+    await recoverFrom(cluster, 'demo-2', status?.clusterId);
+    assert.equal(await (await world.load(cluster)).command(['GET', 'kept']), '$3\r\nyes\r\n');
   },
 );

@@ -171,7 +171,7 @@ const cases: [string, Observed, string, RegExp?][] = [
         recover: 'demo=demo-0',
       },
     ),
-    'QuorumLost,VolumeLost',
+    'QuorumLost,VolumeLost,RecoveryRefused',
   ],
   ['an order to recover a healthy cluster', { ...healthy(), recover: 'demo=demo-0' }, 'RecoveryRefused'],
   [

@@ -35,10 +35,12 @@ export function summaryOf(conditions: readonly Condition[], observed: Observed):
   assert.ok(available, 'the status has every condition');
   const fault = faultOf(find, observed);
   const effect = available.status === 'True' ? conditions.find(refusesWrites) : available;
+  const degraded = find('Degraded', 'True');
   const paused = find('Paused', 'True');
   const parts = [
     fault !== undefined && VAGUE.has(effect?.reason ?? '') ? undefined : effect,
     fault ?? activityOf(find, conditions) ?? (effect === undefined ? warningOf(find, observed) : undefined),
+    degraded?.reason === 'RecoveryRefused' ? degraded : undefined,
     paused && { ...paused, reason: 'Paused' },
   ]
     .filter((part) => part !== undefined)

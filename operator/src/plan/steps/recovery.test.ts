@@ -159,6 +159,30 @@ suite('recover() and the refusal of an order:', () => {
     assert.deepEqual(decide({ ...long, status }).status, status);
   });
 
+  test('an order waits for the first response of a pod that has started on a new volume', () => {
+    const blank = { replicaId: undefined, clusterId: undefined };
+    const volumes = [volumeExample(0), volumeExample(1, blank), volumeExample(2, blank)];
+    const request = ordered('demo=demo-0', {
+      ...answering(silent, { 0: { leader: undefined, role: 'follower' } }),
+      volumes,
+    });
+    const degradedBy = (observed: Observed): unknown =>
+      decide(observed).status.conditions.find(({ type }) => type === 'Degraded')?.reason;
+    // With one silent pod, the quorum is unknown. The other pod has no container yet.
+    for (const pod of [{ loading: true }, { createdMs: NOW_MS - 29_000 }]) {
+      const observed = withPods(request, { 1: pod, 2: STARTING });
+      const { actions, status } = decide(observed);
+      assert.equal(status.refusedRecovery, undefined);
+      assert.ok(actions.every(({ kind }) => kind !== 'recordRecovery'));
+      assert.equal(recover(observed, LOST)?.reason, 'Recovering');
+      assert.equal(recover(observed, { kind: 'held' })?.reason, 'RecoveryRefused');
+    }
+    const mute = withPods(request, { 1: { createdMs: NOW_MS - 30_000 }, 2: STARTING });
+    assert.equal(degradedBy(mute), 'RecoveryRefused');
+    const empty = { ...UNJOINED, id: NEW_REPLICA_ID };
+    assert.equal(seedOf(answering(request, { 1: empty, 2: empty })), 'demo-0');
+  });
+
   test('an order waits until the quorum has been lost for ten seconds', () => {
     for (const [observed, begins] of [
       [withLostQuorum(silent, 10_000), true],

@@ -22,6 +22,8 @@ import { faultOf, parseRequest, refusal, refusalOf } from './recovery-request.ts
 const ORDER_PATIENCE_MS = 30_000;
 /** A shorter loss may only be a restart. */
 const LOST_BEFORE_MS = 10_000;
+/** A new pod may need this long to respond to the operator. */
+const FIRST_RESPONSE_MS = 30_000;
 /** A healthy recovery takes less time than this. */
 const STUCK_MS = 300_000;
 
@@ -43,6 +45,11 @@ function begin(observed: Observed, request: string, quorum: QuorumFinding): Step
     return refuse(request, 'the cluster was never bootstrapped, so there is nothing to recover');
   const survivors = parseRequest(request, observed.name);
   if (typeof survivors === 'string') return refuse(request, survivors);
+  const starting = quorum.kind === 'held' ? undefined : startingPod(observed);
+  if (starting !== undefined) {
+    const message = `the recovery waits until ${starting.name}, which is starting, responds to the operator`;
+    return { reason: 'Recovering', message, actions: [] };
+  }
   if (quorum.kind !== 'lost') {
     return refuse(request, 'the quorum is not known to be lost: bring the missing pods back');
   }
@@ -62,6 +69,17 @@ function begin(observed: Observed, request: string, quorum: QuorumFinding): Step
     done: false,
     startedMs: observed.nowMs,
   });
+}
+
+/**
+ * A pod that runs but has not responded yet. The pods that replace the lost ones start at about the time of
+ * the request, and until they respond, the operator cannot tell whether they are voters.
+ */
+function startingPod({ pods, reports, nowMs }: Observed): ObservedPod | undefined {
+  return pods.find(
+    ({ name, running, loading, createdMs }) =>
+      running && !reports.has(name) && (loading === true || nowMs - createdMs < FIRST_RESPONSE_MS),
+  );
 }
 
 function wasLostBefore({ status, nowMs }: Observed): boolean {
