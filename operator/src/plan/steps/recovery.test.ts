@@ -39,6 +39,8 @@ const underway = (ageMs: number, observed: Observed, changes: Partial<RecoveryIn
     status: { ...observed.status, recovery: begun },
   };
 };
+const degradedBy = (observed: Observed): unknown =>
+  decide(observed).status.conditions.find(({ type }) => type === 'Degraded')?.reason;
 const intentOf = (step: Step | undefined): RecoveryIntent | undefined => {
   const [action] = step?.actions ?? [];
   return action?.kind === 'recordRecovery' ? action.intent : undefined;
@@ -166,8 +168,6 @@ suite('recover() and the refusal of an order:', () => {
       ...answering(silent, { 0: { leader: undefined, role: 'follower' } }),
       volumes,
     });
-    const degradedBy = (observed: Observed): unknown =>
-      decide(observed).status.conditions.find(({ type }) => type === 'Degraded')?.reason;
     // With one silent pod, the quorum is unknown. The other pod has no container yet.
     for (const pod of [{ loading: true }, { createdMs: NOW_MS - 29_000 }]) {
       const observed = withPods(request, { 1: pod, 2: STARTING });
