@@ -35,6 +35,9 @@ function assertMemoryFollowsSize(stages: string): void {
     const memory = () => (gc(), gc(), process.memoryUsage().arrayBuffers);
     const store = new Store();
     const run = (name, ...args) => store.executor.execute(commandByName(name).code, args, { nowMs: 1, random: 0 });
+    // The list of recent deletions is not data. Once it is full, it must not grow any more.
+    for (let count = 0; count < 251_000; count += 1) run('SET', 'key', ''), run('DEL', 'key');
+    while (store.reclaimer.reclaim());
     const empty = memory();
     const ratios = [];
     const note = () => {
