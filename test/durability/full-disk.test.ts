@@ -238,6 +238,9 @@ test('a replica restarts on a disk that has no room for its high-water mark, and
   // The directories of earlier releases have no mark.
   const mark = path.join(cluster.directoryOf(0), 'high-water');
   rmSync(mark);
+  // A restart deletes the stamp, and the mark could then take its block.
+  for (const name of ['stamp', 'stamp.unfinished'])
+    rmSync(path.join(cluster.directoryOf(0), name), { force: true });
   const ballast = path.join(disk, 'ballast');
   fillWith(ballast);
   cluster.restart(0);
