@@ -5,7 +5,7 @@
 
 variable "BASE_IMAGE" {
   # The version of Node.js must be the one in package.json, which the tests run on. Renovate adds the digest.
-  default = "node:24.24.0-bookworm-slim"
+  default = "node:26.15.1-bookworm-slim"
 }
 
 variable "REPOSITORY" {

@@ -78,10 +78,14 @@ export class ServerProcess {
     return this.#running;
   }
 
-  /** Throws if the server has exited, because its measurements would be invalid. */
   get pid(): number {
+    this.assertRunning();
+    return this.#child.pid as number;
+  }
+
+  /** Throws if the server has exited, because its measurements would be invalid. */
+  assertRunning(): void {
     if (!this.#running || this.#child.pid === undefined) throw new Error(`${this.#program} has exited`);
-    return this.#child.pid;
   }
 
   /** Sends SIGKILL, and resolves when the process has exited. */

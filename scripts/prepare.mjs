@@ -14,7 +14,7 @@ const isForCheckout =
 if (isForCheckout) process.exit(0);
 if (!existsSync('node_modules/.bin/tsc')) {
   console.error(
-    `Building PaxosKV needs Node.js 24 and TypeScript: run "npm ci" in ${process.cwd()} first, which installs both.`,
+    `Building PaxosKV needs Node.js 26 and TypeScript: run "npm ci" in ${process.cwd()} first, which installs both.`,
   );
   process.exit(1);
 }

@@ -107,7 +107,9 @@ async function besideLightClients(
     const bulk = await startClosedLoop(ports, load);
     const lightPorts = Array.from({ length: LIGHT_CLIENTS }, (_, index) => ports[index % ports.length] ?? 0);
     clients = await Promise.all(lightPorts.map(startLightClient));
-    const stop = async () => void (await Promise.all([bulk, ...clients].map((each) => each.stop())));
+    const stop = async () => {
+      await Promise.all([bulk, ...clients].map((each) => each.stop()));
+    };
     return { outcomes: bulk.outcomes, stop };
   });
   return {

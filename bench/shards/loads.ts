@@ -32,8 +32,7 @@ async function startWrites(groups: readonly Group[], keys: number): Promise<Runn
   return {
     async completed() {
       const revisions = await Promise.all(groups.map(revisionOf));
-      // This throws if a generator has exited.
-      for (const generator of generators) void generator.pid;
+      for (const generator of generators) generator.assertRunning();
       return revisions.reduce((sum, revision) => sum + revision);
     },
     stop: () => Promise.all(generators.map((generator) => generator.kill())),

@@ -10,7 +10,7 @@ import { bundledFile, programFile } from './program-file.mjs';
 const { existsSync } = module.createRequire(import.meta.url)('node:fs');
 
 /** As `config.oldestNode` in package.json says. */
-const [MAJOR, MINOR] = [24, 12];
+const [MAJOR, MINOR] = [26, 10];
 const EXIT_USAGE = 2;
 
 /**

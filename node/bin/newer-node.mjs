@@ -121,14 +121,14 @@ async function downloadTo(folder, limitSeconds, signal) {
   await run(
     ['tar', '-xzf', tarball, '--no-same-owner', 'package/bin/node'],
     { cwd: folder, signal },
-    `make sure that tar is installed and that ${path.dirname(folder)} has room for 200 MB`,
+    `make sure that tar is installed and that ${path.dirname(folder)} has room for 250 MB`,
   );
   const node = path.join(folder, 'package/bin/node');
   const { version, problem } = probe(node);
   if (version === undefined) {
     throw new NodeUnavailable(
       `the program in ${PACKAGE} does not run on this machine: ${problem}`,
-      'use a system with glibc 2.28 or newer and an XDG_CACHE_HOME that is not mounted with noexec',
+      'use a system with glibc 2.28 or newer, libatomic, and an XDG_CACHE_HOME that is not mounted with noexec',
     );
   }
   const file = await open(node);

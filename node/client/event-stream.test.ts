@@ -10,7 +10,7 @@ const STREAM =
 test('readEvents() finds the events however the bytes are split', async () => {
   const bytes = Buffer.from(STREAM);
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.nat(bytes.length)), async (cuts) => {
+    fc.property(fc.array(fc.nat(bytes.length)), async (cuts) => {
       const ends = [0, ...cuts.toSorted((a, b) => a - b), bytes.length];
       const chunks = ends.slice(1).map((end, index) => bytes.subarray(ends[index], end));
       const events = await Array.fromAsync(

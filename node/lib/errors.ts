@@ -17,7 +17,7 @@ export class InvalidInput extends NodeError {
 /** A value from a client may have hundreds of megabytes, which must not be copied into the response. */
 const SHOWN_LENGTH_MAX = 2048;
 
-/** A value from a client may be nested deeply enough to overflow the stack. */
+/** The JSON of a value from a client may exceed the longest string, or overflow the stack. */
 function shown(value: unknown): string {
   try {
     const json = JSON.stringify(value) ?? 'undefined';

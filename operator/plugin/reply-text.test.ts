@@ -28,9 +28,9 @@ test('replies of both protocols are shown for people, for pipes and as JSON', as
   await assert.rejects(read('*2 :1'), /closed/);
 });
 
-test('any string is shown without control characters, and can be typed again', () => {
+test('any string is shown without control characters, and can be typed again', async () => {
   const binary = fc.uint8Array().map((bytes) => Buffer.from(bytes).toString('latin1'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(binary, binary.map(bytesOf)), (text) => {
       const shown = readable({ type: 'string', text });
       assert.doesNotMatch(shown, /\p{Cc}/u);

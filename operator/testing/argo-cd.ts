@@ -12,17 +12,15 @@ import type { FakeApiServer } from './fake-api-server.ts';
  */
 export function prunedByArgoCd(server: FakeApiServer, application: string): string[] {
   const sets = server.list(STATEFUL_SET).map(({ metadata }) => metadata.name);
-  return (
-    OWNED_KINDS.filter((kind) => kind !== POD)
-      .flatMap((kind) => server.list(kind))
-      .filter(({ metadata }) => (metadata.ownerReferences ?? []).length === 0)
-      .filter(({ metadata }) => metadata.labels?.['app.kubernetes.io/instance'] === application)
-      .filter(({ metadata }) => {
-        const options = metadata.annotations?.['argocd.argoproj.io/sync-options'] ?? '';
-        return !options.split(',').includes('Prune=false');
-      })
-      .map(({ metadata }) => metadata.name)
-      // Argo CD treats these claims as part of their StatefulSet while it exists.
-      .filter((name) => !sets.some((set) => name.startsWith(`data-${set}-`)))
-  );
+  return OWNED_KINDS.filter((kind) => kind !== POD)
+    .flatMap((kind) => server.list(kind))
+    .filter(({ metadata }) => (metadata.ownerReferences ?? []).length === 0)
+    .filter(({ metadata }) => metadata.labels?.['app.kubernetes.io/instance'] === application)
+    .filter(({ metadata }) => {
+      const options = metadata.annotations?.['argocd.argoproj.io/sync-options'] ?? '';
+      return !options.split(',').includes('Prune=false');
+    })
+    .map(({ metadata }) => metadata.name)
+    // Argo CD treats these claims as part of their StatefulSet while it exists.
+    .filter((name) => !sets.some((set) => name.startsWith(`data-${set}-`)));
 }

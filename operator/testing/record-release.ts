@@ -76,12 +76,13 @@ async function record(): Promise<Omit<EarlierObjects, 'release'>> {
     await controller.start();
     return controller;
   };
-  const settled = async (ready: string): Promise<void> =>
-    void (await eventually(ready, () => {
+  const settled = async (ready: string): Promise<void> => {
+    await eventually(ready, () => {
       const live = server.get(PAXOS_CLUSTER, NAME) as { status?: PaxosClusterStatus };
       const progressing = live.status?.conditions?.find(({ type }) => type === 'Progressing');
       return live.status?.ready === ready && progressing?.status === 'False';
-    }));
+    });
+  };
 
   const { apiVersion, kind } = PAXOS_CLUSTER;
   const spec = { replicas: 5, image: 'good:1', storage: { retentionPolicy: { whenScaled: 'Retain' } } };

@@ -127,7 +127,7 @@ for (const protocol of [2, 3]) {
   test(`random commands have the same replies and effects in RESP${protocol}`, OPTIONS, async (t) => {
     const ask = await connectToBoth(t, protocol);
     const differences = [];
-    for (const [stored, words, text] of fc.sample(documentAndRequest, CASES)) {
+    for (const [stored, words, text] of await fc.sample(documentAndRequest, { numRuns: CASES })) {
       await ask(['DEL', 'absent'], ['JSON.SET', 'k', '$', JSON.stringify(stored)]);
       if (!READS.test(words[0] as string) && (await filtersObject(ask, text))) continue;
       const [reply, after] = (await ask(words, ['JSON.GET', words[1] as string])) as [Replies, Replies];
@@ -143,12 +143,12 @@ for (const protocol of [2, 3]) {
 test('damaged documents get the same errors', OPTIONS, async (t) => {
   const ask = await connectToBoth(t);
   const differences = [];
-  for (const text of fc.sample(
+  for (const text of await fc.sample(
     mutated(
       document.map((each) => JSON.stringify(each)),
       '"\\,:[]{}0-.e \n',
     ),
-    CASES,
+    { numRuns: CASES },
   )) {
     const replies = await ask(['JSON.SET', 'k', '$', text], ['JSON.GET', 'k'], ['DEL', 'k']);
     if (replies[0]?.[0].startsWith('-trailing characters') === true) continue;

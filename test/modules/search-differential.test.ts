@@ -108,7 +108,7 @@ for (const keys of ['hashes', 'documents']) {
       t.after(() => redis.close());
       const cases = searchCases(keys === 'documents', dialect);
       await fc.assert(
-        fc.asyncProperty(cases, fc.constantFrom(2, 3), (each, protocol) => compare(redis, each, protocol)),
+        fc.property(cases, fc.constantFrom(2, 3), (each, protocol) => compare(redis, each, protocol)),
         RUNS,
       );
     });

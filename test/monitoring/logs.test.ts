@@ -183,7 +183,7 @@ test('whatever clients send, no password, secret, key or value gets into the log
     peer: peerPort,
   };
   await fc.assert(
-    fc.asyncProperty(speech, async ({ port, text }) => {
+    fc.property(speech, async ({ port, text }) => {
       const socket = connect({ host: HOST, port: ports[port] ?? 0 });
       socket.on('error', () => undefined);
       socket.resume().end(Buffer.from(text, 'latin1'));

@@ -139,7 +139,7 @@ describe('from a tarball, on Node.js 20', () => {
 
   before(() => {
     project = projectOnNode20('on-node-20');
-    project.run(`npm install --engine-strict --ignore-scripts ${tarball}`);
+    project.run(`npm install --ignore-scripts ${tarball}`);
   });
 
   test('a download that fails says why, and leaves nothing behind', async (t) => {

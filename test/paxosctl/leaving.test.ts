@@ -70,7 +70,7 @@ const EDGE_CASES: readonly Words[] = [
 ];
 
 async function fill(ours: RespConnection): Promise<void> {
-  await ours.pipeline([['SELECT', '3'], ...randomLoad(SEED, 0), ['SELECT', '15']]);
+  await ours.pipeline([['SELECT', '3'], ...(await randomLoad(SEED, 0)), ['SELECT', '15']]);
   for (const words of EDGE_CASES) assert.match((await ours.pipeline([words]))[0] ?? '', /^[^-]/);
   await ours.pipeline([['SELECT', '0'], ...allEncodings(), ...snapshotExtras()]);
 }

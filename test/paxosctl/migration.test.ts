@@ -193,7 +193,7 @@ test(
         ['RPUSH', 'log', `${round}.${index}`],
         ['LMOVE', 'jobs', 'jobs', 'LEFT', 'RIGHT'],
       ]);
-      await redis.pipeline([...randomLoad(1_000 * SEED + round, round % 3), ...counted.flat()]);
+      await redis.pipeline([...(await randomLoad(1_000 * SEED + round, round % 3)), ...counted.flat()]);
     };
     await redis.pipeline([
       ...allEncodings(),
@@ -610,7 +610,7 @@ const STORIES: Readonly<Record<string, Story>> = {
 
   async 'a source without PSYNC and a cluster with keys are refused, and work with --once'(t, cluster, ours) {
     const migration = await Migration.start(t, cluster, '--rename-command', 'PSYNC', '');
-    await migration.redis.pipeline([...allEncodings(), ...snapshotExtras(), ...randomLoad(SEED, 0)]);
+    await migration.redis.pipeline([...allEncodings(), ...snapshotExtras(), ...(await randomLoad(SEED, 0))]);
     assert.match((await migration.begin().ended).error, /does not accept replicas.*\n.*--once/);
     await ours.ask('SET', 'list', 'old');
     assert.match((await migration.begin().ended).error, /has 1 key, and must be empty.*\n.*--once/);

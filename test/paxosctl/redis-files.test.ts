@@ -213,7 +213,7 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   });
 
   await t.test('an RDB file is imported with all encodings, expiry times, groups and functions', async () => {
-    await redis.pipeline([...allEncodings(), ...snapshotExtras(), ...randomLoad(1, 1), ['SAVE']]);
+    await redis.pipeline([...allEncodings(), ...snapshotExtras(), ...(await randomLoad(1, 1)), ['SAVE']]);
     const { out } = succeeded(await run(['import', dump]));
     const keys = await assertSameContents(ours, redis);
     assert.equal(out, `${keys} keys created, 0 replaced, 0 skipped, 0 expired\n`);

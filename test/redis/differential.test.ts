@@ -159,7 +159,7 @@ class Peer {
 test('random requests are answered as by a real Redis, byte for byte', { skip: missing() }, async (t) => {
   const [ours, redis] = await openBoth(t);
   await fc.assert(
-    fc.asyncProperty(historyArbitrary, async (steps) => {
+    fc.property(historyArbitrary, async (steps) => {
       await Promise.all([ours.forget(), redis.forget()]);
       const [mine, theirs] = await Promise.all([ours.run(steps), redis.run(steps)]);
       for (const [index, { words }] of steps.entries()) {

@@ -58,7 +58,7 @@ describe('types of values', { skip: existsSync(REDIS) ? false : `${REDIS} is not
       );
       let protocol: Protocol = 2;
       await fc.assert(
-        fc.asyncProperty(requests, async (drawn) => {
+        fc.property(requests, async (drawn) => {
           const all = family.prepare?.(drawn) ?? drawn;
           protocol = protocol === 2 ? 3 : 2;
           const [, , ...theirs] = await connection.pipeline([

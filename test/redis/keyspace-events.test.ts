@@ -85,7 +85,7 @@ for (const [title, { requests, prepare }] of Object.entries(FAMILIES)) {
       for (const [, client] of clients)
         await client.ask('CONFIG SET notify-keyspace-events EAn', 'PSUBSCRIBE *');
       let compared = 0;
-      for (const words of inRounds(fc.sample(requests, { numRuns: REQUESTS }), prepare)) {
+      for (const words of inRounds(await fc.sample(requests, { numRuns: REQUESTS }), prepare)) {
         const [ours = [], redis = []] = await Promise.all(clients.map((client) => eventsOf(client, words)));
         compared += redis.length;
         if (!mayDiffer(words, ours)) assert.deepEqual(ours, redis, JSON.stringify(words));

@@ -62,7 +62,7 @@ test('random requests are answered as by ioredis-mock', async (t) => {
   const mock = new RedisMock();
   t.after(() => mock.disconnect());
   await fc.assert(
-    fc.asyncProperty(historyArbitrary, async (history) => {
+    fc.property(historyArbitrary, async (history) => {
       const [, ...replies] = await connection.pipeline([['FLUSHALL'], ...history]);
       await mock.flushall();
       for (const [index, words] of history.entries()) {

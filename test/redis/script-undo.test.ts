@@ -156,7 +156,7 @@ for (const [title, family] of Object.entries(FAMILIES)) {
     return caller;
   };
 
-  test(`a runaway script leaves ${title}, their listeners and a snapshot in progress as if it had called nothing`, () => {
+  test(`a runaway script leaves ${title}, their listeners and a snapshot in progress as if it had called nothing`, async () => {
     const property = fc.property(
       commands,
       fc.option(commands, { freq: 2 }),
@@ -175,10 +175,10 @@ for (const [title, family] of Object.entries(FAMILIES)) {
         });
       },
     );
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
-  test(`a transaction that reaches a limit leaves ${title}, their listeners and an open snapshot untouched`, () => {
+  test(`a transaction that reaches a limit leaves ${title}, their listeners and an open snapshot untouched`, async () => {
     const endings = fc.constantFrom(script([], 'runs away'), [
       'BITFIELD',
       'bits',
@@ -203,10 +203,10 @@ for (const [title, family] of Object.entries(FAMILIES)) {
         });
       },
     );
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
-  test(`a script about ${title} gets the same replies for the same work on a replica that was restored`, () => {
+  test(`a script about ${title} gets the same replies for the same work on a replica that was restored`, async () => {
     const property = fc.property(commands, commands, (before, after) => {
       const original = filled(before);
       const copy = restored(snapshotOf(original.store));
@@ -217,6 +217,6 @@ for (const [title, family] of Object.entries(FAMILIES)) {
       assert.deepEqual(apply(copy, script(after)), outcome);
       assertSameState(original, copy);
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 }

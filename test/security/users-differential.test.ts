@@ -44,7 +44,7 @@ test(
       .array(fc.constantFrom(...RULES), { minLength: 3, maxLength: 8 })
       .map((rules) => rules.join(' '));
     await fc.assert(
-      fc.asyncProperty(selector, selector, async (root, further) => {
+      fc.property(selector, selector, async (root, further) => {
         const expected = await verdicts(theirs, `${root} (${further})`);
         assert.deepEqual(await verdicts(ours, `${root} (${further})`), expected);
         ours.send('ACL LIST\n');

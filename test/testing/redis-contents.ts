@@ -47,22 +47,26 @@ export async function call(connection: RespConnection, ...request: Words): Promi
 }
 
 /** Commands of every family. Each family has keys of its own, which end with `suffix`. */
-export function randomLoad(seed: number, suffix: number): Words[] {
-  return Object.entries(FAMILIES).flatMap(([title, { requests, prepare }], index) => {
-    const drawn = fc.sample(fc.oneof({ arbitrary: requests, weight: 4 }, GENERAL), {
-      numRuns: 60,
-      seed: 100 * seed + index,
-    });
-    const commands = (prepare?.(drawn) ?? drawn)
-      .filter((command) => isReplicated(command) && !overflowsIndex(command))
-      .map((command) =>
-        command.map((word) => (/^(?:[a-d]|text|dated)$/.test(word) ? `${word}:${title}:${suffix}` : word)),
+export async function randomLoad(seed: number, suffix: number): Promise<Words[]> {
+  const families = await Array.fromAsync(
+    Object.entries(FAMILIES),
+    async ([title, { requests, prepare }], index) => {
+      const drawn = await fc.sample(fc.oneof({ arbitrary: requests, weight: 4 }, GENERAL), {
+        numRuns: 60,
+        seed: 100 * seed + index,
+      });
+      const commands = (prepare?.(drawn) ?? drawn)
+        .filter((command) => isReplicated(command) && !overflowsIndex(command))
+        .map((command) =>
+          command.map((word) => (/^(?:[a-d]|text|dated)$/.test(word) ? `${word}:${title}:${suffix}` : word)),
+        );
+      // Within a transaction no command blocks.
+      return commands.flatMap((command) =>
+        /^(?:B|XREAD)/i.test(command[0] ?? '') ? [['MULTI'], command, ['EXEC']] : [command],
       );
-    // Within a transaction no command blocks.
-    return commands.flatMap((command) =>
-      /^(?:B|XREAD)/i.test(command[0] ?? '') ? [['MULTI'], command, ['EXEC']] : [command],
-    );
-  });
+    },
+  );
+  return families.flat();
 }
 
 /**

@@ -7,7 +7,7 @@ runs:
     # This version only starts npm, which installs the version that package.json pins.
     - uses: actions/setup-node@v5
       with:
-        node-version: 24
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none

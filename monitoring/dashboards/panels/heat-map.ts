@@ -22,29 +22,27 @@ export interface HeatMap extends PanelText {
 }
 
 export function heatMap({ expression, unit, width, ...told }: HeatMap): PanelBuilder {
-  return (
-    new PanelBuilder()
-      .interval(MIN_INTERVAL)
-      .title(told.title)
-      .description(descriptionOf(told))
-      .datasource(DATA_SOURCE)
-      .withTarget(heatmapQuery(expression))
-      .unit(unit)
-      .span(width)
-      .height(HEIGHT)
-      // The query returns buckets: Grafana need not compute them.
-      .calculate(false)
-      .yAxis(new YAxisConfigBuilder().unit(unit).axisPlacement(common.AxisPlacement.Left))
-      .color(
-        new HeatmapColorOptionsBuilder()
-          .mode(HeatmapColorMode.Scheme)
-          .scheme('Oranges')
-          // A few slow observations must be visible among many fast ones.
-          .scale(HeatmapColorScale.Exponential)
-          .exponent(0.5)
-          .steps(64),
-      )
-      .tooltip(new HeatmapTooltipBuilder().mode(common.TooltipDisplayMode.Single).yHistogram(true))
-      .showLegend()
-  );
+  return new PanelBuilder()
+    .interval(MIN_INTERVAL)
+    .title(told.title)
+    .description(descriptionOf(told))
+    .datasource(DATA_SOURCE)
+    .withTarget(heatmapQuery(expression))
+    .unit(unit)
+    .span(width)
+    .height(HEIGHT)
+    // The query returns buckets: Grafana need not compute them.
+    .calculate(false)
+    .yAxis(new YAxisConfigBuilder().unit(unit).axisPlacement(common.AxisPlacement.Left))
+    .color(
+      new HeatmapColorOptionsBuilder()
+        .mode(HeatmapColorMode.Scheme)
+        .scheme('Oranges')
+        // A few slow observations must be visible among many fast ones.
+        .scale(HeatmapColorScale.Exponential)
+        .exponent(0.5)
+        .steps(64),
+    )
+    .tooltip(new HeatmapTooltipBuilder().mode(common.TooltipDisplayMode.Single).yHistogram(true))
+    .showLegend();
 }

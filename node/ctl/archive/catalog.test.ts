@@ -38,8 +38,8 @@ function isRestorable(catalog: Catalog, day: number): boolean {
   return catalog.log.some(({ first, last }) => first <= day && day <= last) && isRestorable(catalog, day - 1);
 }
 
-test('the windows have just the moments to which a backup and every slot behind it lead', () => {
-  fc.assert(
+test('the windows have just the moments to which a backup and every slot behind it lead', async () => {
+  await fc.assert(
     fc.property(catalogs, (catalog) => {
       const windows = windowsOf(catalog);
       for (const day of DAYS) {
@@ -55,8 +55,8 @@ test('the windows have just the moments to which a backup and every slot behind 
   );
 });
 
-test('retention keeps the newest backups, every moment since, and those of the last days', () => {
-  fc.assert(
+test('retention keeps the newest backups, every moment since, and those of the last days', async () => {
+  await fc.assert(
     fc.property(catalogs, fc.integer({ min: 1, max: 4 }), fc.nat(10), (catalog, backups, days) => {
       const old = expired(catalog, { backups, days }, Infinity);
       const kept = {

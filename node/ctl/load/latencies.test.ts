@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import * as fc from '../../lib/testing/fast-check.ts';
 import { Latencies } from './latencies.ts';
 
-test('Latencies gives percentiles that are right to a tenth', () => {
-  fc.assert(
+test('Latencies gives percentiles that are right to a tenth', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.double({ min: 0.02, max: 10_000, noNaN: true }), { minLength: 1, maxLength: 200 }),
       fc.constantFrom(0.5, 0.9, 0.99, 1),

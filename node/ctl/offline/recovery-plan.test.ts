@@ -107,8 +107,8 @@ function valueIn(
   return bytesOf(acceptors[plan.base.replica - 1]?.accepted.get(slot));
 }
 
-test('planRecovery() keeps every slot that a survivor knows to be chosen, with its value', () => {
-  fc.assert(
+test('planRecovery() keeps every slot that a survivor knows to be chosen, with its value', async () => {
+  await fc.assert(
     fc.property(fc.array(leadership, { maxLength: 8 }), places, fc.nat(SIZE - 1), (story, left, first) => {
       const { acceptors, chosen } = play(story);
       const survivors = [...new Set([first, ...left])].map((place) =>
@@ -124,9 +124,9 @@ test('planRecovery() keeps every slot that a survivor knows to be chosen, with i
   );
 });
 
-test('planRecovery() with a quorum left keeps every chosen value', () => {
+test('planRecovery() with a quorum left keeps every chosen value', async () => {
   let kept = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(leadership, { maxLength: 8 }),
       fc.uniqueArray(fc.nat(SIZE - 1), { minLength: QUORUM, maxLength: SIZE }),
@@ -145,8 +145,8 @@ test('planRecovery() with a quorum left keeps every chosen value', () => {
   assert.ok(kept > 1_000, `only ${kept} chosen slots were looked at`);
 });
 
-test('planRecovery() takes the highest ballot of each slot and fills gaps with no-ops, in any input order', () => {
-  fc.assert(
+test('planRecovery() takes the highest ballot of each slot and fills gaps with no-ops, in any input order', async () => {
+  await fc.assert(
     fc.property(fc.array(leadership, { maxLength: 8 }), places, fc.nat(SIZE - 1), (story, left, first) => {
       const { acceptors } = play(story);
       const survivors = [...new Set([first, ...left])].map((place) =>

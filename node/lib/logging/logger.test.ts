@@ -85,8 +85,8 @@ test('an idle logger has no timer', () => {
   assert.equal(written.lines.length, 1);
 });
 
-test('any message becomes one line of bounded length without control characters', () => {
-  fc.assert(
+test('any message becomes one line of bounded length without control characters', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 100 }), fc.nat(2), (text, times) => {
       const message = text.repeat(times === 2 ? 1_000 : times);
       for (const format of ['text', 'json'] as const) {

@@ -27,8 +27,8 @@ describe('floating-point numbers', () => {
     for (const [value, text] of cases) assert.equal(doubleText(value), text);
   });
 
-  it('read back from what is printed', () => {
-    fc.assert(
+  it('read back from what is printed', async () => {
+    await fc.assert(
       fc.property(fc.double({ noNaN: true }), (value) => {
         assert.equal(parseDouble(doubleText(value)), value);
       }),
@@ -53,8 +53,8 @@ describe('floating-point numbers', () => {
   });
 });
 
-it('a plain decimal is read as the nearest double, whatever its length and its leading zeros', () => {
-  fc.assert(
+it('a plain decimal is read as the nearest double, whatever its length and its leading zeros', async () => {
+  await fc.assert(
     fc.property(fc.stringMatching(/^-?\d{1,12}(?:\.\d{0,9})?$/), (text) => {
       assert.equal(parseDouble(text), Number(text));
     }),

@@ -51,12 +51,12 @@ function naive(tokens: readonly string[], text: string): boolean {
   return fits && naive(rest, text.slice(1));
 }
 
-test('Glob matches what a naive matcher matches, and only texts with its prefix', () => {
+test('Glob matches what a naive matcher matches, and only texts with its prefix', async () => {
   const tokens = fc.array(fc.constantFrom('*', '?', 'a', 'b', 'c', '\\a', '\\*', '[ab]', '[^a-b]'), {
     maxLength: 8,
   });
   const text = fc.string({ unit: fc.constantFrom('a', 'b', 'c', '*'), maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(tokens, text, (pattern, subject) => {
       const glob = new Glob(pattern.join(''));
       assert.equal(glob.matches(subject), naive(pattern, subject));

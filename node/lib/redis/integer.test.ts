@@ -22,8 +22,10 @@ function widened(value: number | bigint | undefined): bigint | undefined {
   return value === undefined ? undefined : BigInt(value);
 }
 
-test('parseInteger reads every 64-bit integer exactly', () => {
-  fc.assert(fc.property(int64, (value) => assert.equal(widened(parseInteger(value.toString())), value)));
+test('parseInteger reads every 64-bit integer exactly', async () => {
+  await fc.assert(
+    fc.property(int64, (value) => assert.equal(widened(parseInteger(value.toString())), value)),
+  );
 });
 
 for (const text of [
@@ -43,8 +45,8 @@ for (const text of [
   test(`parseInteger refuses ${JSON.stringify(text)}`, () => assert.equal(parseInteger(text), undefined));
 }
 
-test('addIntegers, multiplyIntegers and negateInteger agree with bigints, and say when 64 bits are left', () => {
-  fc.assert(
+test('addIntegers, multiplyIntegers and negateInteger agree with bigints, and say when 64 bits are left', async () => {
+  await fc.assert(
     fc.property(int64, int64, (left, right) => {
       const [a, b] = [parseInteger(left.toString()) ?? 0, parseInteger(right.toString()) ?? 0];
       assert.equal(widened(addIntegers(a, b)), inRange(left + right));

@@ -96,8 +96,8 @@ const { sample } = fc.letrec<{ sample: Sample }>((tie) => {
   };
 });
 
-test('RespReader reads every value and stops at its end, however the input is split', () => {
-  fc.assert(
+test('RespReader reads every value and stops at its end, however the input is split', async () => {
+  await fc.assert(
     fc.property(fc.array(sample), chunkSizes, (samples, sizes) => {
       let end = 0;
       const values = samples.map(({ wire, tree }) => [tree, (end += wire.length)]);
@@ -107,15 +107,15 @@ test('RespReader reads every value and stops at its end, however the input is sp
   );
 });
 
-test('RespReader returns nothing for a value that is cut off', () => {
-  fc.assert(
+test('RespReader returns nothing for a value that is cut off', async () => {
+  await fc.assert(
     fc.property(sample, fc.nat(), chunkSizes, ({ wire }, cut, sizes) => {
       assert.deepEqual(readAll(wire.slice(0, cut % wire.length), sizes), { values: [] });
     }),
   );
 });
 
-test('RespReader gives damaged input the same values and error, however it is split', () => {
+test('RespReader gives damaged input the same values and error, however it is split', async () => {
   const damaged = fc
     .tuple(sample, fc.nat(), fc.nat(3), binary)
     .map(([{ wire }, place, removed, inserted]) => {
@@ -123,7 +123,7 @@ test('RespReader gives damaged input the same values and error, however it is sp
       return wire.slice(0, at) + inserted + wire.slice(at + removed);
     });
   const modes = fc.constantFrom('replies', 'commands');
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, chunkSizes, modes, (wire, sizes, accepts) => {
       assert.deepEqual(readAll(wire, sizes, accepts), readAll(wire, [Infinity], accepts));
     }),

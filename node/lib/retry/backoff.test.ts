@@ -24,9 +24,9 @@ test('backoffMs() uses one random number, for the whole delay or for its upper h
   assert.deepEqual(jitteredDelays('equal'), [200, 300, 350]);
 });
 
-test('backoffMs() never exceeds its maximum', () => {
+test('backoffMs() never exceeds its maximum', async () => {
   const random = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.constantFrom('none', 'equal', 'full'), random, (doublings, jitter, drawn) => {
       const delayMs = backoffMs(doublings, { ...LIMITS, jitter }, () => drawn);
       assert.ok(delayMs >= 0 && delayMs <= LIMITS.maxMs);

@@ -46,7 +46,7 @@ test('two executions, or two answers, are a violation (OnceInSession)', () => {
   assert.throws(() => checkOnce(answered([0, 5], [1, 6])), /OnceInSession: .* returned 5, then 6/);
 });
 
-test('the naive sessions and the real ones answer alike, whatever is evicted', () => {
+test('the naive sessions and the real ones answer alike, whatever is evicted', async () => {
   const id = fc.constantFrom('a', 'b', 'c', 'd');
   const step = fc.oneof(
     fc.tuple(fc.constant('open' as const), id),
@@ -59,7 +59,7 @@ test('the naive sessions and the real ones answer alike, whatever is evicted', (
     ),
   );
   const limits = { sessionsMax: 3, bytesMax: 2 * SESSION_BYTES + 60, replyBytesMax: 50 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const real = new Store(limits);
       const naive = new NaiveStore(limits);

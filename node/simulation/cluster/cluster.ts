@@ -401,7 +401,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     const replica = machine.replica;
     if (replica === undefined) throw new Violation('a replica applied a slot before it had started');
     for (let slot = (this.#appliedBy.get(machine.place) ?? 0) + 1; slot <= through; slot += 1) {
-      const entry = replica.core.window.get(slot);
+      const entry: Entry | undefined = replica.core.window.get(slot);
       assert(entry !== undefined, 'the entry that was just applied must be in memory');
       this.#noteChosen(machine.place, entry);
       const busyMs = this.#slowSlots.drawMs(slot, this.#time.now);

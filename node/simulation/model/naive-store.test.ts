@@ -139,8 +139,8 @@ const codeOf = (name: string): number => {
   return command.code;
 };
 
-test('the naive store and the real one give the same replies and revisions', () => {
-  fc.assert(
+test('the naive store and the real one give the same replies and revisions', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), fc.constantFrom(2, 3), (steps, version) => {
       const naive = new NaiveStore();
       const real = new Store();

@@ -4,8 +4,8 @@ import * as fc from '../../lib/testing/fast-check.ts';
 import { Random } from '../random.ts';
 import { type Scheduled, Time } from './time.ts';
 
-test('events run by time, and those of one time in the order in which they were scheduled', () => {
-  fc.assert(
+test('events run by time, and those of one time in the order in which they were scheduled', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 200 }), (delays) => {
       const time = new Time();
       const ran: number[] = [];

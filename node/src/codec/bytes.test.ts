@@ -5,8 +5,8 @@ import * as fc from '../../lib/testing/fast-check.ts';
 import { readUint16, readUint32, readUint48, writeUint16, writeUint32, writeUint48 } from './bytes.ts';
 import { uint32, uint48 } from './codec.arbitrary.ts';
 
-test('integers survive a round trip in the byte order of Node.js, and nothing else changes', () => {
-  fc.assert(
+test('integers survive a round trip in the byte order of Node.js, and nothing else changes', async () => {
+  await fc.assert(
     fc.property(uint48, uint32, fc.integer({ min: 0, max: 65_535 }), (six, four, two) => {
       const ours = Buffer.alloc(16, 0xee);
       writeUint48(ours, 1, six);

@@ -67,8 +67,8 @@ function readOrRefuse(bytes: Uint8Array): unknown {
   }
 }
 
-test('a batch comes back as it was made, bundle by bundle and command by command', () => {
-  fc.assert(
+test('a batch comes back as it was made, bundle by bundle and command by command', async () => {
+  await fc.assert(
     fc.property(someHeader, someBundles, (header, bundles) => {
       const { bytes } = encodeBatch(
         header,
@@ -115,8 +115,8 @@ test('bundles can be skipped without reading their commands', () => {
   assert.equal(reader.nextBundle(), false);
 });
 
-test('a batch that is cut short is refused, or ends between two bundles', () => {
-  fc.assert(
+test('a batch that is cut short is refused, or ends between two bundles', async () => {
+  await fc.assert(
     fc.property(someHeader, someBundles, fc.nat(), (header, bundles, at) => {
       const parts = bundles.map(({ process, first, commands }) => sealed(process, first, commands));
       const { bytes } = encodeBatch(header, parts);
@@ -129,8 +129,8 @@ test('a batch that is cut short is refused, or ends between two bundles', () => 
   );
 });
 
-test('a batch with a flipped bit, or of noise, is read or refused, never more', () => {
-  fc.assert(
+test('a batch with a flipped bit, or of noise, is read or refused, never more', async () => {
+  await fc.assert(
     fc.property(someHeader, someBundles, fc.nat(), (header, bundles, at) => {
       const { bytes } = encodeBatch(
         header,
@@ -142,7 +142,7 @@ test('a batch with a flipped bit, or of noise, is read or refused, never more', 
     }),
     { numRuns: 2_000 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (noise) => {
       readOrRefuse(Buffer.concat([Buffer.from([1]), noise]));
     }),

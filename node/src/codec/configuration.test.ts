@@ -13,16 +13,16 @@ const MEMBER = {
   addresses: { host: 'a', peerPort: 1, redisPort: 1, clusterPort: 1, httpPort: 1, adminPort: 1 },
 };
 
-test('a configuration comes back as it was written', () => {
-  fc.assert(
+test('a configuration comes back as it was written', async () => {
+  await fc.assert(
     fc.property(someConfiguration, (configuration) => {
       assert.deepEqual(decodeConfiguration(encodeConfiguration(configuration)), configuration);
     }),
   );
 });
 
-test('anything that is not a configuration is refused, whatever JSON it is', () => {
-  fc.assert(
+test('anything that is not a configuration is refused, whatever JSON it is', async () => {
+  await fc.assert(
     fc.property(fc.json(), (json) => {
       assert.throws(() => decodeConfiguration(Buffer.from(json)), Corruption);
     }),

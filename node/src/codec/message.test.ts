@@ -44,8 +44,8 @@ function values(message: PeerMessage): Buffer[] {
   });
 }
 
-test('every message comes back as it was sent', () => {
-  fc.assert(
+test('every message comes back as it was sent', async () => {
+  await fc.assert(
     fc.property(someMessage, (message) => {
       assert.deepEqual(plain(decodeMessage(encodeMessage(message))), plain(message));
     }),
@@ -53,8 +53,8 @@ test('every message comes back as it was sent', () => {
   );
 });
 
-test('the entries of a frame go into the log and on to others as the bytes that came', () => {
-  fc.assert(
+test('the entries of a frame go into the log and on to others as the bytes that came', async () => {
+  await fc.assert(
     fc.property(someMessage, (message) => {
       const frame = encodeMessage(message);
       assert.deepEqual(Buffer.from(encodeMessage(decodeMessage(frame))), Buffer.from(frame));
@@ -62,8 +62,8 @@ test('the entries of a frame go into the log and on to others as the bytes that 
   );
 });
 
-test('a truncated frame is refused, or has fewer whole entries, snapshot bytes or optional fields', () => {
-  fc.assert(
+test('a truncated frame is refused, or has fewer whole entries, snapshot bytes or optional fields', async () => {
+  await fc.assert(
     fc.property(someMessage, fc.nat(), (message, at) => {
       const frame = encodeMessage(message);
       const cut = decoded(frame.subarray(0, at % frame.length));
@@ -86,8 +86,8 @@ test('a truncated frame is refused, or has fewer whole entries, snapshot bytes o
   );
 });
 
-test('a flipped bit never changes a value: the frame is refused, or its entries are as they were', () => {
-  fc.assert(
+test('a flipped bit never changes a value: the frame is refused, or its entries are as they were', async () => {
+  await fc.assert(
     fc.property(someMessage, fc.nat(), (message, at) => {
       const frame = Buffer.from(encodeMessage(message));
       const bit = at % (frame.length * 8);
@@ -101,8 +101,8 @@ test('a flipped bit never changes a value: the frame is refused, or its entries 
   );
 });
 
-test('noise is refused, and takes no more memory than it has bytes', () => {
-  fc.assert(
+test('noise is refused, and takes no more memory than it has bytes', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 255 }), fc.uint8Array({ maxLength: 80 }), (kind, noise) => {
       const message = decoded(Buffer.concat([Buffer.from([kind]), noise]));
       if (message !== undefined) assert.equal(values(message).length, 0);
@@ -158,8 +158,8 @@ function withoutLastField(message: PeerMessage): PeerMessage | undefined {
   }
 }
 
-test('the parts of a message make its frame, and hold its records without a copy', () => {
-  fc.assert(
+test('the parts of a message make its frame, and hold its records without a copy', async () => {
+  await fc.assert(
     fc.property(someMessage, (message) => {
       const parts = encodeInParts(message);
       assert.deepEqual(Buffer.concat(parts), Buffer.from(encodeMessage(message)));

@@ -25,8 +25,8 @@ function plain({ slot, ballot, value }: Entry): Omit<Entry, 'record'> {
   return { slot, ballot, value: { kind: 'commands', bytes: Uint8Array.from(value.bytes) } };
 }
 
-test('every kind of record comes back as it was written, wherever in the log it lies', () => {
-  fc.assert(
+test('every kind of record comes back as it was written, wherever in the log it lies', async () => {
+  await fc.assert(
     fc.property(someRecord, fc.integer({ min: 0, max: 5 }), (record, before) => {
       const bytes = encodeRecord(record);
       const log = Buffer.alloc(before * 8 + bytes.length, 0xff);
@@ -39,8 +39,8 @@ test('every kind of record comes back as it was written, wherever in the log it 
   );
 });
 
-test('an entry comes back with its value, and with the very bytes as its record', () => {
-  fc.assert(
+test('an entry comes back with its value, and with the very bytes as its record', async () => {
+  await fc.assert(
     fc.property(someEntry, (entry) => {
       const bytes = entryRecord(entry);
       assert.equal(entryRecord(entry), bytes);
@@ -52,8 +52,8 @@ test('an entry comes back with its value, and with the very bytes as its record'
   );
 });
 
-test('no part of a record is taken for a whole one', () => {
-  fc.assert(
+test('no part of a record is taken for a whole one', async () => {
+  await fc.assert(
     fc.property(someBytes, fc.nat(), (bytes, at) => {
       const length = 8 + bodyLength(bytes, 0);
       assert.equal(isIntact(bytes.subarray(0, at % length), 0), false);
@@ -62,8 +62,8 @@ test('no part of a record is taken for a whole one', () => {
   );
 });
 
-test('a flipped bit anywhere in length, checksum or body is noticed', () => {
-  fc.assert(
+test('a flipped bit anywhere in length, checksum or body is noticed', async () => {
+  await fc.assert(
     fc.property(someBytes, fc.nat(), (bytes, at) => {
       const changed = Buffer.from(bytes);
       const bit = at % ((8 + bodyLength(bytes, 0)) * 8);
@@ -74,8 +74,8 @@ test('a flipped bit anywhere in length, checksum or body is noticed', () => {
   );
 });
 
-test('the padding is zeros, so that a dump is the same for the same record', () => {
-  fc.assert(
+test('the padding is zeros, so that a dump is the same for the same record', async () => {
+  await fc.assert(
     fc.property(someBytes, (bytes) => {
       const padding = bytes.subarray(8 + bodyLength(bytes, 0));
       assert.ok(padding.length < 8 && padding.every((byte) => byte === 0));
@@ -83,11 +83,11 @@ test('the padding is zeros, so that a dump is the same for the same record', () 
   );
 });
 
-test('zeros, noise and absurd lengths are no records', () => {
+test('zeros, noise and absurd lengths are no records', async () => {
   assert.equal(isIntact(Buffer.alloc(64), 0), false);
   assert.equal(isIntact(Buffer.alloc(64, 0xff), 0), false);
   assert.equal(isIntact(Buffer.alloc(4), 0), false);
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (noise) => !isIntact(noise, 0)));
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (noise) => !isIntact(noise, 0)));
 });
 
 test('bytes with a matching checksum that we do not write are refused by name', () => {
@@ -139,8 +139,8 @@ test('commands are not copied into their first record, which stays as it is when
   assert.deepEqual(second, entryRecord({ slot: 3, ballot: { round: 2, replica: 7 }, value: copied }));
 });
 
-test('an entry that is passed on does not carry the damaged padding of the record that it was read from', () => {
-  fc.assert(
+test('an entry that is passed on does not carry the damaged padding of the record that it was read from', async () => {
+  await fc.assert(
     fc.property(someEntry, (entry) => {
       const original = Buffer.from(entryRecord(entry));
       for (let at = 8 + bodyLength(original, 0); at < original.length; at += 1) {

@@ -145,7 +145,7 @@ test('clients get equal shares of the work, however much a request of theirs doe
 test('a stream of new connections does not starve a client that stays', () => {
   const replica = new Replica();
   const staying = new Client(replica, 500, 10);
-  const connect = (): void => void new Client(replica, 100, 1, connect);
+  const connect = (): Client => new Client(replica, 100, 1, connect);
   for (let count = 0; count < 50; count += 1) connect();
   replica.work(500_000);
   const before = staying.served;

@@ -110,8 +110,8 @@ function tellsPlaces(step: LogStep): boolean {
   );
 }
 
-test('a key whose expiry time the log has come to is absent for every command, as if it were deleted', () => {
-  fc.assert(
+test('a key whose expiry time the log has come to is absent for every command, as if it were deleted', async () => {
+  await fc.assert(
     fc.property(logArbitrary, (log) => {
       const store = new Store();
       const swept = new Store();
@@ -204,8 +204,8 @@ test('Store counts bytes back to zero when everything is gone', () => {
   assert.equal(store.quota.usedBytes, 0);
 });
 
-test('Store behaves like a naive model: replies, revisions, expiry times, contents', () => {
-  fc.assert(
+test('Store behaves like a naive model: replies, revisions, expiry times, contents', async () => {
+  await fc.assert(
     fc.property(logArbitrary, (log) => {
       const store = new Store();
       const naive = new NaiveStore();
@@ -229,8 +229,8 @@ test('Store behaves like a naive model: replies, revisions, expiry times, conten
   );
 });
 
-test('two Stores that apply the same log have the same digest, and one reply less makes another', () => {
-  fc.assert(
+test('two Stores that apply the same log have the same digest, and one reply less makes another', async () => {
+  await fc.assert(
     fc.property(logArbitrary, (log) => {
       const left = new Store();
       const right = new Store();
@@ -249,8 +249,8 @@ test('two Stores that apply the same log have the same digest, and one reply les
   );
 });
 
-test('a Store restored from a view continues exactly as the original', () => {
-  fc.assert(
+test('a Store restored from a view continues exactly as the original', async () => {
+  await fc.assert(
     fc.property(logArbitrary, logArbitrary, (before, after) => {
       const original = new Store();
       for (const step of before) perform(original, step);

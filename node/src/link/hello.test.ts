@@ -69,8 +69,8 @@ const hellos: fc.Arbitrary<Hello> = fc.record(
   { noNullPrototype: true },
 );
 
-test('parseFirstFrame() reads back every hello that encodeHello() writes, within the size limit', () => {
-  fc.assert(
+test('parseFirstFrame() reads back every hello that encodeHello() writes, within the size limit', async () => {
+  await fc.assert(
     fc.property(hellos, fc.boolean(), (given, announces) => {
       const hello: Hello = announces ? { ...given, announces } : given;
       const text = encodeHello(hello);
@@ -80,8 +80,8 @@ test('parseFirstFrame() reads back every hello that encodeHello() writes, within
   );
 });
 
-test('parseFirstFrame() answers any text with a frame or a typed error', () => {
-  fc.assert(
+test('parseFirstFrame() answers any text with a frame or a typed error', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
       try {
         parseFirstFrame(text);

@@ -17,8 +17,8 @@ function proofsOf(secrets: readonly Secret[], role: Role, transcript: Transcript
   return parseProofs(JSON.parse(encodeProofs(secrets, role, transcript)));
 }
 
-test('a proof is good for its transcript, its role and its secret, and for no other', () => {
-  fc.assert(
+test('a proof is good for its transcript, its role and its secret, and for no other', async () => {
+  await fc.assert(
     fc.property(transcripts, transcripts, roles, roles, (made, shown, role, other) => {
       const secrets = [new Secret('a'), new Secret('b')];
       const proofs = proofsOf([new Secret('b')], role, made);
@@ -47,8 +47,8 @@ test('a proof is the HMAC that docs/internals/protocol.md describes', () => {
   assert.equal(encodeProofs([new Secret('secret')], 'acceptor', transcript), `{"proofs":["${expected}"]}`);
 });
 
-test('parseProofs() answers anything with proofs or a typed error', () => {
-  fc.assert(
+test('parseProofs() answers anything with proofs or a typed error', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.jsonValue(), fc.record({ proofs: fc.array(fc.string()) })), (value) => {
       try {
         parseProofs(value);

@@ -21,8 +21,8 @@ export interface MachineSources {
   certificateEndMs(): number | undefined;
 }
 
-/** The default in Node.js 24. */
-const SEMI_SPACE_MIB = 64;
+/** The default in Node.js 26. */
+const SEMI_SPACE_MIB = 32;
 
 /**
  * Returns the part of V8's heap limit that is reserved for the young generation (three semi-spaces). Data

@@ -108,8 +108,8 @@ test('a promise reports everything accepted above the chosen mark and from the a
   ]);
 });
 
-test('a long promise comes in parts that hold every entry once, in order', () => {
-  fc.assert(
+test('a long promise comes in parts that hold every entry once, in order', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 900_000 }), { maxLength: 12 }), (sizes) => {
       const bytes = new Uint8Array(900_000);
       const entries = sizes.map((size, index): Entry => ({
@@ -136,13 +136,13 @@ test('a long promise comes in parts that hold every entry once, in order', () =>
   );
 });
 
-test('whatever it is asked, an acceptor promises upwards, accepts upwards and keeps what is chosen', () => {
+test('whatever it is asked, an acceptor promises upwards, accepts upwards and keeps what is chosen', async () => {
   const operation = fc.record({
     kind: fc.constantFrom('promise', 'accept', 'mark'),
     round: fc.integer({ min: 1, max: 5 }),
     slot: fc.integer({ min: 2, max: 6 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 40 }), (operations) => {
       const acceptor = new Acceptor(restored());
       const kept = new Map<Slot, string>();
@@ -172,9 +172,9 @@ function textLength(value: Entry['value']): number {
   return value.kind === 'commands' ? value.bytes.length : 0;
 }
 
-test('taking over a snapshot keeps the promise and every acceptance above it, whatever was accepted', () => {
+test('taking over a snapshot keeps the promise and every acceptance above it, whatever was accepted', async () => {
   const accepted = fc.array(fc.tuple(fc.integer({ min: 2, max: 12 }), fc.boolean()), { maxLength: 11 });
-  fc.assert(
+  await fc.assert(
     fc.property(accepted, fc.integer({ min: 2, max: 14 }), (given, slot) => {
       const bySlot = new Map(given.map(([at, isNew]) => [at, entry(at, isNew ? SECOND : FIRST)]));
       const entries = [...bySlot.values()].toSorted((a, b) => a.slot - b.slot);

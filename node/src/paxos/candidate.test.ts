@@ -74,8 +74,8 @@ function messagesOf(report: Report, parts: number): PromiseMessage[] {
   );
 }
 
-test('recoveredValues() agrees with the oracle, in whatever order the parts come and however often', () => {
-  fc.assert(
+test('recoveredValues() agrees with the oracle, in whatever order the parts come and however often', async () => {
+  await fc.assert(
     fc.property(
       someReports,
       fc.array(fc.nat(), { minLength: 1, maxLength: 60 }),

@@ -27,8 +27,8 @@ test('the first configuration rules from the next slot, a later one from its slo
   assert.equal(configurations.alpha, 4);
 });
 
-test('at() agrees with an oracle that remembers every configuration entry', () => {
-  fc.assert(
+test('at() agrees with an oracle that remembers every configuration entry', async () => {
+  await fc.assert(
     fc.property(
       fc.uniqueArray(fc.integer({ min: 2, max: 60 }), { maxLength: 8 }),
       fc.integer({ min: 2, max: 70 }),

@@ -30,8 +30,8 @@ function isQuorumByCounting(configured: Configuration, granted: readonly number[
   return yes.length > no.length;
 }
 
-test('isQuorum() agrees with counting the voters for and against', () => {
-  fc.assert(
+test('isQuorum() agrees with counting the voters for and against', async () => {
+  await fc.assert(
     fc.property(someConfiguration, someIds, (configured, granted) => {
       assert.equal(isQuorum(configured, new Set(granted)), isQuorumByCounting(configured, granted));
     }),
@@ -39,9 +39,9 @@ test('isQuorum() agrees with counting the voters for and against', () => {
   );
 });
 
-test('any two quorums of a configuration share a voter', () => {
+test('any two quorums of a configuration share a voter', async () => {
   const someChoice = fc.array(fc.boolean(), { minLength: 9, maxLength: 9 });
-  fc.assert(
+  await fc.assert(
     fc.property(someConfiguration, someChoice, someChoice, (configured, one, other) => {
       const ids = configured.members.map(({ id }) => id);
       const [ones, others] = [one, other].map((choice) => new Set(ids.filter((_, index) => choice[index])));
@@ -54,8 +54,8 @@ test('any two quorums of a configuration share a voter', () => {
   );
 });
 
-test('quorumMark() agrees with trying every mark from above', () => {
-  fc.assert(
+test('quorumMark() agrees with trying every mark from above', async () => {
+  await fc.assert(
     fc.property(
       someConfiguration,
       fc.array(fc.integer({ min: 0, max: 12 }), { minLength: 31, maxLength: 31 }),

@@ -57,8 +57,8 @@ test('when the leadership ends, every read is sent back, in flight or not', () =
   assert.equal(rounds.roundInFlight, undefined);
 });
 
-test('every read is answered once, with a mark that was chosen after it came', () => {
-  fc.assert(
+test('every read is answered once, with a mark that was chosen after it came', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom('read', 'choose', 'begin', 'finish'), { maxLength: 60 }), (acts) => {
       const rounds = new ReadRounds();
       const chosenAtArrival: number[] = [];

@@ -14,8 +14,8 @@ function large(slot: Slot): Entry {
   return { slot, ballot: OWN, value: { kind: 'commands', bytes: MEGABYTE } };
 }
 
-test('a window agrees with a map of what was put', () => {
-  fc.assert(
+test('a window agrees with a map of what was put', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.integer({ min: 11, max: 30 }), fc.string({ maxLength: 4 }))),
       fc.integer({ min: 1, max: 31 }),

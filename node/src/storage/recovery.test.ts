@@ -25,10 +25,10 @@ const batchOfValues = fc.array(value, { minLength: 1, maxLength: 6 });
 
 test('a batch that was not synced is there as a whole or not at all, whichever sectors are', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(batchOfValues, { maxLength: 5 }),
       batchOfValues,
-      fc.infiniteStream(fc.boolean()),
+      fc.iterator(fc.boolean(), { minLength: Infinity }),
       async (synced, last, coin) => {
         const { before, after, writes, factsBefore } = await logImages(synced, last);
         const torn = mixed(before, after, coin);

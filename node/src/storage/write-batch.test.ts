@@ -7,8 +7,8 @@ import { SECTOR_BYTES, zeroSectors } from './segments/sectors.ts';
 
 const value = fc.tuple(fc.integer({ min: 0, max: 2_000 }), fc.constantFrom(0, 7), fc.boolean());
 
-test('WriteBatch counts the sectors that it fills with zeros, and no others', () => {
-  fc.assert(
+test('WriteBatch counts the sectors that it fills with zeros, and no others', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 200 }), fc.array(value), (place, values) => {
       const batch = new WriteBatch(3, place * 8);
       for (const [position, [length, fill, ended]] of values.entries()) {

@@ -89,9 +89,9 @@ test('after a reset nothing up to its revision is known, and positions go on', (
   assert.throws(() => history.at(0), /HistoryHolds/);
 });
 
-test('it holds the end of a list, in whole revisions and within its limits, and finds each revision', () => {
+test('it holds the end of a list, in whole revisions and within its limits, and finds each revision', async () => {
   const steps = fc.array(fc.record({ step: fc.nat(2), bytes: fc.nat(300) }), { maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.integer({ min: 1, max: 150 }), (all, eventsMax) => {
       const history = new ChangeHistory(eventsMax, 20_000, 100_000);
       const list: { revision: number; value: string }[] = [];

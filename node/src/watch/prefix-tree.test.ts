@@ -21,11 +21,11 @@ test('match() finds the items of every prefix of a key, the empty one and the ke
 
 const prefixes = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 6 });
 
-test('match() finds what a list would find, and the shape of the tree depends on its content only', () => {
+test('match() finds what a list would find, and the shape of the tree depends on its content only', async () => {
   const changes = fc.array(fc.record({ adds: fc.boolean(), prefix: prefixes, item: fc.nat(3) }), {
     maxLength: 40,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(changes, fc.array(prefixes, { maxLength: 10 }), (steps, keys) => {
       const tree = new PrefixTree<number>();
       // Like a watch, an item has only one prefix, so the number and the prefix together identify it.

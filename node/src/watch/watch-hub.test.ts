@@ -301,8 +301,8 @@ function setOrDelete(): fc.Arbitrary<Step> {
   });
 }
 
-test('whatever happens, a watch gets what a filter of all changes gives, up to its bookmark or its end', () => {
-  fc.assert(
+test('whatever happens, a watch gets what a filter of all changes gives, up to its bookmark or its end', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80 }), fc.integer({ min: 1, max: 12 }), (steps, eventsMax) => {
       const watched = new WatchedStore({ historyEventsMax: eventsMax, queueEventsMax: 5 });
       const all: ChangeEvent[] = [];

@@ -64,11 +64,12 @@ suite('the permissions of the operator', () => {
     t.after(() => controller.stop());
     const status = (): PaxosClusterStatus =>
       (server.find(PAXOS_CLUSTER, DEMO) as { status?: PaxosClusterStatus } | undefined)?.status ?? {};
-    const settled = async (ready: string): Promise<void> =>
-      void (await eventually(
+    const settled = async (ready: string): Promise<void> => {
+      await eventually(
         ready,
         () => status().ready === ready && status().conditions?.find(isMembersUpdated)?.status === 'True',
-      ));
+      );
+    };
 
     // Bootstrap, scale and update a cluster, then lose one volume and expand the others.
     make(DEMO, { replicas: 3, image: 'good:1', gateway: {}, monitoring: { monitor: 'ServiceMonitor' } });

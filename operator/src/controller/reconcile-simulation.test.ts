@@ -149,7 +149,7 @@ test(
   { timeout: 300_000 },
   async () => {
     await fc.assert(
-      fc.asyncProperty(story, async ({ replicas, retainsWhenScaled, scenes }) => {
+      fc.property(story, async ({ replicas, retainsWhenScaled, scenes }) => {
         const world = new World({ ...SPEC, replicas, retainsWhenScaled });
         let operator = new SimulatedOperator(world);
         for (const [happenings, options] of scenes) {

@@ -32,8 +32,8 @@ test('unavailableMax() counts the current voters while a cluster scales', () => 
   }
 });
 
-test('unavailableMax() keeps a quorum, except in a cluster of one', () => {
-  fc.assert(
+test('unavailableMax() keeps a quorum, except in a cluster of one', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(1, 3, 5, 7), fc.integer({ min: 1, max: 8 }), (replicas, voters) => {
       if (replicas === 1 && voters === 1) return;
       const quorum = Math.floor(voters / 2) + 1;

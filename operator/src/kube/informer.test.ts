@@ -312,7 +312,7 @@ suite('Informer', () => {
       }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
         const watched = new Watched(t, new FakeApiServer());
         watched.informer.start();
         for (const each of steps) {

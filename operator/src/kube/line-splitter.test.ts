@@ -18,7 +18,7 @@ suite('splitLines()', () => {
       .string({ unit: 'grapheme', minLength: 1 })
       .filter((each) => each.trim() !== '' && !each.includes('\n'));
     await fc.assert(
-      fc.asyncProperty(fc.array(line), fc.integer({ min: 1, max: 7 }), async (lines, size) => {
+      fc.property(fc.array(line), fc.integer({ min: 1, max: 7 }), async (lines, size) => {
         const bytes = Buffer.from(lines.map((each) => `${each}\n`).join(''));
         const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) =>
           bytes.subarray(index * size, (index + 1) * size),

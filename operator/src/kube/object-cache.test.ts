@@ -19,12 +19,12 @@ const object = fc
   }));
 
 suite('ObjectCache', () => {
-  test('finds objects by labels and namespace', () => {
+  test('finds objects by labels and namespace', async () => {
     const step = fc.oneof(
       fc.record({ set: object }),
       fc.record({ remove: fc.record({ name: fc.constantFrom('a', 'b', 'c'), namespace }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(step),
         label,

@@ -63,7 +63,7 @@ suite('WorkQueue', () => {
 
   test('never loses a key, and never gives one to two workers', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(
           fc.record({ what: fc.constantFrom('add', 'take', 'done'), key: fc.constantFrom('a', 'b', 'c') }),
         ),

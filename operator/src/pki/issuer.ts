@@ -124,9 +124,9 @@ function newKey(): KeyObject {
 }
 
 function publicKeyOf(key: KeyObject): x509.PublicKey {
-  return new x509.PublicKey(createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString());
+  return new x509.PublicKey(createPublicKey(key).export({ type: 'spki', format: 'pem' }));
 }
 
 function pemOf(key: KeyObject): string {
-  return key.export({ type: 'pkcs8', format: 'pem' }).toString();
+  return key.export({ type: 'pkcs8', format: 'pem' });
 }

@@ -28,8 +28,8 @@ test('parseQuantity() reads what Kubernetes writes, in thousandths and rounded u
   }
 });
 
-test('wholeUnits() says of an amount of memory how many bytes it is', () => {
-  fc.assert(
+test('wholeUnits() says of an amount of memory how many bytes it is', async () => {
+  await fc.assert(
     fc.property(
       fc.nat(),
       fc.constantFrom(['', 1n], ['k', 1_000n], ['Mi', 2n ** 20n], ['G', 10n ** 9n]),

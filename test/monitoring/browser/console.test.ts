@@ -245,7 +245,7 @@ suite('the console', { skip: withoutBrowser }, () => {
     });
 
     assert.deepEqual([...opened.origins], [`http://${addressOf(cluster, 0)}`]);
-    assert.deepEqual(opened.complaints, []);
+    assert.deepEqual([...opened.complaints], []);
     await page.close();
   });
 
@@ -298,7 +298,7 @@ suite('the console', { skip: withoutBrowser }, () => {
     await eventually('what came up is read out', async () =>
       (await opened.text('#spoken')).startsWith('Critical: No quorum') ? true : undefined,
     );
-    assert.deepEqual(opened.complaints, []);
+    assert.deepEqual([...opened.complaints], []);
 
     // Without a quorum, a linearizable read fails and the page reports that. A stale read succeeds.
     await page.type('input[name=prefix]', 'a');

@@ -70,10 +70,11 @@ async function writeLargeKeys(cluster: RealCluster): Promise<void> {
  * One pipeline for each command family, on separate keys, and one pipeline for commands that depend on time,
  * are random or run for a long time.
  */
-function loadOf(round: number): Words[][] {
-  const families = Object.entries(FAMILIES).map(
-    ([family, { requests, prepare = (all: readonly Words[]) => all }]) =>
-      prepare(fc.sample(requests, { numRuns: 12, seed: SEED + round }))
+async function loadOf(round: number): Promise<Words[][]> {
+  const families = await Array.fromAsync(
+    Object.entries(FAMILIES),
+    async ([family, { requests, prepare = (all: readonly Words[]) => all }]) =>
+      prepare(await fc.sample(requests, { numRuns: 12, seed: SEED + round }))
         .filter((words) => !/^(?:B[LRZ]|FLUSH)| BLOCK /i.test(words.join(' ')))
         .map((words) => words.map((word) => (/^[a-d]$/.test(word) ? `${family}:${word}` : word))),
   );
@@ -105,7 +106,7 @@ test('random moments are restored with every key, after kills of leaders and of 
   for (let round = 1; round <= ROUNDS; round += 1) {
     const leader = await cluster.leader();
     const survivor = (leader + 1) % 3;
-    const load = loadOf(round).map((requests) => send(cluster, survivor, requests));
+    const load = (await loadOf(round)).map((requests) => send(cluster, survivor, requests));
     await Promise.race(load);
     if (round % 7 === 0) await cluster.kill(leader);
     if (round % 9 === 0) await newer.backUp(`round-${round}`);
@@ -123,7 +124,7 @@ test('random moments are restored with every key, after kills of leaders and of 
   const { revision } = (await newer.backUp('last')).backups.at(-1) ?? assert.fail();
   await Promise.all([older.stop('SIGKILL'), newer.stop('SIGKILL'), cluster.end()]);
 
-  const picked = fc.sample(fc.constantFrom(...moments), { numRuns: ROUNDS / 2, seed: SEED });
+  const picked = await fc.sample(fc.constantFrom(...moments), { numRuns: ROUNDS / 2, seed: SEED });
   for (const moment of picked) {
     assert.ok(moment[1].length > 5);
     assert.deepEqual(

@@ -45,7 +45,7 @@ test('Lua answers as the Lua of Redis', { skip }, async (context) => {
   context.after(() => redis.close());
   for (const [name, arbitrary] of Object.entries(SCRIPTS)) {
     await context.test(name, async () => {
-      const scripts = fc.sample(arbitrary, SAMPLING);
+      const scripts = await fc.sample(arbitrary, SAMPLING);
       const differences: { script: string; ours: unknown; theirs: unknown }[] = [];
       while (scripts.length > 0) {
         const batch = scripts.splice(0, BATCH_SCRIPTS);

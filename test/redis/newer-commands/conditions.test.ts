@@ -1,9 +1,9 @@
+import { createHash } from 'node:crypto';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreReplica } from '../../../node/src/replica/testing/store-replica.ts';
 import { runServer } from '../../../node/src/servers/resp/testing/running-server.ts';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
-import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import { compareWith, needs, type Request, requestsIn, startReference } from './testing/comparison.ts';
 
@@ -26,7 +26,7 @@ function onEachKey(text: string): string[] {
 
 /** Returns the same bytes in every run. */
 function bytes(length: number, seed: number): string {
-  const [pattern] = fc.sample(fc.uint8Array({ minLength: 257, maxLength: 257 }), { seed, numRuns: 1 });
+  const pattern = createHash('shake256', { outputLength: 257 }).update(String(seed)).digest();
   return Buffer.alloc(length, pattern).toString('latin1');
 }
 

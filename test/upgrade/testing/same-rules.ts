@@ -47,7 +47,7 @@ import { loadSources, type Sources, StateMachines } from './state-machines.ts';
 
 /** The number of random logs for each family and version. */
 const RUNS = Number(process.env['PAXOSKV_TEST_RUNS'] ?? (THOROUGH ? 5 : 1));
-const SEEDS = fc.sample(fc.nat(), { numRuns: RUNS, unbiased: true });
+const SEEDS = await fc.sample(fc.noBias(fc.nat()), { numRuns: RUNS });
 const LOG_COMMANDS = 600;
 const BATCH_COMMANDS = 5;
 /** The logs of these directories have both sides of a switchover and of a split. */
@@ -63,10 +63,10 @@ function prepare(machines: StateMachines): void {
   machines.apply(...PREPARATION.filter((command) => isKnown(command, machines.version)));
 }
 
-function runAt(version: number, run: RuleCase['run']): void {
+async function runAt(version: number, run: RuleCase['run']): Promise<void> {
   const machines = new StateMachines(released, present, version);
   prepare(machines);
-  run(machines);
+  await run(machines);
   machines.restart();
 }
 
@@ -77,13 +77,12 @@ async function replayRecorded(version: number, packed: string): Promise<void> {
   new StateMachines(released, present, version).replay(snapshot, await logTailOf(directory));
 }
 
-function randomLog(machines: StateMachines, family: LogFamily, seed: number): void {
+async function randomLog(machines: StateMachines, family: LogFamily, seed: number): Promise<void> {
   machines.apply(...(family.prepare?.([]) ?? []));
   const commands = numbered(
-    fc.sample(logCommands(family.requests, machines.version), {
+    await fc.sample(fc.noBias(logCommands(family.requests, machines.version)), {
       seed,
       numRuns: LOG_COMMANDS,
-      unbiased: true,
     }),
   );
   for (let at = 0; at < commands.length; at += BATCH_COMMANDS) {
@@ -129,16 +128,17 @@ function newerNames(machines: StateMachines): void {
   }
 }
 
-function luaPrograms(machines: StateMachines, seed: number): void {
+async function luaPrograms(machines: StateMachines, seed: number): Promise<void> {
   for (const programs of Object.values(SCRIPTS)) {
-    for (const text of fc.sample(programs, { seed, numRuns: 60 })) machines.apply(script(text));
+    for (const text of await fc.sample(programs, { seed, numRuns: 60 })) machines.apply(script(text));
   }
 }
 
-function randomSearches(machines: StateMachines, seed: number): void {
+async function randomSearches(machines: StateMachines, seed: number): Promise<void> {
   const kinds = [false, true].flatMap((isJson) => [1, 2].map((dialect) => searchCases(isJson, dialect)));
   const replies: string[] = [];
-  for (const { definition, rounds } of kinds.flatMap((kind) => fc.sample(kind, { seed, numRuns: 3 }))) {
+  const cases = await Array.fromAsync(kinds, (kind) => fc.sample(kind, { seed, numRuns: 3 }));
+  for (const { definition, rounds } of cases.flat()) {
     machines.apply(['FLUSHALL'], ['FT.CREATE', 'idx', ...definition]);
     for (const { writes, searches } of rounds) {
       for (const write of writes) machines.apply(write);

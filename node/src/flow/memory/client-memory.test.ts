@@ -96,8 +96,8 @@ const SENDERS = fc.array(
 );
 
 for (const part of ['largeRequests', 'largeBodies', 'growing'] as const) {
-  test(`memory stays bounded, and every client that keeps sending finishes (${part})`, () => {
-    fc.assert(
+  test(`memory stays bounded, and every client that keeps sending finishes (${part})`, async () => {
+    await fc.assert(
       fc.property(SENDERS, (plans) => {
         const { loop, memory } = setUp();
         const clients = plans.map((plan) => ({ plan, sender: new Sender(memory, plan.bytes) }));

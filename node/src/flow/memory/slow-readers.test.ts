@@ -201,7 +201,9 @@ test('while memory is scarce, few reads in steps run at a time, and the others f
     const stream: ReplyHolder = {
       memoryBytes: 0,
       transport: undefined,
-      resume: () => void (replies.beginStream(stream) && running.push(stream)),
+      resume: () => {
+        if (replies.beginStream(stream)) running.push(stream);
+      },
       disconnect: () => assert.fail('a waiting read is disconnected'),
     };
     replies.add(stream);

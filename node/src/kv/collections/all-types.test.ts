@@ -27,8 +27,8 @@ function line(template: string, key: string, element = 1): string {
 
 for (const [type, { add, remove, read }] of Object.entries(TYPES)) {
   describe(`a ${type}`, () => {
-    it('holds what an array holds after the same changes and copies, and gives back all its bytes', () => {
-      fc.assert(
+    it('holds what an array holds after the same changes and copies, and gives back all its bytes', async () => {
+      await fc.assert(
         fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
           const client = new Caller();
           const twin = { a: [] as number[], b: [] as number[] };

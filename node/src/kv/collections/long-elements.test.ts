@@ -115,8 +115,8 @@ function apply(caller: Caller, each: Change): void {
   store.reclaimer.reclaim();
 }
 
-test('snapshots and rollbacks keep the long elements that are replaced meanwhile', () => {
-  fc.assert(
+test('snapshots and rollbacks keep the long elements that are replaced meanwhile', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 8 }), fc.array(change, { minLength: 8 }), (before, during) => {
       const [original, twin] = [new Caller(), new Caller()];
       const applyKept = (changes: readonly Change[]): void => {

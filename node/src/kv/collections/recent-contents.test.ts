@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import * as fc from '../../../lib/testing/fast-check.ts';
 import { RecentContents } from './recent-contents.ts';
 
-test('the cache has the latest contents of a record or none', () => {
+test('the cache has the latest contents of a record or none', async () => {
   const ids = [0, 1, 1024, 1025];
   const changes = fc.array(fc.tuple(fc.constantFrom(...ids), fc.constantFrom(undefined, 10, 5000)));
-  fc.assert(
+  await fc.assert(
     fc.property(changes, (list) => {
       const recent = new RecentContents();
       const latest = new Map<number, string | undefined>();

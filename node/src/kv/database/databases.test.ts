@@ -131,9 +131,9 @@ function digestOf(caller: Caller): string {
   return contentDigestOf({ next: () => chunks.next().value as Uint8Array | undefined });
 }
 
-test('databases follow a model through transactions, rollbacks and snapshots taken meanwhile', () => {
+test('databases follow a model through transactions, rollbacks and snapshots taken meanwhile', async () => {
   const steps = fc.array(step, { minLength: 2, maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, steps, (before, during) => {
       const caller = new Caller();
       const model = new Model();

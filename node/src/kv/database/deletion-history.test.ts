@@ -8,8 +8,8 @@ const someHash = fc.oneof(
   fc.integer({ min: 0, max: 3 }).map((high) => (high << 16) | 7),
 );
 
-test('DeletionHistory never misses a deletion, and is exact for a key alone in its bucket', () => {
-  fc.assert(
+test('DeletionHistory never misses a deletion, and is exact for a key alone in its bucket', async () => {
+  await fc.assert(
     fc.property(fc.array(someHash, { maxLength: 40 }), someHash, (deleted, asked) => {
       const deletions = new DeletionHistory();
       const restored = new DeletionHistory();

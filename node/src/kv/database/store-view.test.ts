@@ -25,11 +25,11 @@ function copyOf(store: Store): RecordImage[] {
   return [...store.keyspace.recordsFrom('')].map((record) => imageOf(record));
 }
 
-test('StoreView shows what the store held when it was opened, in key order, whatever changes meanwhile', () => {
+test('StoreView shows what the store held when it was opened, in key order, whatever changes meanwhile', async () => {
   const schedule = fc.array(fc.constantFrom('read first', 'read second', 'change', 'change'), {
     maxLength: 60,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(logArbitrary, logArbitrary, logArbitrary, schedule, (before, between, during, turns) => {
       const store = new Store();
       for (const step of before) perform(store, step);

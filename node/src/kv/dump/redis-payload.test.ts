@@ -186,7 +186,7 @@ const USES =
   XINFO STREAM k FULL; XINFO GROUPS k; XINFO CONSUMERS k g; XADD k MAXLEN 2 * a b; XPENDING k g;
   XREADGROUP GROUP g ann STREAMS k >; XAUTOCLAIM k g bob 0 0; XGROUP DELCONSUMER k g ann`.split(/;\s+/);
 
-test('a mutated payload with a repaired checksum is refused, or gives a sound value', () => {
+test('a mutated payload with a repaired checksum is refused, or gives a sound value', async () => {
   const values = [
     ...VALID.map(([value]) => value),
     ...PAYLOADS.map(([, base64]) => atob(base64).slice(0, -10)),
@@ -209,7 +209,7 @@ test('a mutated payload with a repaired checksum is refused, or gives a sound va
   );
   const client = new Caller();
   const counts = { refused: 0, accepted: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...values),
       fc.array(mutation, { minLength: 1, maxLength: 3 }),

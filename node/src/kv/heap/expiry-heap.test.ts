@@ -4,9 +4,9 @@ import * as fc from '../../../lib/testing/fast-check.ts';
 import { ExpiryHeap } from './expiry-heap.ts';
 import { RecordHeap } from './record-heap.ts';
 
-test('ExpiryHeap has the record due first on top, whatever is placed, moved and removed', () => {
+test('ExpiryHeap has the record due first on top, whatever is placed, moved and removed', async () => {
   const change = fc.tuple(fc.integer({ min: 0, max: 30 }), fc.integer({ min: 0, max: 12 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 200 }), (changes) => {
       const heap = new RecordHeap();
       const due = new ExpiryHeap(heap);

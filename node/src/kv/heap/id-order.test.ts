@@ -68,8 +68,8 @@ const changes = fc.array(
   { maxLength: 14 },
 );
 
-test('IdOrder finds what a sorted list finds, and a reader what was there when it was opened', () => {
-  fc.assert(
+test('IdOrder finds what a sorted list finds, and a reader what was there when it was opened', async () => {
+  await fc.assert(
     fc.property(changes, fc.integer(), fc.integer({ min: 1, max: 50 }), (list, seed, count) => {
       const numbered = new Numbered();
       const readers: { reader: OrderReader; expected: number[] }[] = [];
@@ -128,8 +128,8 @@ test('IdOrder finds what a sorted list finds, and a reader what was there when i
 test(
   'IdOrder stays right while it is swept between changes and readers, and gives its memory back',
   THOROUGH_ONLY,
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         let state = seed | 1;
         const draw = (below: number) => {
@@ -212,12 +212,12 @@ test('IdOrder refuses a place twice', () => {
   assert.throws(() => numbered.order.add(7, 0), /place-is-unique/);
 });
 
-test('IdOrder keeps keys in the order of their bytes, whatever they begin with', () => {
+test('IdOrder keeps keys in the order of their bytes, whatever they begin with', async () => {
   const part = fc.constantFrom('', 'a', 'key:', 'key:00000', '\x00', '\xff', '\x7f\x80', 'k');
   const key = fc
     .tuple(part, part, fc.integer({ min: 0, max: 2_000 }), part)
     .map(([one, other, number, end]) => `${one}${other}${number}${end}`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(key, { maxLength: 1_500, size: 'max' }), fc.uniqueArray(key), (keys, gone) => {
       const heap = new RecordHeap();
       const order = new IdOrder<string>(new KeyPlaces(heap), (id) => heap.remove(id));

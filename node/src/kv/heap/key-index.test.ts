@@ -10,14 +10,14 @@ function add(heap: RecordHeap, index: KeyIndex, key: string): number {
   return id;
 }
 
-test('KeyIndex finds what a map finds while it grows and shrinks, and its memory follows the keys', () => {
+test('KeyIndex finds what a map finds while it grows and shrinks, and its memory follows the keys', async () => {
   const change = fc.record({
     kind: fc.constantFrom('add', 'remove', 'exchange', 'tidy'),
     count: fc.integer({ min: 1, max: 4_000 }),
   });
   // A snapshot may announce far more keys than it has.
   const reserved = fc.constantFrom(0, 1_000, 200_000);
-  fc.assert(
+  await fc.assert(
     fc.property(
       reserved,
       fc.array(change, { maxLength: 12 }),

@@ -44,9 +44,9 @@ test('numbers keep their kind and 64 bits, and are spelled as Redis spells them'
   assert.equal(canonical(`[${'1e9,'.repeat(200)}0]`), `[${'1000000000.0,'.repeat(200)}0]`);
 });
 
-test('a double has one canonical text, however it is written', () => {
+test('a double has one canonical text, however it is written', async () => {
   const decimal = fc.stringMatching(/^-?(0|[1-9]\d{0,9})\.0{0,7}\d{1,9}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(decimal, (text) => canonical(text) === canonical(`${text}e0`)),
     RUNS,
   );
@@ -75,12 +75,12 @@ test('an error names the rule and the position', () => {
     assert.throws(() => canonical(input), { message });
 });
 
-test('damaged input is accepted exactly if the runtime accepts it, with the same meaning', () => {
+test('damaged input is accepted exactly if the runtime accepts it, with the same meaning', async () => {
   const spelled = fc
     .tuple(fc.jsonValue({ stringUnit: 'binary', maxDepth: 2 }), fc.nat(1), fc.constantFrom(utf8, withEscapes))
     .map(([value, indent, encode]) => encode(JSON.stringify(value, undefined, indent)));
   const damaged = mutated(spelled, '"\\/,:[]{}0-+.eEud \t\0\x80\xC3\xED\xF4');
-  fc.assert(
+  await fc.assert(
     // The padding makes a step end inside the value.
     fc.property(damaged, fc.nat(40), (input, offset) => {
       const padded = ' '.repeat(4096 - offset) + input;

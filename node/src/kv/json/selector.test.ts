@@ -20,8 +20,8 @@ function costOf(text: string, ...paths: string[]): number {
   return total;
 }
 
-test('random paths select what they select in the values of JavaScript', () => {
-  fc.assert(
+test('random paths select what they select in the values of JavaScript', async () => {
+  await fc.assert(
     fc.property(document, fc.array(path, { minLength: 3, maxLength: 3 }), (value, paths) => {
       const selector = new JsonSelector(JSON.stringify(value), () => undefined);
       for (const each of paths)
@@ -34,8 +34,8 @@ test('random paths select what they select in the values of JavaScript', () => {
   );
 });
 
-test('a damaged path selects whole values, or is refused with its position', () => {
-  fc.assert(
+test('a damaged path selects whole values, or is refused with its position', async () => {
+  await fc.assert(
     fc.property(
       document,
       mutated(
@@ -88,7 +88,7 @@ test('paths, their matches and regular expressions have limits', () => {
   assert.throws(() => select('[""]', '$[?@=~"a{0000000012}"]'), /at position 2, expected/);
 });
 
-test('regular expressions match what those of the runtime match', () => {
+test('regular expressions match what those of the runtime match', async () => {
   const count = fc.constantFrom('', '', '*', '+', '?', '*?', '{2}', '{1,}', '{0,2}');
   const sequenceOf = (atom: fc.Arbitrary<string>): fc.Arbitrary<string> =>
     fc
@@ -108,7 +108,7 @@ test('regular expressions match what those of the runtime match', () => {
     ),
   );
   const subjects = fc.array(fc.string({ unit: fc.constantFrom(...'aAbBé1.- \n'.split('')), maxLength: 5 }));
-  fc.assert(
+  await fc.assert(
     fc.property(pattern, fc.boolean(), subjects, (source, ignoresCase, texts) => {
       const filter = `$[?@=~${JSON.stringify((ignoresCase ? '(?i)' : '') + source)}]`;
       const expected = texts.filter((text) => new RegExp(source, ignoresCase ? 'i' : '').test(text));

@@ -4,7 +4,7 @@ import * as fc from '../../../lib/testing/fast-check.ts';
 import { evaluate } from './testing/evaluate.ts';
 import { LuaTable, type LuaValue } from './values.ts';
 
-test('a table holds what a map holds, and its length is a border', () => {
+test('a table holds what a map holds, and its length is a border', async () => {
   const keys = fc.oneof(
     fc.integer({ min: -2, max: 20 }),
     fc.constantFrom('1', 'a', 'b', '', 1.5, true, false),
@@ -12,7 +12,7 @@ test('a table holds what a map holds, and its length is a border', () => {
   const changes = fc.array(fc.tuple(keys, fc.constantFrom(undefined, undefined, false, 1)), {
     size: 'large',
   });
-  fc.assert(
+  await fc.assert(
     fc.property(changes, (list) => {
       const table = new LuaTable();
       const model = new Map<LuaValue, LuaValue>();

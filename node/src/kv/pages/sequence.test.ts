@@ -65,8 +65,8 @@ function compareWith(wanted: number): CompareEntry {
 }
 
 describe('Sequence', () => {
-  it('holds what an array holds after the same steps', () => {
-    fc.assert(
+  it('holds what an array holds after the same steps', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300, size: 'max' }), (steps) => {
         const { sequence } = emptySequence();
         const twin: string[] = [];

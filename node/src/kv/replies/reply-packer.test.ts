@@ -51,8 +51,8 @@ const NESTED = new KeyedReply([
   ['both', new ProtocolReply(names(3_000), new MapReply([[names(3_000), 'x'.repeat(100_000)]]))],
 ]);
 
-test('packing changes nothing that a client, a session, a charge or the digest sees', () => {
-  fc.assert(
+test('packing changes nothing that a client, a session, a charge or the digest sees', async () => {
+  await fc.assert(
     fc.property(anyReply.filter(isAggregate), (reply) => assertIndistinguishable(reply, () => packed(reply))),
   );
   assertIndistinguishable(NESTED, () => packed(NESTED));

@@ -6,8 +6,8 @@ import * as fc from '../../../lib/testing/fast-check.ts';
 import { replyOfText, replyText } from './reply-text.ts';
 import { anyReply } from './reply.arbitrary.ts';
 
-test('any reply comes back from its text as it was', () => {
-  fc.assert(
+test('any reply comes back from its text as it was', async () => {
+  await fc.assert(
     fc.property(anyReply, (given) => {
       const kept = replyText(given, Number.POSITIVE_INFINITY);
       assert(kept !== undefined);

@@ -146,7 +146,7 @@ test('two stores that evict differently have different digests at once', () => {
   assert.notEqual(small.store.state.digest.text, large.store.state.digest.text);
 });
 
-test('a store that takes over an image continues like the one that gave it, evictions and all', () => {
+test('a store that takes over an image continues like the one that gave it, evictions and all', async () => {
   const id = fc.constantFrom('a', 'b', 'c', 'd', 'e');
   const step = fc.oneof(
     fc.record({ kind: fc.constant('open' as const), id }),
@@ -165,7 +165,7 @@ test('a store that takes over an image continues like the one that gave it, evic
     if (each.kind === 'end') return client.end(each.id);
     return client.once(each.id, each.sequence, each.line);
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), fc.array(step, { maxLength: 30 }), (before, after) => {
       const original = new Client(limits);
       for (const each of before) perform(original, each);

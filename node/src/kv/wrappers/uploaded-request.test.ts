@@ -19,8 +19,8 @@ function packed(commands: readonly QueuedCommand[]): QueuedCommand[] {
   return entry === undefined ? [] : [entry];
 }
 
-test('arguments come back unchanged from pieces of any size', () => {
-  fc.assert(
+test('arguments come back unchanged from pieces of any size', async () => {
+  await fc.assert(
     fc.property(
       words,
       fc.oneof(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 700 })),
@@ -50,12 +50,12 @@ test('packed commands are not all decoded at once', () => {
   assert.equal(commands.length, 1_000_000);
 });
 
-test('a transaction has the same commands whether or not some are packed', () => {
+test('a transaction has the same commands whether or not some are packed', async () => {
   const command = fc
     .tuple(fc.integer({ min: 256, max: 1023 }), words)
     .map(([code, args]) => ({ code, args }));
   const commands = fc.array(command, { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(commands, commands, commands, (first, second, third) => {
       const args = encodeTransaction([{ key: '0', revision: 0 }], 7, [...first, ...packed(second), ...third]);
       const decoded = decodeTransaction(args).commands;

@@ -295,7 +295,7 @@ test('bytes that are no batch are refused', () => {
   assert.throws(() => applier.apply({ slot: 1, ballot: FIRST, value }), Corruption);
 });
 
-test('replicas that apply the same log have the same state, whichever requests are their own', () => {
+test('replicas that apply the same log have the same state, whichever requests are their own', async () => {
   const someCommand: fc.Arbitrary<Command> = fc.oneof(
     fc.tuple(
       fc.constant(SET),
@@ -312,7 +312,7 @@ test('replicas that apply the same log have the same state, whichever requests a
     expire: fc.boolean(),
     commands: fc.array(someCommand, { maxLength: 4 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(someBatch, { maxLength: 12 }), (batches) => {
       const { applier, requests, sink } = replica();
       const other = new Applier(1, () => undefined);

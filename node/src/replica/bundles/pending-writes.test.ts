@@ -196,9 +196,9 @@ test('the cost in flight follows what a script has cost before, and ends with it
   assert.ok(requests.cost < 1);
 });
 
-test('whatever happens, every write is answered exactly once, and the counts come back to nothing', () => {
+test('whatever happens, every write is answered exactly once, and the counts come back to nothing', async () => {
   const someAct = fc.constantFrom('add', 'add', 'submit', 'apply', 'open', 'expire', 'refuse');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(someAct, { maxLength: 60 }), (acts) => {
       const requests = new PendingWrites(PROCESS);
       const sink = new Outcomes();

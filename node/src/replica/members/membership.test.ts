@@ -113,11 +113,11 @@ test('the lists have ends: no more members than the limit, and the oldest remove
   assert.deepEqual(proposed(decide(remove(C), old)).removed, [...past.slice(1), C]);
 });
 
-test('every proposed configuration has a quorum of voters that are caught up, or keeps its voters', () => {
+test('every proposed configuration has a quorum of voters that are caught up, or keeps its voters', async () => {
   const ids = [A, B, C, D, E];
   const someIds = fc.subarray(ids);
   const someChange = fc.constantFrom(...ids.flatMap((id) => [add(id), promote(id), remove(id)]));
-  fc.assert(
+  await fc.assert(
     fc.property(someIds, someIds, someIds, someChange, (voters, learners, caughtUp, change) => {
       fc.pre(voters.length > 0);
       const before = configuration(

@@ -13,8 +13,8 @@ test('short batches delete no keys while an earlier one that does is not applied
   );
 });
 
-test('however many batches are in flight, they delete keys as fast as their commands can make them', () => {
-  fc.assert(
+test('however many batches are in flight, they delete keys as fast as their commands can make them', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: BATCH_WORK_MAX }), { size: 'large' }), (works) => {
       const pace = new ExpiryPace();
       let keys = 0;

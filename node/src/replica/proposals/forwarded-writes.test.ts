@@ -135,9 +135,9 @@ test('a forwarded write above the byte limit is dropped, and accepted when it is
   assert.deepEqual(takenFrom(forwardedWrites), [[7, 4]]);
 });
 
-test('whatever is lost, doubled or late on the way, each process is taken without gap or repetition', () => {
+test('whatever is lost, doubled or late on the way, each process is taken without gap or repetition', async () => {
   const someSend = fc.tuple(fc.constantFrom(7, 8), fc.integer({ min: 1, max: 12 }), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(someSend, { maxLength: 80 }), (sends) => {
       const forwardedWrites = opened();
       const taken = new Map<number, number[]>();

@@ -24,9 +24,9 @@ test('while it is ahead of the clocks it goes a hundredth slower, until it agree
   assert.equal(time.at(11_000), clocksMs(11_000));
 });
 
-test('from tick to tick it never goes back', () => {
+test('from tick to tick it never goes back', async () => {
   const step = fc.tuple(fc.nat(500), fc.integer({ min: -HOUR_MS, max: HOUR_MS }), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const time = new LogTime();
       let nowMs = 0;

@@ -78,7 +78,9 @@ test('every data command without keys is known to use either a whole database or
 test('short pipelines that wait for their replies do not add up to a long one', async (t) => {
   const reasons = new Set<string>();
   const { port } = await runServer(t, new StoreReplica('later'), {
-    observer: (event) => void (event.kind === 'shardingRefusals' && reasons.add(event.reason)),
+    observer: (event) => {
+      if (event.kind === 'shardingRefusals') reasons.add(event.reason);
+    },
   });
   const client = await RawClient.open(port);
   for (let round = 0; round < 5; round += 1) {

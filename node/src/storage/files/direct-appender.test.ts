@@ -44,7 +44,7 @@ test('a reader sees the same file whichever of its writes were appends, with gap
     length,
     repeats: fc.boolean(),
   });
-  const property = fc.asyncProperty(fc.nat(100), fc.array(step), async (sectors, steps) => {
+  const property = fc.property(fc.nat(100), fc.array(step), async (sectors, steps) => {
     let expected = Buffer.alloc(512 * sectors);
     writeFileSync(path, expected);
     const file = await toPromise<File>((done) => new DiskFiles(directory).open('log', done));

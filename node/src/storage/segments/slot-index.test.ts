@@ -21,8 +21,8 @@ const runs = fc.array(
   { maxLength: 30 },
 );
 
-test('SlotIndex newest() finds, going back, every stretch with an entry of the slot that is not forgotten', () => {
-  fc.assert(
+test('SlotIndex newest() finds, going back, every stretch with an entry of the slot that is not forgotten', async () => {
+  await fc.assert(
     fc.property(runs, fc.nat(30), (given, forgotten) => {
       const index = new SlotIndex();
       const all: Added[] = [];

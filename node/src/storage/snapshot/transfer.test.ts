@@ -253,7 +253,7 @@ test('a full replica keeps its data if the snapshot is damaged', async () => {
 
 test('a snapshot arrives whole over links that lose, repeat and reorder frames', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.infiniteStream(fc.nat(99)), async (chance) => {
+    fc.property(fc.iterator(fc.nat(99), { minLength: Infinity }), async (chance) => {
       const draw = (): number => chance.next().value ?? 0;
       const world = new World();
       await world.addServer(1, 50);

@@ -8,7 +8,7 @@ export interface RuleCase {
   readonly name: string;
   /** The case runs at this cluster version and at every later one. */
   readonly since: number;
-  readonly run: (machines: StateMachines) => void;
+  readonly run: (machines: StateMachines) => void | Promise<void>;
 }
 
 /** From version 4 on, the limits are in the log. Low ones are reached quickly. */

@@ -125,8 +125,8 @@ function check(client: Caller, naive: NaiveHash): void {
   );
 }
 
-it('a hash with expiry times answers like a map that forgets fields at once, deleted or not', () => {
-  fc.assert(
+it('a hash with expiry times answers like a map that forgets fields at once, deleted or not', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const client = new Caller();
       const naive = new NaiveHash();

@@ -197,7 +197,7 @@ describe('RESTORE', () => {
     assert.equal(client.call('HGET to f'), 'v');
   });
 
-  it('refuses a malformed payload whose checksum is right, or makes a sound value of it', () => {
+  it('refuses a malformed payload whose checksum is right, or makes a sound value of it', async () => {
     const source = filled(3, 'paxoskv');
     const contents = Object.keys(READS).map(
       (key) => openPayload(source.words('DUMP', key) as string) as string,
@@ -223,7 +223,7 @@ describe('RESTORE', () => {
     );
     const client = new Caller();
     const counts = { refused: 0, taken: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...contents),
         fc.nat(2),

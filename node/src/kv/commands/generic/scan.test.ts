@@ -12,7 +12,7 @@ function run(store: Store, words: readonly string[]): Reply {
   return store.executor.execute(code, args, CONTEXT);
 }
 
-test('SCAN returns every key that is present throughout, and ends although keys are created all the time', () => {
+test('SCAN returns every key that is present throughout, and ends although keys are created all the time', async () => {
   const stable = Array.from({ length: 25 }, (_, index) => `stable:${index}`);
   const changeArbitrary = fc.oneof(
     keyArbitrary.map((key) => ['SET', key, 'x']),
@@ -21,7 +21,7 @@ test('SCAN returns every key that is present throughout, and ends although keys 
     fc.tuple(keyArbitrary, fc.constantFrom(...stable)).map(([from, to]) => ['RENAME', from, to]),
   );
   const turns = fc.array(fc.array(changeArbitrary, { maxLength: 4 }), { minLength: 1, maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(turns, fc.integer({ min: 1, max: 7 }), (changes, count) => {
       const store = new Store();
       for (const key of stable) run(store, ['SET', key, '1']);

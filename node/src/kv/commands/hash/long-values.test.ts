@@ -18,8 +18,8 @@ const step = fc.tuple(
   value,
 );
 
-test('a hash holds what a map holds, whatever the lengths of its values and their TTLs', () => {
-  fc.assert(
+test('a hash holds what a map holds, whatever the lengths of its values and their TTLs', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
       const client = new Caller();
       const model = new Map<string, { text: string; expiry: number }>();

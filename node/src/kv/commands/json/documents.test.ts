@@ -128,10 +128,10 @@ function merged(target: unknown, patch: unknown): unknown {
   return Object.fromEntries(result);
 }
 
-test('JSON.MERGE follows RFC 7396, also for matches inside other matches', () => {
+test('JSON.MERGE follows RFC 7396, also for matches inside other matches', async () => {
   const caller = holding('{"a":{"a":{}}}');
   converse(caller, 'JSON.MERGE k $..a {"b":1} => +OK\nJSON.GET k => {"a":{"a":{"b":1},"b":1}}');
-  fc.assert(
+  await fc.assert(
     fc.property(document, value, (target, patch) => {
       caller.words('JSON.SET', 'k', '$', JSON.stringify(target));
       caller.words('JSON.MERGE', 'k', '$', JSON.stringify(patch));

@@ -79,8 +79,8 @@ function numbersBelow(end: number): string[] {
 }
 
 describe('lists', () => {
-  it('hold what an array holds after the same steps, small or large, and leave nothing behind', () => {
-    fc.assert(
+  it('hold what an array holds after the same steps, small or large, and leave nothing behind', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
         const client = new Caller();
         let twin: string[] = [];

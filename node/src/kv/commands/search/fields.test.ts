@@ -161,11 +161,11 @@ const degrees = (max: number): fc.Arbitrary<number> =>
     fc.integer({ min: -1e6, max: 1e6 }).map((n) => (n * max) / 1e6),
   );
 
-test('a circle finds exactly the positions in it, also across the date line and near the poles', () => {
+test('a circle finds exactly the positions in it, also across the date line and near the poles', async () => {
   const offset = fc.integer({ min: -300, max: 300 }).map((hundredths) => hundredths / 100);
   const offsets = fc.array(fc.tuple(offset, offset), { minLength: 20, maxLength: 20 });
   const radian = Math.PI / 180;
-  fc.assert(
+  await fc.assert(
     fc.property(degrees(180), degrees(90), fc.nat(70), offsets, (longitude, latitude, scale, list) => {
       const meters = 10 ** (1 + scale / 11);
       const spread = Math.min(60, meters / 100_000);

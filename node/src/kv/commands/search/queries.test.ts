@@ -164,7 +164,7 @@ test('cluster version 6 keeps its queries', (context) => {
   assertFails('*', /not support 3 as DIALECT/, 'DIALECT 3');
 });
 
-test('any damaged query gets a result, or an error on one line with a position inside the query', () => {
+test('any damaged query gets a result, or an error on one line with a position inside the query', async () => {
   const valid = fc.constantFrom(
     '',
     '(@t|u:("red fox" | -bl*) ~*ox @g:{x | a\\-b} @n:[(1 +inf])',
@@ -177,7 +177,7 @@ test('any damaged query gets a result, or an error on one line with a position i
     fc.nat(255).map((byte) => String.fromCharCode(byte)),
   );
   const edits = fc.array(fc.tuple(fc.nat(60), fc.nat(3), piece), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(valid, edits, fc.constantFrom('1', '2'), (original, changes, dialect) => {
       let query: string = original;
       for (const [at, removed, added] of changes)

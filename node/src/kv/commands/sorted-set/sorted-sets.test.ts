@@ -41,13 +41,13 @@ describe('sorted sets', () => {
     assert.ok(Object.is((client.call('ZSCORE z b') as Double).value, 0));
   });
 
-  it('are the same whatever their size: a naive twin agrees on ranks, ranges and scores', () => {
+  it('are the same whatever their size: a naive twin agrees on ranks, ranges and scores', async () => {
     const change = fc.record({
       member: fc.integer({ min: 0, max: 400 }),
       score: fc.oneof(fc.integer({ min: -3, max: 3 }), fc.double({ noNaN: true })),
       isRemoved: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 600, size: 'max' }), (changes) => {
         const client = new Caller();
         const twin = new Map<string, number>();
@@ -82,14 +82,14 @@ describe('sorted sets', () => {
     );
   });
 
-  it('are the same whether members come in one command or one after the other', () => {
+  it('are the same whether members come in one command or one after the other', async () => {
     const entries = fc.array(fc.tuple(fc.integer({ min: -9, max: 9 }), fc.integer({ min: 0, max: 300 })), {
       minLength: 1,
       maxLength: 500,
       size: 'max',
     });
     const option = fc.constantFrom('NX', 'XX', 'GT', 'LT', 'CH');
-    fc.assert(
+    await fc.assert(
       fc.property(entries, entries, option, (first, second, word) => {
         const [together, single] = [new Caller(), new Caller()];
         for (const [options, added] of [

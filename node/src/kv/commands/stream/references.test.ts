@@ -67,7 +67,7 @@ describe('deletion policies', () => {
     assert.deepEqual(idsOf(client), [2, 5, 7, 8]);
   });
 
-  it('ACKED skips long runs of pending entries, and finds the acknowledged ones between them', () => {
+  it('ACKED skips long runs of pending entries, and finds the acknowledged ones between them', async () => {
     const filled = withPending(600, 2);
     const ids = Array.from({ length: 600 }, (_, index) => index + 1);
     const range = fc.tuple(fc.nat(599), fc.constantFrom(1, 2, 40, 300));
@@ -83,7 +83,7 @@ describe('deletion policies', () => {
       const kept = ids.filter((id) => !first.includes(id) || !second.includes(id));
       assert.deepEqual(idsOf(filled, 'c'), trim.startsWith('XADD') ? [...kept, 601] : kept);
     });
-    fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
   });
 
   it('ACKED is charged about the same for 200 pending entries as for 5,000', () => {

@@ -165,7 +165,7 @@ function* slowSnapshot(store: Store, values: ReadonlyMap<string, Buffer>): Gener
   assert(snapshotOf(copy.store).equals(atOnce), 'a restored replica writes the same snapshot');
 }
 
-test('strings equal plain buffers after partial writes, in rollbacks, snapshots and watches', () => {
+test('strings equal plain buffers after partial writes, in rollbacks, snapshots and watches', async () => {
   const property = fc.property(fc.array(stepArbitrary, { minLength: 4, maxLength: 12 }), (steps) => {
     const watched = new WatchedStore({ queueBytesMax: 2 ** 30, historyBytesMax: 2 ** 28 });
     const { store } = watched;
@@ -196,5 +196,5 @@ test('strings equal plain buffers after partial writes, in rollbacks, snapshots 
     while (store.reclaimer.reclaim());
     assert(store.storage.records.heap.capacityBytes < 32_768);
   });
-  fc.assert(property, { numRuns: 40, endOnFailure: true });
+  await fc.assert(property, { numRuns: 40, endOnFailure: true });
 });

@@ -11,7 +11,7 @@ const EDGES = [0, Number.MIN_VALUE, 1, Math.PI, 710, 745, Number.MAX_VALUE, Infi
 );
 
 for (const name of NAMES) {
-  test(`${name} agrees with that of Math but for the last bits, and on zeros, infinities and NaN`, () => {
+  test(`${name} agrees with that of Math but for the last bits, and on zeros, infinities and NaN`, async () => {
     const argument = fc.oneof(
       fc.double(),
       fc.noBias(fc.integer()).map((whole) => whole / 1e9),
@@ -22,7 +22,7 @@ for (const name of NAMES) {
       else assert.ok(Math.abs(ours - theirs) <= 3 * Number.EPSILON * Math.abs(theirs) + Number.MIN_VALUE);
     });
     const examples = EDGES.flatMap((x) => EDGES.map((y): [number, number] => [x, y]));
-    fc.assert(agrees, { examples, numRuns: 1_500 });
+    await fc.assert(agrees, { examples, numRuns: 1_500 });
   });
 }
 

@@ -10,12 +10,12 @@ test('whole powers are rounded correctly', () => {
     assert.equal(power(-3, exponent), Number((-3n) ** BigInt(exponent)));
 });
 
-test('any power differs from that of the platform in the last bit at most', () => {
+test('any power differs from that of the platform in the last bit at most', async () => {
   const numbers = fc.oneof(
     fc.double(),
     fc.integer({ min: -9999, max: 9999 }).map((count) => count / 100),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       numbers.filter((base) => Math.abs(base) !== 1),
       numbers,

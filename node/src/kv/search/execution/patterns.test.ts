@@ -27,8 +27,8 @@ function levenshtein(one: readonly string[], other: readonly string[]): number {
   return row.at(-1)!;
 }
 
-test('a fuzzy word matches within its Levenshtein distance in characters', () => {
-  fc.assert(
+test('a fuzzy word matches within its Levenshtein distance in characters', async () => {
+  await fc.assert(
     fc.property(word, word, fc.integer({ min: 1, max: 3 }), (one, other, edits) => {
       const isMatch = matches({ text: bytesOf(one), place: 'fuzzy', edits }, bytesOf(other));
       assert.equal(isMatch, levenshtein(one, other) <= edits);
@@ -37,10 +37,10 @@ test('a fuzzy word matches within its Levenshtein distance in characters', () =>
   );
 });
 
-test('a wildcard pattern matches like its regular expression', () => {
+test('a wildcard pattern matches like its regular expression', async () => {
   const symbols = fc.array(fc.constantFrom('a', 'é', '?', '*', '*', '\\*'), { minLength: 1, maxLength: 5 });
   const value = fc.array(fc.constantFrom('a', 'é', 'è', '*'), { minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(symbols, value, (pattern, characters) => {
       const source = pattern.map((symbol) => ({ '?': '.', '*': '.*' })[symbol as string] ?? symbol).join('');
       const isMatch = matches({ text: bytesOf(pattern), place: 'wildcard' }, bytesOf(characters));

@@ -17,7 +17,7 @@ function fieldOf({ componentBytes, dimensions, metric }: VectorShape): string {
   return `VECTOR FLAT 6 TYPE FLOAT${8 * componentBytes} DIM ${dimensions} DISTANCE_METRIC ${metric}`;
 }
 
-test('searches among hard vectors find what measuring every vector finds', () => {
+test('searches among hard vectors find what measuring every vector finds', async () => {
   const cases = vectorCases([1, 3, 16, 17, 100], 16);
   const property = fc.property(cases, fc.integer({ min: 1, max: 8 }), ({ shape, query, vectors }, count) => {
     const caller = new Caller();
@@ -44,7 +44,7 @@ test('searches among hard vectors find what measuring every vector finds', () =>
     const parameters = ['PARAMS', '4', 'q', vectorText(shape, query), 'r', String(radius)];
     assert.deepEqual(new Set(foundKeys(caller, '@v:[VECTOR_RANGE $r $q]', ...parameters)), new Set(within));
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test('a search of all vectors skips other fields, and documents or fields that have expired', () => {

@@ -30,9 +30,9 @@ test('a backslash joins the next character to a word', () => {
   assert.deepEqual(words('users\\.u1 a\\ b c\\\\.d e\\f g\\'), ['users.u1', 'a b', 'c\\', 'd', 'ef', 'g']);
 });
 
-test('no word is empty, and no word or stem contains a byte that the index reserves', () => {
+test('no word is empty, and no word or stem contains a byte that the index reserves', async () => {
   const unit = fc.constantFrom('\0', '\u0001', '\\', "\\'", 's', 'ing', 'Y', ' ', '\u00c3');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), (text) =>
       words(text).every((word) => word !== '' && Buffer.from(word + stemOf(word)).every((byte) => byte > 1)),
     ),

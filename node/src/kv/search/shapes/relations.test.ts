@@ -36,8 +36,8 @@ const figure = fc
     return { text: `POLYGON (${isCut ? cutRings : outline})`, cells };
   });
 
-test('polygons that share edges and vertices relate like the cells that they cover', () => {
-  fc.assert(
+test('polygons that share edges and vertices relate like the cells that they cover', async () => {
+  await fc.assert(
     fc.property(figure, figure, (one, other) => {
       const isIn = (inner: typeof one, outer: typeof one): boolean =>
         inner.cells.every(([x, y]) => outer.cells.some(([a, b]) => a === x && b === y));

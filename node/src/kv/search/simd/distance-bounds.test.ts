@@ -28,13 +28,13 @@ function assertBounded({ shape, query, vectors }: VectorCase): void {
   }
 }
 
-test('a bound never exceeds the distance of a hard vector', () => {
+test('a bound never exceeds the distance of a hard vector', async () => {
   const dimensions = [1, 2, 3, 5, 7, 8, 15, 16, 17, 33, 127, 768];
-  fc.assert(fc.property(vectorCases(dimensions, 12), assertBounded), { numRuns: 4 * RUNS.numRuns });
+  await fc.assert(fc.property(vectorCases(dimensions, 12), assertBounded), { numRuns: 4 * RUNS.numRuns });
 });
 
-test('a bound never exceeds the distance in the largest dimensions, where rounding errors add up', () => {
-  fc.assert(fc.property(vectorCases([DIMENSIONS_MAX - 1, DIMENSIONS_MAX], 4), assertBounded), {
+test('a bound never exceeds the distance in the largest dimensions, where rounding errors add up', async () => {
+  await fc.assert(fc.property(vectorCases([DIMENSIONS_MAX - 1, DIMENSIONS_MAX], 4), assertBounded), {
     numRuns: Math.ceil(RUNS.numRuns / 30),
   });
   for (const componentBytes of [4, 8] as const)

@@ -140,8 +140,8 @@ function play(
 
 const steps = fc.constantFrom(0, 1, 2, 5, 20);
 
-test('writes, rollbacks and restarts between the steps leave an exact index, equal on all replicas', () => {
-  fc.assert(
+test('writes, rollbacks and restarts between the steps leave an exact index, equal on all replicas', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.record({ steps, write }), { minLength: 4 }), (rounds) => {
       assert(play(CREATE, rounds, [], false).equals(play(CREATE, rounds, [], true)));
     }),
@@ -149,13 +149,13 @@ test('writes, rollbacks and restarts between the steps leave an exact index, equ
   );
 });
 
-test('fields that are added between the steps end up in an exact index, equal on all replicas', () => {
+test('fields that are added between the steps end up in an exact index, equal on all replicas', async () => {
   const first = 'FT.CREATE idx PREFIX 1 d SCHEMA note TEXT';
   const additions = ['more TEXT', 'v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2'].map(
     (field) => `FT.ALTER idx SCHEMA ADD ${field}`,
   );
   const round = fc.record({ steps, write: fc.oneof(write, write, fc.constantFrom(...additions)) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(round, { minLength: 6 }), (rounds) => {
       assert(play(first, rounds, additions, false).equals(play(first, rounds, additions, true)));
     }),

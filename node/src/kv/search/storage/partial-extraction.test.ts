@@ -49,9 +49,13 @@ function assertEqualsNewIndex(caller: Caller, schema: string): void {
 }
 
 /** `first` creates the key `k`. The command `wait` lets a second pass, and `expire` deletes what has expired. */
-function assertIndexFollows(schema: string, first: fc.Arbitrary<Words>, change: fc.Arbitrary<Words>): void {
+async function assertIndexFollows(
+  schema: string,
+  first: fc.Arbitrary<Words>,
+  change: fc.Arbitrary<Words>,
+): Promise<void> {
   const commands = fc.array(change, { minLength: 6, maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(first, commands, (creation, changes) => {
       const caller = indexed(schema, creation);
       for (const [name = '', ...args] of changes) {
@@ -79,7 +83,7 @@ const words = (...parts: (string | fc.Arbitrary<string | Words>)[]): fc.Arbitrar
     .tuple(...parts.map((part) => (typeof part === 'string' ? fc.constant(part.split(' ')) : part)))
     .map((values) => values.flat());
 
-test('after any changes of a hash, its index equals one that is built from scratch', () => {
+test('after any changes of a hash, its index equals one that is built from scratch', async () => {
   const field = fc.constantFrom('t', 's', 'g', 'n', 'v', 'other');
   const pair = fc.oneof(
     words(fc.constantFrom('t', 's', 'g', 'other'), text),
@@ -99,10 +103,10 @@ test('after any changes of a hash, its index equals one that is built from scrat
     words('EVAL', fc.constant("redis.call('HSET','k',unpack(ARGV)) string.rep('x',2^31)"), '0', pair),
     fc.constantFrom(['wait'], ['wait'], ['expire'], ['EXPIRE', 'k', '5']),
   );
-  assertIndexFollows(HASH_SCHEMA, words('HSET k', pair, pair, pair, pair), change);
+  await assertIndexFollows(HASH_SCHEMA, words('HSET k', pair, pair, pair, pair), change);
 });
 
-test('after any changes of a JSON document, its index equals one that is built from scratch', () => {
+test('after any changes of a JSON document, its index equals one that is built from scratch', async () => {
   const members = {
     t: fc.oneof(text, fc.array(text, { maxLength: 2 })),
     s: text,
@@ -134,7 +138,7 @@ test('after any changes of a JSON document, its index equals one that is built f
     words('JSON.ARRINSERT k', path, '0 "new"'),
     words('JSON.ARRTRIM k', path, '1 1'),
   );
-  assertIndexFollows(JSON_SCHEMA, words('JSON.SET k $', whole), change);
+  await assertIndexFollows(JSON_SCHEMA, words('JSON.SET k $', whole), change);
 });
 
 test('a write during a build completes the document within which the build has paused', () => {

@@ -20,7 +20,9 @@ export class Waiting extends Caller {
   leave: (() => void) | undefined;
   readonly clients = new WaitingClients({
     clock: { nowMs: () => this.clockMs },
-    observe: (event) => void (event.kind === 'notice' && this.notices.push(event.text)),
+    observe: (event) => {
+      if (event.kind === 'notice') this.notices.push(event.text);
+    },
     wake: () => undefined,
     self: 1,
     incarnation: 2,

@@ -18,8 +18,8 @@ const header = fc.option(
   { nil: undefined },
 );
 
-test('the store evaluates a condition as failedPrecondition() does, in every state of a key', () => {
-  fc.assert(
+test('the store evaluates a condition as failedPrecondition() does, in every state of a key', async () => {
+  await fc.assert(
     fc.property(header, header, fc.integer({ min: 0, max: 5 }), (ifMatch, ifNoneMatch, revision) => {
       const preconditions = parsePreconditions(ifMatch, ifNoneMatch);
       const { kind, expected } = conditionOf(preconditions);
@@ -32,8 +32,8 @@ test('the store evaluates a condition as failedPrecondition() does, in every sta
   );
 });
 
-test('percentDecode() undoes percentEncode() for any bytes', () => {
-  fc.assert(
+test('percentDecode() undoes percentEncode() for any bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 50 }), (bytes) => {
       const key = Buffer.from(bytes).toString('latin1');
       const encoded = percentEncode(key);

@@ -173,8 +173,8 @@ export class WatchRoute {
     const { socket } = request;
     response.detachSocket(socket);
     this.#webSockets.handleUpgrade(request, socket, NO_BYTES, (webSocket) => {
-      // The connection's listeners keep this object alive.
-      void new WatchSocket(webSocket, socket, {
+      // oxlint-disable-next-line eslint/no-new -- The connection's listeners keep this object alive.
+      new WatchSocket(webSocket, socket, {
         ...this.#context,
         login: loginOf(request),
         begin: (watchRequest, subscriber, done) =>

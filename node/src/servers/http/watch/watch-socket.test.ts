@@ -101,15 +101,15 @@ test('bad messages are refused by member, value and rule, and the connection goe
     ['[1]', 'the message must be an object: it is "[1]"'],
     [
       `{"type":${'['.repeat(100_000)}${']'.repeat(100_000)}}`,
-      'type must be create, cancel or progress: it is too large to show',
+      `type must be create, cancel or progress: it is ${'['.repeat(2048)}...`,
     ],
     [
       `{"type":"create","watch":1,"prefix":"","shard":${'['.repeat(100_000)}${']'.repeat(100_000)}}`,
-      'shard must be an integer of at least 0: it is too large to show',
+      `shard must be an integer of at least 0: it is ${'['.repeat(2048)}...`,
     ],
     [
       `{"type":"create","watch":1,"prefix":"","slots":${'['.repeat(100_000)}${']'.repeat(100_000)}}`,
-      'slots must be a string: it is too large to show',
+      `slots must be a string: it is ${'['.repeat(2048)}...`,
     ],
     [{ type: 'make' }, 'type must be create, cancel or progress: it is "make"'],
     [{ type: 'create', watch: 1 }, 'key or prefix must be given, and not both: it is null'],

@@ -30,6 +30,9 @@ test('ioredis gets an error that names the limit of a value, also in a pipeline,
   const server = await runServer(t, smallReplica(), { observer: (event) => events.push(event) });
   const redis = new Redis({ port: server.port, host: '127.0.0.1', maxRetriesPerRequest: 0 });
   t.after(() => redis.disconnect());
+  // The handshake of ioredis contains a command that only Redis Enterprise knows.
+  await redis.ping();
+  events.length = 0;
   await assert.rejects(redis.set('k', LONG), { message: SAID });
   const results = await redis.pipeline().set('a', '1').set('k', LONG).get('a').exec();
   assert.deepEqual(

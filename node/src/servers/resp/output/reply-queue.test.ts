@@ -6,9 +6,9 @@ import { ReplyQueue } from './reply-queue.ts';
 
 const ROUTES = ['server', 'read', 'write', 'readInLog'] as const;
 
-test('replies leave in the order of their requests, whatever the order in which they are known', () => {
+test('replies leave in the order of their requests, whatever the order in which they are known', async () => {
   const step = fc.oneof(fc.constantFrom(...ROUTES), fc.nat({ max: 200 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
       const replies = new ReplyQueue();
       const unsettled: { token: number; number: number }[] = [];

@@ -65,8 +65,8 @@ function splitAt(bytes: Buffer, positions: readonly number[]): Buffer[] {
 const bytesAsText = fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes).toString('latin1'));
 const words = fc.array(bytesAsText, { minLength: 1, maxLength: 6 });
 
-test('requests of any bytes are parsed as they were sent, wherever the stream is split', () => {
-  fc.assert(
+test('requests of any bytes are parsed as they were sent, wherever the stream is split', async () => {
+  await fc.assert(
     fc.property(
       fc.array(words, { maxLength: 8 }),
       fc.array(fc.nat(), { maxLength: 12 }),
@@ -85,7 +85,7 @@ test('a stream split after every byte parses the same', () => {
   assert.deepEqual(parseAll(chunks), { requests: [...sent, ['ping', 'x'], ['echo', 'y']], error: '' });
 });
 
-test('random bytes give the same requests or protocol error, wherever the stream is split', () => {
+test('random bytes give the same requests or protocol error, wherever the stream is split', async () => {
   const pieces = fc.oneof(
     fc.constantFrom(
       '*',
@@ -102,7 +102,7 @@ test('random bytes give the same requests or protocol error, wherever the stream
     ),
     bytesAsText,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(pieces, { maxLength: 20 }),
       fc.array(fc.nat(), { maxLength: 8 }),

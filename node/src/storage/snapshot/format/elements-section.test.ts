@@ -67,8 +67,8 @@ function apply(caller: Caller, { key, kind, first, count, bytes }: Change): void
 }
 
 describe('the elements of large collections in a snapshot', () => {
-  it('are those of its moment, whatever changes while it is written', () => {
-    fc.assert(
+  it('are those of its moment, whatever changes while it is written', async () => {
+    await fc.assert(
       fc.property(
         fc.array(change, { maxLength: 12 }),
         fc.array(change, { minLength: 1, maxLength: 30 }),

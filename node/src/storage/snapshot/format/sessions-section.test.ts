@@ -36,8 +36,8 @@ function write(images: readonly SessionImage[]): Buffer[] {
   return chunks;
 }
 
-test('sessions come back from their chunks as they were, in their order', () => {
-  fc.assert(
+test('sessions come back from their chunks as they were, in their order', async () => {
+  await fc.assert(
     fc.property(sessions, (images) => {
       const store = new Store();
       for (const fields of write(images)) readSessions(fields, HEADER, new StoreRestorer(store));

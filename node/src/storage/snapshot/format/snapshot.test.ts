@@ -113,8 +113,8 @@ const someFatSteps: fc.Arbitrary<readonly LogStep[]> = fc.array(
   { maxLength: 12 },
 );
 
-test('a snapshot restores the store of its moment, despite later writes and however its bytes are split', () => {
-  fc.assert(
+test('a snapshot restores the store of its moment, despite later writes and however its bytes are split', async () => {
+  await fc.assert(
     fc.property(
       someFatSteps,
       logArbitrary,
@@ -228,10 +228,10 @@ function assertRefused(bytes: Buffer): void {
   assert.throws(() => feed(new SnapshotReader(new Store()), bytes), saysWhereItIsDamaged);
 }
 
-test('a snapshot that stops anywhere is refused', () => {
+test('a snapshot that stops anywhere is refused', async () => {
   const bytes = Buffer.concat(EARLIER);
   assert.ok(EARLIER.length > 8);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(bytes.length - 1), (length) => assertRefused(bytes.subarray(0, length))),
     { numRuns: 30 },
   );
@@ -240,14 +240,14 @@ test('a snapshot that stops anywhere is refused', () => {
   }
 });
 
-test('a flipped bit anywhere is refused', () => {
+test('a flipped bit anywhere is refused', async () => {
   const original = Buffer.concat(EARLIER);
   const inHeads = EARLIER.map((_chunk, index) => Buffer.concat(EARLIER.slice(0, index)).length);
   const somePlace = fc.oneof(
     fc.nat(original.length - 1),
     fc.tuple(fc.constantFrom(...inHeads), fc.nat(8)).map(([start, offset]) => start + offset),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(somePlace, fc.nat(7), (place, bit) => {
       const bytes = Buffer.from(original);
       bytes.writeUInt8(bytes.readUInt8(place) ^ (1 << bit), place);
@@ -257,7 +257,7 @@ test('a flipped bit anywhere is refused', () => {
   );
 });
 
-test('chunks that are missing, doubled, moved or of another snapshot are refused', () => {
+test('chunks that are missing, doubled, moved or of another snapshot are refused', async () => {
   const originals = [EARLIER, LATER].map((chunks) => Buffer.concat(chunks));
   const someChunk = fc.tuple(fc.constantFrom(EARLIER, LATER), fc.nat(EARLIER.length - 1));
   const someSplice = fc.oneof(
@@ -268,7 +268,7 @@ test('chunks that are missing, doubled, moved or of another snapshot are refused
     }),
     fc.record({ at: fc.nat(EARLIER.length - 1), gone: fc.constant(1_000), from: fc.nat(EARLIER.length - 1) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(someSplice, (splice) => {
       const added =
         'from' in splice ? LATER.slice(splice.from) : splice.added.map(([chunks, index]) => chunks[index]);

@@ -18,13 +18,13 @@ function restored(items: readonly (readonly string[])[]): Store {
   return store;
 }
 
-test('definitions come back from their chunks in their order, and count as many bytes', () => {
+test('definitions come back from their chunks in their order, and count as many bytes', async () => {
   const change = fc.tuple(
     fc.constantFrom(...DEFINITION_KINDS),
     fc.constantFrom('', 'a', '\xff'),
     fc.option(fc.oneof(fc.string(), fc.constant('x'.repeat(50_000)))),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { size: 'medium' }), (changes) => {
       const store = new Store();
       for (const [kind, name, text] of changes) {

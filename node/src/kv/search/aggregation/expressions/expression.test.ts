@@ -140,7 +140,7 @@ test('the functions on times', () => {
   });
 });
 
-test('the calendar agrees with that of JavaScript', () => {
+test('the calendar agrees with that of JavaScript', async () => {
   const property = fc.property(fc.integer({ min: 0, max: TIME_SECONDS_MAX }), (seconds) => {
     const [moment, date] = [momentOf(seconds), new Date(1000 * seconds)];
     assert.deepEqual(
@@ -155,7 +155,7 @@ test('the calendar agrees with that of JavaScript', () => {
       ],
     );
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test('a malformed expression is refused with its position', () => {
@@ -184,7 +184,7 @@ test('depth, length and built texts are limited, but a long chain is not deep', 
   });
 });
 
-test('any sequence of tokens and bytes gives a value, or an error with a position', () => {
+test('any sequence of tokens and bytes gives a value, or an error with a position', async () => {
   const pieces = fc.oneof(
     fc.constantFrom(
       ...'( ) , + - * / % ^ ! < <= == != && || 0 1.5 1e308 @n @text @none $p NULL \\ \' " @'.split(' '),
@@ -216,10 +216,10 @@ test('any sequence of tokens and bytes gives a value, or an error with a positio
     if (result instanceof ErrorReply)
       assert(Number(/at offset (\d+)/.exec(result.message)?.[1]) <= source.length);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test('random arithmetic has the value of its tree', () => {
+test('random arithmetic has the value of its tree', async () => {
   type Tree = readonly [source: string, value: number];
   const { sum } = fc.letrec<Record<'sum' | 'product' | 'operand', Tree>>((tie) => ({
     operand: fc.oneof(
@@ -234,7 +234,7 @@ test('random arithmetic has the value of its tree', () => {
       .array(tie('product'), { minLength: 1, maxLength: 3 })
       .map((terms) => terms.reduce((left, right) => [`${left[0]}-${right[0]}`, left[1] - right[1]])),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(sum, ([source, value]) => assert.equal(evaluated(source), String(value))),
     RUNS,
   );

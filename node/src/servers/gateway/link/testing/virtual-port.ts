@@ -46,7 +46,9 @@ export class VirtualPort {
         replica,
         mode,
         clock: () => NOW_MS,
-        observer: (event) => void (event.kind === 'notice' && this.notices.push(event.text)),
+        observer: (event) => {
+          if (event.kind === 'notice') this.notices.push(event.text);
+        },
         memory: new ClientMemory(32 * 2 ** 20, loop),
         saves: new Saves(
           replica,
