@@ -27,7 +27,7 @@ export function sidebar(): DefaultTheme.SidebarItem[] {
     // A paragraph outside of lists and tables is at level 1.
     else if (token.level > 1) {
       for (const link of (token.children ?? []).flatMap((child) => child.attrGet('href') ?? [])) {
-        const [file] = partsOf(link);
+        const [file] = partsOf(String(link));
         if (!file.endsWith('.md')) continue;
         const { href, isPage } = linkOnSite(INDEX, file);
         if (isPage) groups.at(-1)?.pages.set(href, file);
