@@ -33,7 +33,8 @@ await serve(async (number) => {
   await cache.deleteMany(tagged);
   await expect('deleteMany with a hash tag', tagged, absent);
   const half = keys.slice(0, ENTRIES / 2);
-  const isRefused = !(await cache.deleteMany(half)) && errors.some((error) => error.includes('CROSSSLOT'));
+  const deleted = await cache.deleteMany(half);
+  const isRefused = !deleted.includes(true) && errors.some((error) => error.includes('CROSSSLOT'));
   if (isRefused) errors.length = 0;
   await expect(isRefused ? 'a refused deleteMany' : 'deleteMany', half, isRefused ? stored : absent);
 
