@@ -11,13 +11,16 @@ const REQUIREMENTS = {
   chromium: ['test -x "${CHROMIUM:-/usr/bin/chromium}"', 'install chromium, or set CHROMIUM to its path'],
   docker: ['docker info', 'install Docker and start its engine'],
   'git history': ['test "$(git rev-parse --is-shallow-repository)" = false', 'run "git fetch --unshallow"'],
-  go: ['go version', 'install Go'],
+  go: ['test "$(go env GOVERSION | sed -E "s/^go1[.]([0-9]+).*/\\1/")" -ge 27', 'install Go 1.27 or newer'],
   helm: ['helm version', 'install Helm'],
   iptables: [
     'unshare --map-root-user --net iptables -t nat -S',
     'install iptables, and allow user namespaces',
   ],
-  java: ['javac --release 17 --version && mvn --version', 'install Maven and JDK 17 or newer'],
+  java: [
+    'javac --release 25 --version && mvn --version | grep -Eq "Apache Maven (3[.][1-9][0-9]|[4-9])[.]"',
+    'install JDK 25 and Maven 3.10, or newer releases',
+  ],
   kubectl: ['kubectl version --client', 'install kubectl'],
   'kubectl 1.35': [
     'test "$(kubectl version --client | head -n 1 | cut -d . -f 2)" -ge 35',
@@ -46,9 +49,12 @@ const REQUIREMENTS = {
   openssl: ['openssl version', 'install openssl'],
   prometheus: ['prometheus --version && promtool --version', 'install prometheus and promtool'],
   python: [
-    "python3 -c 'import ensurepip, sys; assert sys.version_info >= (3, 11)'",
-    'install Python 3.11 or newer with venv',
+    "python3 -c 'import ensurepip, sys; assert sys.version_info >= (3, 15)'",
+    'install Python 3.15 or newer with venv',
   ],
+  // Some programs have no builds for the latest Python. See test/programs/README.md.
+  'python 3.12': ["PYENV_VERSION=3.12 python3.12 -c 'import ensurepip'", 'install Python 3.12 with venv'],
+  'python 3.14': ["PYENV_VERSION=3.14 python3.14 -c 'import ensurepip'", 'install Python 3.14 with venv'],
   redis: [
     '"${PAXOSKV_TEST_REDIS:-/usr/bin/redis-server}" --version && redis-cli --version',
     'install redis-server and redis-tools',

@@ -20,7 +20,7 @@ import {
   installAll,
   JAVA_LIBRARIES,
   type Language,
-  LETTUCE_7_LIBRARIES,
+  LETTUCE_6_LIBRARIES,
   PYTHON,
 } from './testing/languages.ts';
 
@@ -43,8 +43,8 @@ const CLIENTS: readonly ClusterClient[] = [
   { name: 'go-redis', language: 'go', application: [GO_APPLICATIONS, 'cluster'] },
   { name: 'redis-py', language: 'python', application: [PYTHON, 'cluster_client.py'] },
   inJava('Jedis'),
-  inJava('Lettuce 6'),
-  inJava('Lettuce 7', LETTUCE_7_LIBRARIES),
+  inJava('Lettuce 6', LETTUCE_6_LIBRARIES),
+  inJava('Lettuce 7'),
 ];
 
 const [SHARDS, REPLICAS] = THOROUGH ? [4, 3] : [2, 1];
@@ -183,7 +183,7 @@ test(
     const [first, second] = [await startRedisNode(t), await startRedisNode(t)];
     await first.cluster('ADDSLOTSRANGE', '0', '16383');
     await poll('the first node serves', first.isUp);
-    const { name, application } = inJava('Lettuce 6 by default');
+    const { name, application } = inJava('Lettuce 6 by default', LETTUCE_6_LIBRARIES);
     const output: string[] = [];
     const client = new ApplicationProcess(application, folderOf('java'), first.port, (line) =>
       output.push(line),

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { keySlot } from '../../node/lib/redis/key-slot.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { inJava, inNode, JudgingApplication } from './testing/judging-application.ts';
-import { installAll, LETTUCE_7_LIBRARIES } from './testing/languages.ts';
+import { installAll, JAVA_LIBRARIES } from './testing/languages.ts';
 
 const missing = await installAll(['node', 'java']);
 
@@ -27,7 +27,7 @@ test(
   { skip: missing.get('java') ?? false },
   async (t) => {
     const cluster = await ShardedCluster.start(t, { shards: 1 });
-    const application = inJava(LETTUCE_7_LIBRARIES, 'LettuceShardChannels.java');
+    const application = inJava(JAVA_LIBRARIES, 'LettuceShardChannels.java');
     const subscriber = new JudgingApplication(t, application, cluster.address(0).clusterPort);
     assert.equal(await subscriber.ask(0), '', 'subscriptions have ended before the split');
     await cluster.growTo(2);

@@ -6,21 +6,26 @@ import { promisify } from 'node:util';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
-import { folderOf, installAll, JAVA_LIBRARIES } from './testing/languages.ts';
+import { folderOf, installAll, JAVA_LIBRARIES, LETTUCE_6_LIBRARIES } from './testing/languages.ts';
 
 const skip = (await installAll(['java'])).get('java') ?? false;
 
-test('Lettuce with ReadFrom.REPLICA reads its own writes from other replicas', { skip }, async (t) => {
-  const cluster = await RealCluster.start(t);
-  const port = cluster.address(0).redisPort;
-  const master = await connectTo(t, port);
-  await call(master, 'CLIENT', 'SETINFO', 'LIB-NAME', 'Lettuce');
-  const info = async (): Promise<string> => (await call(master, 'INFO', 'ALL')) as string;
-  await eventually('the replicas are linked', async () => /slave1:/.test(await info()) || undefined);
+for (const [name, libraries] of [
+  ['Lettuce 6', LETTUCE_6_LIBRARIES],
+  ['Lettuce 7', JAVA_LIBRARIES],
+] as const) {
+  test(`${name} with ReadFrom.REPLICA reads its own writes from other replicas`, { skip }, async (t) => {
+    const cluster = await RealCluster.start(t);
+    const port = cluster.address(0).redisPort;
+    const master = await connectTo(t, port);
+    await call(master, 'CLIENT', 'SETINFO', 'LIB-NAME', 'Lettuce');
+    const info = async (): Promise<string> => (await call(master, 'INFO', 'ALL')) as string;
+    await eventually('the replicas are linked', async () => /slave1:/.test(await info()) || undefined);
 
-  const args = ['--class-path', JAVA_LIBRARIES, 'LettuceReplicas.java', String(port), '20'];
-  await promisify(execFile)('java', args, { cwd: folderOf('java'), signal: t.signal });
-  const statistics = await info();
-  assert.match(statistics, /cmdstat_set:calls=20,/);
-  assert.doesNotMatch(statistics, /cmdstat_get:/);
-});
+    const args = ['--class-path', libraries, 'LettuceReplicas.java', String(port), '20'];
+    await promisify(execFile)('java', args, { cwd: folderOf('java'), signal: t.signal });
+    const statistics = await info();
+    assert.match(statistics, /cmdstat_set:calls=20,/);
+    assert.doesNotMatch(statistics, /cmdstat_get:/);
+  });
+}

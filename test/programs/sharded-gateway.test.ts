@@ -15,7 +15,7 @@ import {
   JudgingApplication,
   SteadyRequests,
 } from './testing/judging-application.ts';
-import { GO_APPLICATIONS, installAll, LETTUCE_7_LIBRARIES, PYTHON } from './testing/languages.ts';
+import { GO_APPLICATIONS, installAll, JAVA_LIBRARIES, PYTHON } from './testing/languages.ts';
 
 interface Program extends Application {
   readonly name: string;
@@ -31,7 +31,7 @@ const PROGRAMS: readonly Program[] = [
     name: "Spring's cache",
     promise: 'is empty after clear()',
     listsKeys: true,
-    ...inJava(LETTUCE_7_LIBRARIES, 'SpringCache.java'),
+    ...inJava(JAVA_LIBRARIES, 'SpringCache.java'),
   },
   { name: 'Keyv', promise: 'reads, deletes and clears many keys', listsKeys: true, ...inNode('keyv.mjs') },
   {

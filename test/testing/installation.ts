@@ -54,10 +54,20 @@ export function pythonOf(environment: string): string {
   return path.join(environment, 'bin/python');
 }
 
+/** A folder names an older release of Python in `.python-version` if its packages lack builds for the latest. */
+export function olderPythonOf(folder: string): string | undefined {
+  const file = path.join(folder, '.python-version');
+  return existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined;
+}
+
 /** Makes a virtual environment with the packages in the `requirements.txt` of `folder`. */
 export async function installPythonPackages(folder: string, environment: string): Promise<void> {
-  await whenChanged(readFileSync(path.join(folder, 'requirements.txt'), 'utf8'), environment, async () => {
-    await runIn(folder, 'python3', '-m', 'venv', '--clear', environment);
+  // The interpreter runs in the folder, because pyenv reads `.python-version` there.
+  const python = `python${olderPythonOf(folder) ?? 3}`;
+  const interpreter = await runIn(folder, python, '--version');
+  const packages = readFileSync(path.join(folder, 'requirements.txt'), 'utf8');
+  await whenChanged(interpreter + packages, environment, async () => {
+    await runIn(folder, python, '-m', 'venv', '--clear', environment);
     await pip(folder, environment, 'install', '--requirement', 'requirements.txt');
   });
 }

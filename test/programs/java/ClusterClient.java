@@ -4,7 +4,6 @@ import io.lettuce.core.cluster.RedisClusterClient;
 import java.util.Scanner;
 import java.util.function.Consumer;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisCluster;
 
 /**
  * Each request increments a new key by 2 in a command, and by 1 in a script: java ClusterClient.java CLIENT.
@@ -36,7 +35,7 @@ public class ClusterClient {
   }
 
   private static Consumer<String> jedis() {
-    var cluster = new JedisCluster(new HostAndPort("127.0.0.1", PORT));
+    var cluster = redis.clients.jedis.RedisClusterClient.create(new HostAndPort("127.0.0.1", PORT));
     return key -> {
       cluster.incrBy(key, 2);
       cluster.eval(SCRIPT, 1, key);

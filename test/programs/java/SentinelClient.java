@@ -3,10 +3,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Scanner;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.redisson.Redisson;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
-import redis.clients.jedis.JedisSentinelPool;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.RedisSentinelClient;
 
 /**
  * A client with its default settings finds its master through Sentinel, and adds the number of each request to
@@ -38,12 +40,10 @@ public class SentinelClient {
   }
 
   private static Consumer<String> jedis(String key, List<String> sentinels) {
-    var pool = new JedisSentinelPool(MASTER, new LinkedHashSet<>(sentinels));
-    return number -> {
-      try (var connection = pool.getResource()) {
-        connection.sadd(key, number);
-      }
-    };
+    var addresses =
+        sentinels.stream().map(HostAndPort::from).collect(Collectors.toCollection(LinkedHashSet::new));
+    var client = RedisSentinelClient.builder().masterName(MASTER).sentinels(addresses).build();
+    return number -> client.sadd(key, number);
   }
 
   private static Consumer<String> lettuce(String key, List<String> sentinels) {

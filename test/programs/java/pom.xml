@@ -7,51 +7,49 @@
   <version>0</version>
   <packaging>pom</packaging>
   <properties>
-    <lettuce.version>6.5.5.RELEASE</lettuce.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
   </properties>
   <profiles>
-    <!-- Lettuce 7 has other defaults in cluster mode, and Spring's cache runs on it. -->
+    <!-- Spring Boot 3 uses Lettuce 6, which has other defaults in cluster mode. -->
     <profile>
-      <id>lettuce-7</id>
+      <id>lettuce-6</id>
       <properties>
-        <lettuce.version>7.9.0.RELEASE</lettuce.version>
+        <lettuce.version>6.5.5.RELEASE</lettuce.version>
       </properties>
-      <dependencies>
-        <dependency>
-          <groupId>org.springframework.data</groupId>
-          <artifactId>spring-data-redis</artifactId>
-          <version>4.1.4</version>
-        </dependency>
-      </dependencies>
     </profile>
   </profiles>
   <dependencies>
     <dependency>
       <groupId>org.redisson</groupId>
       <artifactId>redisson</artifactId>
-      <version>4.8.0</version>
+      <version>4.9.0</version>
     </dependency>
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
-      <version>5.2.0</version>
+      <version>8.0.2</version>
     </dependency>
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
       <version>${lettuce.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.data</groupId>
+      <artifactId>spring-data-redis</artifactId>
+      <version>4.2.1</version>
+    </dependency>
     <!-- Lettuce needs these to set TCP_USER_TIMEOUT. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
-      <version>4.2.18.Final</version>
+      <version>4.2.22.Final</version>
       <classifier>linux-x86_64</classifier>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
-      <version>4.2.18.Final</version>
+      <version>4.2.22.Final</version>
       <classifier>linux-aarch_64</classifier>
     </dependency>
   </dependencies>

@@ -2,7 +2,14 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { CACHE, installPythonPackages, pythonOf, runIn, whenChanged } from '../../testing/installation.ts';
+import {
+  CACHE,
+  installPythonPackages,
+  olderPythonOf,
+  pythonOf,
+  runIn,
+  whenChanged,
+} from '../../testing/installation.ts';
 
 type Toolchain = 'node' | 'python' | 'go' | 'ruby' | 'java';
 
@@ -14,6 +21,7 @@ export const TOOLCHAINS = {
   'search-python': 'python',
   arq: 'python',
   crawlee: 'python',
+  langchain: 'python',
   llamaindex: 'python',
   'older-redisvl': 'python',
   go: 'go',
@@ -30,21 +38,31 @@ export const GO_APPLICATIONS = path.join(INSTALLED, 'go-applications');
 const JAVA_FOLDER = path.join(INSTALLED, 'java');
 /** A class path: Java itself expands the asterisk. */
 export const JAVA_LIBRARIES = path.join(JAVA_FOLDER, '*');
-const LETTUCE_7_FOLDER = path.join(JAVA_FOLDER, 'lettuce-7');
-/** The same libraries, but with Lettuce 7 instead of 6. */
-export const LETTUCE_7_LIBRARIES = path.join(LETTUCE_7_FOLDER, '*');
-const COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
+const LETTUCE_6_FOLDER = path.join(JAVA_FOLDER, 'lettuce-6');
+/** The same libraries, but with Lettuce 6 instead of 7. */
+export const LETTUCE_6_LIBRARIES = path.join(LETTUCE_6_FOLDER, '*');
+const COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies';
 
-/** The prerequisite of each language, and a command that succeeds if it is installed. */
-const NEEDS: Readonly<Record<Toolchain, readonly [string, CommandLine]>> = {
+/** A prerequisite, and a command that succeeds in the folder of the programs if it is installed. */
+type Need = readonly [name: string, probe: CommandLine];
+
+const NEEDS: Readonly<Record<Toolchain, Need>> = {
   node: ['npm', ['npm', '--version']],
   python: [
-    'Python 3.11 or newer with venv',
-    ['python3', '-c', 'import ensurepip, sys; assert sys.version_info >= (3, 11)'],
+    'Python 3.15 or newer with venv',
+    ['python3', '-c', 'import ensurepip, sys; assert sys.version_info >= (3, 15)'],
   ],
-  go: ['Go', ['go', 'version']],
+  // The command fails if Go is older than `go.mod` requires and cannot download that release.
+  go: ['Go 1.27 or newer', ['go', 'list', '-m']],
   ruby: ['Ruby with Sidekiq (Debian: ruby-sidekiq)', ['sidekiq', '--version']],
-  java: ['JDK 17 or newer with Maven', ['sh', '-c', 'javac --release 17 --version && mvn --version']],
+  java: [
+    'JDK 25 or newer with Maven 3.10 or newer',
+    [
+      'sh',
+      '-c',
+      'javac --release 25 --version && mvn --version | grep -Eq "Apache Maven (3[.][1-9][0-9]|[4-9])[.]"',
+    ],
+  ],
 };
 
 export function pythonFor(language: Language): string {
@@ -63,11 +81,17 @@ export async function installAll(
   return new Map(await Promise.all(installing));
 }
 
+function needOf(language: Language): Need {
+  const version = olderPythonOf(folderOf(language));
+  if (version === undefined) return NEEDS[TOOLCHAINS[language]];
+  return [`Python ${version} with venv`, [`python${version}`, '-c', 'import ensurepip']];
+}
+
 async function install(language: Language): Promise<string | undefined> {
   const toolchain = TOOLCHAINS[language];
-  const [needed, [probe, ...probeArguments]] = NEEDS[toolchain];
-  if (spawnSync(probe, probeArguments).status !== 0) return `${needed} is not installed`;
   const cwd = folderOf(language);
+  const [needed, [probe, ...probeArguments]] = needOf(language);
+  if (spawnSync(probe, probeArguments, { cwd }).status !== 0) return `${needed} is not installed`;
   const run = async (file: string, ...args: string[]): Promise<void> => {
     await runIn(cwd, file, ...args);
   };
@@ -85,7 +109,7 @@ async function install(language: Language): Promise<string | undefined> {
       rmSync(JAVA_FOLDER, { recursive: true, force: true });
       const copy = ['--batch-mode', '--quiet', COPY_DEPENDENCIES];
       await run('mvn', ...copy, `-DoutputDirectory=${JAVA_FOLDER}`);
-      await run('mvn', ...copy, '-Plettuce-7', `-DoutputDirectory=${LETTUCE_7_FOLDER}`);
+      await run('mvn', ...copy, '-Plettuce-6', `-DoutputDirectory=${LETTUCE_6_FOLDER}`);
     });
   }
   return undefined;

@@ -19,7 +19,7 @@ function inJavaScript(file: string): Application {
 export const SEARCH_PROGRAMS: Readonly<Record<string, Application>> = {
   'LangGraph for Python': inPython('langgraph_app.py'),
   "LangGraph's conformance suite": inPython('conformance.py'),
-  'LangChain for Python': inPython('langchain_app.py'),
+  'LangChain for Python': inPython('langchain_app.py', 'langchain'),
   'Redis OM for Python': inPython('redis_om_app.py'),
   RedisVL: inPython('redisvl_app.py'),
   LlamaIndex: inPython('llamaindex_app.py', 'llamaindex'),

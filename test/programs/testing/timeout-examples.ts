@@ -44,18 +44,16 @@ const inJava = (packages: readonly string[], writer: string, write: string): Exa
       'Main.java',
       `
 ${packages.map((name) => `import ${name}.*;`).join('\n')}
-public class Main {
-  public static void main(String[] arguments) throws Exception {
-    String host = "127.0.0.1";
-    int port = ${SERVICE_PORT};
-    ${code}
-    for (var writer = ${writer}; ; Thread.sleep(100)) {
-      try {
-        writer.${write};
-        System.out.println("@ok");
-      } catch (RuntimeException error) {
-        System.out.println(error);
-      }
+void main() throws Exception {
+  String host = "127.0.0.1";
+  int port = ${SERVICE_PORT};
+  ${code}
+  for (var writer = ${writer}; ; Thread.sleep(100)) {
+    try {
+      writer.${write};
+      IO.println("@ok");
+    } catch (RuntimeException error) {
+      IO.println(error);
     }
   }
 }`,
