@@ -155,7 +155,7 @@ export function programsOfManual(directory: string): ExampleProgram[] {
 function programOf(name: string, code: string, directory: string): ExampleProgram {
   const { language, command } = EXAMPLES[name] as Example;
   const save = (file: string, source: string): string => {
-    const target = path.join(directory, `${name}-${file}`);
+    const target = path.join(directory, `${name}_${file}`);
     writeFileSync(target, source);
     return target;
   };
