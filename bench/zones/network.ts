@@ -27,7 +27,7 @@ export class ZoneNetwork implements Placement {
     const missing = ['cc', 'nsenter'].filter((program) => !isInstalled(program));
     if (missing.length > 0) throw new Error(`${missing.join(', ')} not found; add its folder to PATH`);
     const program = path.join(directory, 'relay');
-    await runTool('cc', ['-O2', '-o', program, RELAY_SOURCE]);
+    await runTool('cc', ['-std=c23', '-O2', '-o', program, RELAY_SOURCE]);
     const network = new ZoneNetwork(program);
     const descriptors = (await network.#nextLine()).split(' ');
     network.#namespaces = descriptors.map((each) => `/proc/${network.#relay.pid}/fd/${each}`);

@@ -20,7 +20,6 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sched.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -134,7 +133,7 @@ static void publish(int zone, int port) {
 static void accept_from(int listener) {
   struct endpoint *route = &endpoints[listener];
   struct sockaddr_in address = loopback(route->port);
-  int pair[] = {checked(accept(listener, NULL, NULL), "accept a connection"), socket_in(route->zone)};
+  int pair[] = {checked(accept(listener, nullptr, nullptr), "accept a connection"), socket_in(route->zone)};
   bool is_connected = connect(pair[1], (struct sockaddr *)&address, sizeof address) == 0;
   for (int side = 0; side < 2; side++) {
     if (!is_connected) {
@@ -152,7 +151,7 @@ static void accept_from(int listener) {
 static int64_t arrival_ns(struct msghdr *message) {
   struct cmsghdr *header = CMSG_FIRSTHDR(message);
   int64_t age_ns = 0;
-  if (header != NULL && header->cmsg_type == SCM_TIMESTAMPNS) {
+  if (header != nullptr && header->cmsg_type == SCM_TIMESTAMPNS) {
     struct timespec stamp;
     memcpy(&stamp, CMSG_DATA(header), sizeof stamp);
     age_ns = now_ns(CLOCK_REALTIME) - nanoseconds(stamp);
@@ -162,10 +161,10 @@ static int64_t arrival_ns(struct msghdr *message) {
 
 static void enqueue(struct endpoint *to, const char *bytes, size_t length, int64_t arrived_ns) {
   struct chunk *chunk = malloc(sizeof *chunk + length);
-  checked(chunk == NULL ? -1 : 0, "allocate memory");
+  checked(chunk == nullptr ? -1 : 0, "allocate memory");
   *chunk = (struct chunk){.arrived_ns = arrived_ns, .length = length};
   memcpy(chunk->bytes, bytes, length);
-  if (to->first == NULL) to->first = chunk;
+  if (to->first == nullptr) to->first = chunk;
   else to->last->next = chunk;
   to->last = chunk;
 }
@@ -174,7 +173,7 @@ static void receive(int descriptor, bool is_closing) {
   static char bytes[READ_BYTES_MAX];
   struct endpoint *from = &endpoints[descriptor];
   while (!from->has_ended) {
-    _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct timespec))];
+    alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct timespec))];
     struct iovec buffer = {bytes, sizeof bytes};
     struct msghdr message = {
         .msg_iov = &buffer, .msg_iovlen = 1, .msg_control = control, .msg_controllen = sizeof control};
@@ -194,14 +193,14 @@ static void drop_first(struct endpoint *endpoint) {
 }
 
 static void disconnect(int descriptor) {
-  while (endpoints[descriptor].first != NULL) drop_first(&endpoints[descriptor]);
+  while (endpoints[descriptor].first != nullptr) drop_first(&endpoints[descriptor]);
   close(descriptor);
 }
 
 /* Sends what is due, and returns the time at which more is due. */
 static int64_t deliver(int descriptor) {
   struct endpoint *to = &endpoints[descriptor];
-  while (to->first != NULL && !to->is_full) {
+  while (to->first != nullptr && !to->is_full) {
     struct chunk *chunk = to->first;
     int64_t now = now_ns(CLOCK_MONOTONIC), due_ns = chunk->arrived_ns + to->delay_ns - EARLY_NS / 2;
     if (due_ns - EARLY_NS / 2 > now) return due_ns;
@@ -228,7 +227,7 @@ static int64_t deliver(int descriptor) {
 static void obey(void) {
   char line[64];
   int zone, port;
-  if (fgets(line, sizeof line, stdin) == NULL) exit(0);
+  if (fgets(line, sizeof line, stdin) == nullptr) exit(0);
   if (sscanf(line, "publish %d %d", &zone, &port) == 2 && zone >= 0 && zone < zones) {
     publish(zone, port);
     puts("ok");
@@ -246,7 +245,7 @@ static void serve(void) {
     int64_t wait_ns = next_ns - now_ns(CLOCK_MONOTONIC);
     if (wait_ns < 0) wait_ns = 0;
     struct timespec timeout = {wait_ns / SECOND_NS, wait_ns % SECOND_NS};
-    int count = epoll_pwait2(poller, events, EVENTS_MAX, next_ns == INT64_MAX ? NULL : &timeout, NULL);
+    int count = epoll_pwait2(poller, events, EVENTS_MAX, next_ns == INT64_MAX ? nullptr : &timeout, nullptr);
     if (count < 0 && errno != EINTR) checked(count, "wait for events");
     for (int index = 0; index < count; index++) {
       int descriptor = events[index].data.fd;
@@ -279,6 +278,6 @@ int main(int count, char **arguments) {
   for (int zone = 0; zone < zones; zone++) namespaces[zone] = create_zone();
   for (int zone = 0; zone < zones; zone++) printf("%d%c", namespaces[zone], zone == zones - 1 ? '\n' : ' ');
   poller = checked(epoll_create1(0), "create an epoll instance");
-  watch(STDIN_FILENO, EPOLLIN, (struct endpoint){0});
+  watch(STDIN_FILENO, EPOLLIN, (struct endpoint){});
   serve();
 }

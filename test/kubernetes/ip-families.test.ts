@@ -22,6 +22,7 @@ import { RealCluster } from '../testing/real-cluster.ts';
 const START_MS_MAX = 60_000;
 /** Makes `socket` fail as it does after booting with `ipv6.disable=1`. */
 const WITHOUT_IPV6 = `
+#define _GNU_SOURCE
 #include <errno.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -171,7 +172,7 @@ test(
   { skip: noCompiler },
   async (t) => {
     const library = path.join(folder, 'without-ipv6.so');
-    execFileSync('cc', ['-shared', '-fPIC', '-o', library, '-xc', '-'], { input: WITHOUT_IPV6 });
+    execFileSync('cc', ['-std=c23', '-shared', '-fPIC', '-o', library, '-xc', '-'], { input: WITHOUT_IPV6 });
     const addresses = addressesOf(await freePortBase(1), 0);
     run(t, replicaCommand(addresses), { LD_PRELOAD: library });
     await responds(`http://127.0.0.1:${addresses.adminPort}/readyz`);
