@@ -38,6 +38,27 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/prepare
+      # The toolchains of the programs that the tests run. The last release of Python becomes `python3`.
+      - uses: actions/setup-python@v6
+        with:
+          python-version: |
+            3.12
+            3.14
+            3.15
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: test/programs/go/go.mod
+          cache: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Install Maven
+        run: |
+          mvn --batch-mode dependency:copy -DoutputDirectory="$RUNNER_TEMP" \
+            -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin
+          tar -xzf "$RUNNER_TEMP/apache-maven-3.10.3-bin.tar.gz" -C "$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >> "$GITHUB_PATH"
       - name: Make room for the nodes of kind and the API servers
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
       # Some tests mount file systems and create cgroups, which requires root.

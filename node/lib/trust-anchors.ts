@@ -1,7 +1,7 @@
 /**
  * Lets TLS trust an intermediate CA whose root is not given, which is what cert-manager writes to `ca.crt` if
  * its issuer does not know the root. OpenSSL ends a chain only at a self-signed certificate, or at one with
- * explicit trust settings. The option `allowPartialTrustChain` would be simpler, but servers of Node.js 24
+ * explicit trust settings. The option `allowPartialTrustChain` would be simpler, but servers of Node.js 26
  * ignore it.
  */
 import { X509Certificate } from 'node:crypto';
