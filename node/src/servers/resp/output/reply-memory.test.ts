@@ -221,7 +221,8 @@ function measureRunning(batch: readonly Sample[]): Measurements {
   const transaction = run([['MULTI'], ...requests, ['DEL', 'absent'], MEASURE], EXEC);
   // The replies of a transaction are accounted for when it has ended.
   transaction.accountedBytes += transaction.changesBytes + transaction.replyBytes;
-  const script = run([], inScript(requests));
+  // A request for a cursor would end the script.
+  const script = run([], inScript(requests.filter((words) => !words.includes('WITHCURSOR'))));
   script.accountedBytes += script.scriptBytes;
   return [
     ['while a transaction runs', transaction],
