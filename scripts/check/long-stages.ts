@@ -89,7 +89,7 @@ export const LONG_STAGES: readonly Stage[] = [
   {
     name: 'search-programs',
     commands: [programs('search', 'search-crashes', 'search-upgrade', 'crawlee')],
-    needs: ['git history', 'python'],
+    needs: ['git history', 'python', 'python 3.12', 'python 3.14'],
   },
   { name: 'restarts', commands: [programs('restarts')], needs: ['python', 'sidekiq', 'valkey'] },
   {
@@ -107,7 +107,7 @@ export const LONG_STAGES: readonly Stage[] = [
     needs: [...LANGUAGES, 'iptables', 'nchan', 'network namespaces'],
   },
   { name: 'scale', commands: [programs('scale')], needs: LANGUAGES },
-  { name: 'superset', commands: [programs('superset')], needs: ['python'] },
+  { name: 'superset', commands: [programs('superset')], needs: ['python 3.12'] },
   {
     name: 'alerts',
     commands: [`${TEST} monitoring/alerts/`, long('alerts/')],

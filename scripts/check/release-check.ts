@@ -97,7 +97,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
       `PAXOSKV_TEST_FAULTS=5 ${programs('gateway')}`,
       `PAXOSKV_TEST_KILLS=5 ${programs('search-crashes')}`,
     ],
-    needs: ['go', 'python', 'sidekiq', 'tcl'],
+    needs: ['go', 'python', 'python 3.14', 'sidekiq', 'tcl'],
   },
   { name: 'package', commands: [long('package/')], needs: ['helm'] },
   {
