@@ -19,9 +19,6 @@ const FLAGS = [
   '--max-inlined-bytecode-size=300',
   '--no-turbo-loop-peeling',
   '--no-turboshaft-loop-unrolling',
-  // V8 still collects the garbage of a quiet replica, but keeps the hidden classes of short-lived objects.
-  // Most optimized code depends on those.
-  '--no-memory-reducer-favors-memory',
   // After one burst, V8 would allocate the objects of requests in the old generation for good. They would
   // keep their arguments alive until a full collection. The data, which does live long, is not in the heap.
   '--no-allocation-site-pretenuring',

@@ -5,9 +5,9 @@ import type { MemoryGuard } from '../../flow/guard/guard.ts';
 import { TICK_MS } from '../../replica/limits.ts';
 
 /** With this flag, V8 collects when buffers have grown by a factor, instead of after every 64 MiB. */
-const PROPORTIONAL_FLAG = 'external-memory-accounted-in-global-limit';
+export const PROPORTIONAL_FLAG = 'external-memory-accounted-in-global-limit';
 /** V8 prints an error for a flag that it does not know, and other versions may have another default. */
-const HAS_PROPORTIONAL_FLAG = process.versions.v8.startsWith('13.');
+export const HAS_PROPORTIONAL_FLAG = process.versions.v8.startsWith('14.');
 
 /**
  * Starts guarding the memory, and returns a function that stops it. Loading allocates buffers quickly, but
