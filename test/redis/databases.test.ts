@@ -8,8 +8,9 @@ import { RealCluster } from '../testing/real-cluster.ts';
 
 test('numbered databases', async (t) => {
   const cluster = await RealCluster.start(t);
-  const open = (replica: number, db: number): Redis => {
-    const client = new Redis({ port: cluster.address(replica).redisPort, db, maxRetriesPerRequest: null });
+  const open = (replica: number, db: number, protocol: 2 | 3 = 3): Redis => {
+    const port = cluster.address(replica).redisPort;
+    const client = new Redis({ port, db, protocol, maxRetriesPerRequest: null });
     // The last test kills the replicas.
     client.on('error', () => undefined);
     t.after(() => client.disconnect());
@@ -47,7 +48,8 @@ test('numbered databases', async (t) => {
 
   await t.test('notifications name the database, and tracking sees a change in any', async () => {
     await zero.config('SET', 'notify-keyspace-events', 'EA');
-    const listener = open(2, 0);
+    // Only in RESP2 does an invalidation arrive as a message of a channel.
+    const listener = open(2, 0, 2);
     const listenerId = await listener.client('ID');
     const heard: string[] = [];
     listener.on('pmessage', (_pattern, channel, key) => heard.push(`${channel} ${key}`));
