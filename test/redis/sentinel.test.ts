@@ -92,7 +92,15 @@ test('the port uses TLS, and has a password of its own', { skip: withoutOpenssl 
   const tls = { ca: authority.pem };
   const port = cluster.sentinelPort(0);
 
-  const direct = new Redis({ host, port, tls, enableReadyCheck: false, retryStrategy: () => null });
+  // In RESP3, ioredis would close the connection when its HELLO is refused for lack of a password.
+  const direct = new Redis({
+    host,
+    port,
+    tls,
+    protocol: 2,
+    enableReadyCheck: false,
+    retryStrategy: () => null,
+  });
   t.after(() => direct.disconnect());
   await assert.rejects(direct.call('SENTINEL', 'MASTERS'), /NOAUTH/);
   await assert.rejects(direct.subscribe('+switch-master'), /NOAUTH/);
