@@ -18,8 +18,14 @@ export class ExactlyOnce {
 
   constructor(replicas: readonly Address[]) {
     this.#replicas = replicas.map((address) => {
-      // Retries are handled by `#untilAnswered`, not by ioredis.
-      const client = new Redis({ ...address, maxRetriesPerRequest: 0, commandTimeout: ANSWER_MS_MAX });
+      // Retries are handled by `#untilAnswered`, not by ioredis. In RESP3, the replies of wrapped commands
+      // would have other shapes than ioredis returns for the same commands.
+      const client = new Redis({
+        ...address,
+        protocol: 2,
+        maxRetriesPerRequest: 0,
+        commandTimeout: ANSWER_MS_MAX,
+      });
       // ioredis reconnects by itself. Meanwhile, requests go to the next replica.
       return client.on('error', () => undefined);
     });
