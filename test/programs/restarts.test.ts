@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { startRedisProgram } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
@@ -122,6 +123,12 @@ test(`job queues with default settings, through ${ROLLS} rolling restarts`, { sk
     }
     const workOnce = (): Promise<unknown> => Promise.all(queues.runs.map((run) => run.workOnce()));
     await workOnce();
+    // RQ still records the result of a job after the job has reported that it is done.
+    const admin = await RespConnection.open(cluster.address(0).redisPort);
+    await eventually('the worker of RQ waits for a job', async () =>
+      /flags=b.* cmd=blmove/.test((await admin.ask('CLIENT', 'LIST')) ?? ''),
+    );
+    admin.close();
     await cluster.kill(1, 2);
     await pause(OUTAGE_MS);
     for (const index of [1, 2]) cluster.restart(index);
