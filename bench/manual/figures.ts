@@ -57,9 +57,10 @@ export function readmeParts(run: RecordedRun): Record<string, string> {
     ...columnsOf(run, ['paxoskv', 'etcd', 'valkey'], ['operationsPerSecond']),
     ratioColumn(run, 'etcd'),
   ]);
+  const nodeMajor = Number.parseInt(run.machine.node.replace(/^v/, ''));
   const setting =
-    `Three replicas and 50 clients share one machine with ${run.machine.cores} cores, and values have ` +
-    `${VALUE_BYTES} bytes:`;
+    `Three replicas on Node.js ${nodeMajor} and 50 clients share one machine with ${run.machine.cores} cores, ` +
+    `and values have ${VALUE_BYTES} bytes:`;
   return { speed: introduced(setting, table), bullmq: bullmqComparison(run) };
 }
 
