@@ -24,5 +24,8 @@ export const DOWN_AFTER_MS = 1_000;
  */
 export const SETTLE_MS = 1_000;
 export const REVIEW_INTERVAL_MS = 100;
-/** This is longer than the 2 s that ioredis waits at most between two attempts to reconnect. */
+/**
+ * This is longer than the 2 s that ioredis 5 waits at most between two attempts to reconnect. The manual asks
+ * for the same limit with ioredis 6.
+ */
 export const FAILOVER_DETECTOR_DELAY_MS = 3_000;
