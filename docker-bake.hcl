@@ -20,7 +20,7 @@ target "default" {
   matrix     = { image = ["node", "operator"] }
   name       = image
   dockerfile = "Dockerfile.${image}"
-  tags       = ["${REPOSITORY}/${image}:0.6.0", "${REPOSITORY}/${image}:latest"]
+  tags       = ["${REPOSITORY}/${image}:0.7.0", "${REPOSITORY}/${image}:latest"]
   args       = { BASE_IMAGE = BASE_IMAGE, REVISION = REVISION }
 }
 

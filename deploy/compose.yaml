@@ -2,7 +2,7 @@
 name: paxoskv
 
 x-container: &container
-  image: ${PAXOSKV_IMAGE:-paxoskv/node:0.6.0}
+  image: ${PAXOSKV_IMAGE:-paxoskv/node:0.7.0}
   # Do not pull: an image with this name in a public registry does not come from this project.
   pull_policy: never
   restart: unless-stopped

@@ -2,7 +2,7 @@
 openapi: 3.1.0
 info:
   title: PaxosKV
-  version: 0.6.0
+  version: 0.7.0
   description: >-
     The /v1 API, which every replica serves on its HTTP port. See docs/reference/http.md and
     docs/reference/watch.md. /v1/kv?key={key} is the same as /v1/kv/{key}, for keys such as .. that cannot

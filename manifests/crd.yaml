@@ -170,10 +170,10 @@ spec:
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]([-a-zA-Z0-9._/]|:[0-9]+[/])*[a-zA-Z0-9](:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}|@sha256:[a-f0-9]{64}|:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}@sha256:[a-f0-9]{64})$')
-                      message: must be an image with a tag or a digest, such as paxoskv/node:0.6.0
+                      message: must be an image with a tag or a digest, such as paxoskv/node:0.7.0
                     - rule: '!self.endsWith('':latest'')'
-                      message: 'must name a version, such as paxoskv/node:0.6.0: with "latest", pods of one cluster can run different releases'
-                  default: paxoskv/node:0.6.0
+                      message: 'must name a version, such as paxoskv/node:0.7.0: with "latest", pods of one cluster can run different releases'
+                  default: paxoskv/node:0.7.0
                 clusterVersion:
                   description: Finishes an upgrade by raising the cluster version to this one, without a restart. The previous image cannot return afterwards.
                   type: integer
@@ -1728,9 +1728,9 @@ spec:
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-zA-Z0-9._/]|:[0-9]+[/])*[a-zA-Z0-9](:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}|@sha256:[a-f0-9]{64}|:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}@sha256:[a-f0-9]{64})$')
-                          message: must be an image with a tag or a digest, such as paxoskv/node:0.6.0
+                          message: must be an image with a tag or a digest, such as paxoskv/node:0.7.0
                         - rule: '!self.endsWith('':latest'')'
-                          message: 'must name a version, such as paxoskv/node:0.6.0: with "latest", pods of one cluster can run different releases'
+                          message: 'must name a version, such as paxoskv/node:0.7.0: with "latest", pods of one cluster can run different releases'
                     nodeSelector:
                       description: Labels that a node must have. Applications on other nodes cannot use the Service.
                       type: object
@@ -4527,7 +4527,7 @@ spec:
                   fieldPath: .shardOf
               default:
                 replicas: 3
-                image: paxoskv/node:0.6.0
+                image: paxoskv/node:0.7.0
                 imagePullPolicy: IfNotPresent
                 storage:
                   size: 10Gi

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 783aac2da6a9be3f3ce45ca3c2fdea6cbeee8ab09c74967e66fe74d984e99533
+# sha256 of the chart's files: 50f1996d0f34e334db577e2580a1ca15fc64d325952d5676e723780adcb6a8a1
 ---
 apiVersion: v1
 kind: Namespace
@@ -23,7 +23,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   podSelector:
     matchLabels:
@@ -64,7 +64,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -76,7 +76,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
   annotations:
     argocd.argoproj.io/sync-options: Prune=false,ServerSideApply=true
 spec:
@@ -244,10 +244,10 @@ spec:
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]([-a-zA-Z0-9._/]|:[0-9]+[/])*[a-zA-Z0-9](:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}|@sha256:[a-f0-9]{64}|:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}@sha256:[a-f0-9]{64})$')
-                      message: must be an image with a tag or a digest, such as paxoskv/node:0.6.0
+                      message: must be an image with a tag or a digest, such as paxoskv/node:0.7.0
                     - rule: '!self.endsWith('':latest'')'
-                      message: 'must name a version, such as paxoskv/node:0.6.0: with "latest", pods of one cluster can run different releases'
-                  default: paxoskv/node:0.6.0
+                      message: 'must name a version, such as paxoskv/node:0.7.0: with "latest", pods of one cluster can run different releases'
+                  default: paxoskv/node:0.7.0
                 clusterVersion:
                   description: Finishes an upgrade by raising the cluster version to this one, without a restart. The previous image cannot return afterwards.
                   type: integer
@@ -1802,9 +1802,9 @@ spec:
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-zA-Z0-9._/]|:[0-9]+[/])*[a-zA-Z0-9](:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}|@sha256:[a-f0-9]{64}|:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}@sha256:[a-f0-9]{64})$')
-                          message: must be an image with a tag or a digest, such as paxoskv/node:0.6.0
+                          message: must be an image with a tag or a digest, such as paxoskv/node:0.7.0
                         - rule: '!self.endsWith('':latest'')'
-                          message: 'must name a version, such as paxoskv/node:0.6.0: with "latest", pods of one cluster can run different releases'
+                          message: 'must name a version, such as paxoskv/node:0.7.0: with "latest", pods of one cluster can run different releases'
                     nodeSelector:
                       description: Labels that a node must have. Applications on other nodes cannot use the Service.
                       type: object
@@ -4601,7 +4601,7 @@ spec:
                   fieldPath: .shardOf
               default:
                 replicas: 3
-                image: paxoskv/node:0.6.0
+                image: paxoskv/node:0.7.0
                 imagePullPolicy: IfNotPresent
                 storage:
                   size: 10Gi
@@ -5862,7 +5862,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 rules:
   - apiGroups:
       - paxoskv.dev
@@ -6100,7 +6100,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
     servicebinding.io/controller: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
@@ -6126,7 +6126,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
 rules:
@@ -6151,7 +6151,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -6171,7 +6171,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 rules:
   - apiGroups:
       - coordination.k8s.io
@@ -6199,7 +6199,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -6219,7 +6219,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   type: ClusterIP
   selector:
@@ -6243,7 +6243,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   replicas: 2
   strategy:
@@ -6260,7 +6260,7 @@ spec:
         app.kubernetes.io/instance: paxoskv-operator
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: paxoskv
-        app.kubernetes.io/version: 0.6.0
+        app.kubernetes.io/version: 0.7.0
     spec:
       serviceAccountName: paxoskv-operator
       automountServiceAccountToken: true
@@ -6295,7 +6295,7 @@ spec:
               app.kubernetes.io/component: operator
       containers:
         - name: operator
-          image: paxoskv/operator:0.6.0
+          image: paxoskv/operator:0.7.0
           imagePullPolicy: IfNotPresent
           args:
             - --lease-namespace=paxoskv-system

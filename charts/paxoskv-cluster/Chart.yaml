@@ -2,8 +2,8 @@ apiVersion: v2
 name: paxoskv-cluster
 description: A PaxosKV cluster, a linearizable key-value store for Redis clients. Requires the operator
 type: application
-version: 0.6.0
-appVersion: 0.6.0
+version: 0.7.0
+appVersion: 0.7.0
 # The same requirement as in the operator's chart.
 kubeVersion: '>=1.31.0-0'
 keywords:
@@ -18,7 +18,7 @@ annotations:
   artifacthub.io/prerelease: 'true'
   artifacthub.io/images: |
     - name: node
-      image: paxoskv/node:0.6.0
+      image: paxoskv/node:0.7.0
   artifacthub.io/changes: |
     - kind: added
       description: This chart

@@ -20,7 +20,7 @@ shards: null
 # -- How gateways serve pipelines and commands that span several shards. A change restarts no pod. CONFIG SET cannot override these settings. Fields: pipelineOrder, crossSlotCommands.
 routing: null
 # -- The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
-image: paxoskv/node:0.6.0
+image: paxoskv/node:0.7.0
 # -- Finishes an upgrade by raising the cluster version to this one, without a restart. The previous image cannot return afterwards.
 clusterVersion: null
 # -- When nodes pull the image.

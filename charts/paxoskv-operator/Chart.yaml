@@ -2,8 +2,8 @@ apiVersion: v2
 name: paxoskv-operator
 description: Runs PaxosKV clusters, linearizable key-value stores for Redis clients
 type: application
-version: 0.6.0
-appVersion: 0.6.0
+version: 0.7.0
+appVersion: 0.7.0
 # The PaxosCluster CRD uses isCIDR(), which requires Kubernetes 1.31.
 kubeVersion: '>=1.31.0-0'
 keywords:
@@ -21,9 +21,9 @@ annotations:
   artifacthub.io/prerelease: 'true'
   artifacthub.io/images: |
     - name: operator
-      image: paxoskv/operator:0.6.0
+      image: paxoskv/operator:0.7.0
     - name: node
-      image: paxoskv/node:0.6.0
+      image: paxoskv/node:0.7.0
   artifacthub.io/crds: |
     - kind: PaxosCluster
       version: v1alpha1

@@ -10,7 +10,7 @@ metadata:
   name: orders
 spec:
   replicas: 3
-  image: paxoskv/node:0.6.0
+  image: paxoskv/node:0.7.0
   storage:
     size: 50Gi
     storageClassName: fast

@@ -5,4 +5,4 @@
 export const REDIS_VERSION = '7.4.0';
 
 /** `npm run generate` copies this number from the root `package.json`. */
-export const PAXOSKV_VERSION = '0.6.0';
+export const PAXOSKV_VERSION = '0.7.0';

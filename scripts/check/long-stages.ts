@@ -78,7 +78,7 @@ export const LONG_STAGES: readonly Stage[] = [
   {
     // An upgraded cluster runs at the version of the previous release until its owner finishes the upgrade.
     name: 'unfinished-upgrade',
-    commands: [`PAXOSKV_MAX_CLUSTER_VERSION=6 PAXOSKV_TEST_FAULTS=5 ${programs('programs', 'gateway')}`],
+    commands: [`PAXOSKV_MAX_CLUSTER_VERSION=7 PAXOSKV_TEST_FAULTS=5 ${programs('programs', 'gateway')}`],
     needs: LANGUAGES,
   },
   {

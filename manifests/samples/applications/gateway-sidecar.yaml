@@ -14,7 +14,7 @@ spec:
         - name: gateway
           # This makes it a sidecar, which starts before the application and stops after it.
           restartPolicy: Always
-          image: paxoskv/node:0.6.0
+          image: paxoskv/node:0.7.0
           command: [paxoskv-gateway]
           # Only the probes and metrics are reachable from outside the pod.
           args: ['--endpoints=demo-peers:6379,demo:6379', '--listen-host=127.0.0.1', '--admin-host=::']

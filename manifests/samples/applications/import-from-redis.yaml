@@ -18,7 +18,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: import
-          image: paxoskv/node:0.6.0
+          image: paxoskv/node:0.7.0
           command: [paxosctl, import]
           args:
             - --from=redis://shop-redis-master:6379

@@ -9,6 +9,7 @@ const FIRST_RELEASES: ReadonlyMap<number, string> = new Map([
   [5, '0.4.0'],
   [6, '0.5.0'],
   [7, '0.6.0'],
+  [8, '0.7.0'],
 ]);
 
 /** Replicas and readers of the log that do not report what they support are older than release 0.6.0. */

@@ -15,7 +15,7 @@ import type { Random } from '../random.ts';
  */
 const VERSION_CHOICES = [
   ...Array.from({ length: VERSION - VERSION_OLDEST }, (_, index) => VERSION_OLDEST + index),
-  ...Array.from({ length: 4 }, () => VERSION),
+  ...Array.from({ length: 3 }, () => VERSION),
 ];
 /** Small, so that a run occasionally reaches the end of the window. */
 const ALPHA_CHOICES = [2, 4, 16, 256];

@@ -9,7 +9,7 @@
  */
 
 /** The newest version that this program supports. */
-export const VERSION = 7;
+export const VERSION = 8;
 /**
  * A cluster rises to this version as soon as all members support it. It passes it only on request, because the
  * previous release cannot take over afterwards (invariant NoSilentRise).

@@ -1,5 +1,5 @@
 /** `npm run generate` copies this number from the root `package.json`. */
-export const VERSION = '0.6.0';
+export const VERSION = '0.7.0';
 export const NODE_IMAGE = `paxoskv/node:${VERSION}`;
 
 /** The parts of names such as `paxosclusters.paxoskv.dev` and `kubectl get pxc`. */

@@ -11,9 +11,10 @@ import { VERSION_3 } from './version-3.ts';
 import { VERSION_4 } from './version-4.ts';
 import { VERSION_5 } from './version-5.ts';
 import { VERSION_6 } from './version-6.ts';
+import { VERSION_7 } from './version-7.ts';
 
 /** How each old version differs from the next one, newest first. */
-const DIFFERENCES = [VERSION_6, VERSION_5, VERSION_4, VERSION_3, VERSION_2, VERSION_1];
+const DIFFERENCES = [VERSION_7, VERSION_6, VERSION_5, VERSION_4, VERSION_3, VERSION_2, VERSION_1];
 
 const RULES_BY_VERSION = assembleRules();
 

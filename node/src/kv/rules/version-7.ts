@@ -1,0 +1,7 @@
+/**
+ * How cluster version 7 (release 0.6.0) differs from version 8. Logs and archives are replayed by these
+ * rules, so no value or text here may ever change.
+ */
+import type { StoreRules } from '../scope/store-scope.ts';
+
+export const VERSION_7: Partial<StoreRules> = {};
