@@ -22,12 +22,12 @@ export const ARCHIVE: Command = {
   options: [
     { name: 'to', value: 'URL', help: ARCHIVE_FORMS },
     { name: 'schedule', value: 'CRON', help: 'when to make backups, in UTC', fallback: '0 0 * * *' },
-    { name: 'keep', value: 'N', help: 'keep N backups, and the log since the oldest of them', fallback: '7' },
+    { name: 'keep', value: 'N', help: 'keep at least N backups, and the log since then', fallback: '7' },
     {
       name: 'keep-days',
       value: 'N',
-      help: 'also keep the files needed to restore the last N days',
-      fallback: '0',
+      help: 'also keep the files needed to restore the last N days; with 0, only --keep counts',
+      fallback: '7',
     },
     { name: 'log-interval', value: 'TIME', help: 'how often to write a log file', fallback: '5s' },
     {

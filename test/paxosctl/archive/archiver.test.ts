@@ -33,6 +33,7 @@ test(
       '--schedule',
       '* * * * * *',
       '--keep=2',
+      '--keep-days=0',
       `--token-file=${file('token', 't')}`,
       `--cluster-secret-file=${file('copy', 'x')}`,
       `--tls-ca-file=${authority.file}`,
@@ -59,6 +60,24 @@ test(
     await archiver.backUp('now', { Authorization: `Bearer ${'t'.repeat(32)}` });
   },
 );
+
+test('by default, requested backups do not displace the history of the last days', async (t) => {
+  const [cluster, to] = [await RealCluster.start(t, 1), scratchDirectory()];
+  const archiver = await RunningArchiver.start(t, cluster, ['--to', to, '--keep=1']);
+  const { windows, cluster: id } = await archiver.caughtUp();
+  // Each pruning also removes such a file, which shows that it has run.
+  const abandoned = path.join(to, id ?? '', 'backups/killed.part');
+  for (const request of ['first', 'second', 'third']) {
+    writeFileSync(abandoned, '');
+    utimesSync(abandoned, 0, 0);
+    await execute(cluster, [`SET release ${request}`]);
+    await archiver.backUp(request);
+    await eventually('the archive is pruned', () => !existsSync(abandoned));
+  }
+  const status = await archiver.caughtUp();
+  assert.equal(status.backups.length, 4);
+  assert.equal(status.windows[0]?.from, windows[0]?.from);
+});
 
 test('a gap is reported and ended by a new backup, and moments before it stay', async (t) => {
   const [cluster, to] = [await RealCluster.start(t, 1), scratchDirectory()];

@@ -15,7 +15,12 @@ test('an archiver with a locked bucket', async (t) => {
   const environment = await bucket.listen(t);
   const destination = destinationAt(bucket.url, environment);
   const cluster = await RealCluster.start(t, 1);
-  const archiver = await RunningArchiver.start(t, cluster, ['--to', bucket.url, '--keep', '1'], environment);
+  const archiver = await RunningArchiver.start(
+    t,
+    cluster,
+    ['--to', bucket.url, '--keep=1', '--keep-days=0'],
+    environment,
+  );
   const first = await archiver.caughtUp();
   const archive = new ClusterArchive(destination, first.cluster ?? '', assert.fail);
   const assertNoFailure = async (): Promise<void> =>

@@ -57,7 +57,7 @@ export async function archivesAndRestores(
   const archiver = await RunningArchiver.start(
     t,
     cluster,
-    ['--to', url, '--keep=1', ...options],
+    ['--to', url, '--keep=1', '--keep-days=0', ...options],
     environment,
   );
   await archiver.caughtUp();
