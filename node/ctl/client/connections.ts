@@ -13,7 +13,7 @@ import {
 } from '../../lib/admin-api/http-client.ts';
 import { isPlaintextServer } from '../../lib/admin-api/plaintext-server.ts';
 import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
-import { InvalidInput } from '../../lib/errors.ts';
+import { isSwitchedOn } from '../../lib/cli/option-variables.ts';
 import { type FileName, readSecret, readTls } from './access-files.ts';
 import { type Endpoint, parseEndpoints } from './endpoint.ts';
 import { requiresTls, schemeMismatch } from './scheme-mismatch.ts';
@@ -200,14 +200,6 @@ export class Connections {
 /** If there never was a connection, the request was certainly not executed. */
 export function wasNeverSent(failure: CommandFailure): boolean {
   return isConnectFailure(failure.cause);
-}
-
-/** Throws `InvalidInput`. */
-function isSwitchedOn(environment: Readonly<Record<string, string | undefined>>, variable: string): boolean {
-  const value = environment[variable] ?? '';
-  if (/^(?:true|1)$/i.test(value)) return true;
-  if (/^(?:false|0|)$/i.test(value)) return false;
-  throw new InvalidInput(`$${variable}`, value, 'must be true or false');
 }
 
 function connectionFailure(endpoint: Endpoint, error: unknown): CommandFailure {

@@ -2,7 +2,7 @@
 import { endpointOf, requireHost } from './address-options.ts';
 import { CREDENTIAL_SPECS, type CredentialFiles, parseCredentialFiles } from './credential-options.ts';
 import { HELP_OPTIONS, CommandLine, type OptionSpec } from '../../../lib/cli/command-line.ts';
-import { withVariables } from '../../../lib/cli/option-variables.ts';
+import { withSwitches, withVariables } from '../../../lib/cli/option-variables.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
 import {
   LOG_OPTIONS,
@@ -107,6 +107,9 @@ const OPTION_VARIABLES = {
   '--quorum-loss-timeout': 'PAXOSKV_QUORUM_LOSS_TIMEOUT',
   '--standby-secret-file': 'PAXOSKV_STANDBY_SECRET_FILE',
   '--standby-retention': 'PAXOSKV_STANDBY_RETENTION',
+} as const;
+const SWITCH_VARIABLES = {
+  '--no-authentication': 'PAXOSKV_NO_AUTHENTICATION',
 } as const;
 
 const PORT_NAMES = ['redis-port', 'peer-port', 'http-port', 'admin-port', 'cluster-port'] as const;
@@ -228,6 +231,10 @@ const SPECS: readonly OptionSpec[] = [
     fallback: '60m',
   },
   ...CREDENTIAL_SPECS,
+  {
+    name: 'no-authentication',
+    help: 'listen beyond loopback although the password or the cluster secret is missing',
+  },
   ...SENTINEL_SPECS,
   ...SENTINEL_ADDRESS_SPECS,
   { name: 'enable-crash-route', help: 'let GET /crash terminate the process' },
@@ -248,7 +255,9 @@ const SPECS: readonly OptionSpec[] = [
  * Throws `InvalidInput`. Returns the text to print instead of the options if, for example, help is requested.
  */
 export function parseOptions(argv: readonly string[], surroundings: Surroundings): Options | string {
-  const line = new CommandLine(SPECS, withVariables(argv, OPTION_VARIABLES, surroundings.env));
+  const { env } = surroundings;
+  const words = withSwitches(withVariables(argv, OPTION_VARIABLES, env), SWITCH_VARIABLES, env);
+  const line = new CommandLine(SPECS, words);
   const answer = line.helpOrVersion('paxoskv', 'Runs one replica of PaxosKV.');
   if (answer !== undefined) return answer;
 
