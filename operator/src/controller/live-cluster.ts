@@ -61,6 +61,7 @@ import { applySettings } from './managed-settings.ts';
 import { USERS_IN_STATUS_MAX } from '../resource/status/users.ts';
 import { applyDefaultRules, applyUsers, isNamedUser, managesUsers } from './managed-users.ts';
 import { readMemorySettings, withTemplateMemory } from './memory-settings.ts';
+import { isOpenByDefault } from './open-replicas.ts';
 import { missingMonitor } from './optional-kinds.ts';
 import type { ObjectWriter } from './object-writer.ts';
 import { liveTemplate } from './pod-specs.ts';
@@ -531,6 +532,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       surplusVolumesGo: surplusVolumesGo(decided.podCount, { pods, volumes }),
       servingLabel: servingLabelUse(objects.statefulSet, pods),
       earlierSpreading: keepsEarlierSpreading(spec, liveTemplate(objects)),
+      isOpenByDefault: isOpenByDefault(spec.image, objects, pods),
       placingFirstPods: isPlacingFirstPods(objects, this.#dependencies.clockMs()),
       templateStorage: templateStorage(objects.statefulSet),
       operator: this.#dependencies.operator,

@@ -9,6 +9,7 @@ export interface PodSpec {
     readonly name: string;
     readonly image?: string;
     readonly args?: readonly string[];
+    readonly env?: readonly { readonly name: string }[];
   }[];
   readonly volumes?: readonly { readonly name: string; readonly secret?: { readonly secretName?: string } }[];
 }

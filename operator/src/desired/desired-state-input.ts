@@ -51,6 +51,8 @@ export interface DesiredStateInput {
   readonly network: ClusterNetwork;
   /** The pod template keeps the default spreading of an earlier release: see `spreading.ts`. */
   readonly earlierSpreading?: boolean;
+  /** The image starts without a password although it is not told to: see `controller/open-replicas.ts`. */
+  readonly isOpenByDefault?: boolean;
   /** The scheduler may still be placing the first pods, so nothing else should write to their claims. */
   readonly placingFirstPods?: boolean;
   readonly podUser: PodUser;

@@ -15,9 +15,12 @@ function podOf(...given: Parameters<typeof inputExample>): any {
 
 /** Parses the arguments as the replica in pod 0 would. */
 function optionsOf(...given: Parameters<typeof inputExample>): Options {
-  const args = podOf(...given).containers[0].args as string[];
+  const [container] = podOf(...given).containers;
+  const args = container.args as string[];
+  const variables = container.env as { name: string; value?: string }[];
+  const env = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
   const real = args.map((each) => each.replace('$(POD_NAME)', 'demo-0'));
-  const options = parseOptions(real, { env: {}, stdout: {} });
+  const options = parseOptions(real, { env, stdout: {} });
   assert.ok(typeof options !== 'string');
   return options;
 }

@@ -20,6 +20,8 @@ import { shardTemplateLabels } from './shard-labels.ts';
 const POD_NAME = { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 /** The default container of `kubectl exec` and `kubectl logs`. */
 const DEFAULT_CONTAINER = { 'kubectl.kubernetes.io/default-container': 'node' };
+/** The replica's option `--no-authentication`. */
+export const NO_AUTHENTICATION = { name: 'PAXOSKV_NO_AUTHENTICATION', value: 'true' };
 export const RESTRICTED = { ...UNPRIVILEGED, readOnlyRootFilesystem: true };
 const DATA_DIRECTORY = '/data';
 /** A subdirectory, because the mount point may contain `lost+found` and renamed directories. */
@@ -109,12 +111,15 @@ function container(input: DesiredStateInput): ReplicaContainer {
 }
 
 /** Newer options are passed as variables, so that the image of an earlier release starts and ignores them. */
-function optionVariables({ spec }: DesiredStateInput): { name: string; value: string }[] {
+function optionVariables({ spec, isOpenByDefault }: DesiredStateInput): { name: string; value: string }[] {
   const { maxClusterVersion: version, quorumLossTimeoutSeconds: seconds } = spec.engine;
-  return [
+  const variables = [
     ...(version === undefined ? [] : [{ name: 'PAXOSKV_MAX_CLUSTER_VERSION', value: String(version) }]),
     ...(seconds === undefined ? [] : [{ name: 'PAXOSKV_QUORUM_LOSS_TIMEOUT', value: `${seconds}s` }]),
+    ...(spec.auth.enabled || isOpenByDefault === true ? [] : [NO_AUTHENTICATION]),
   ];
+  // The API server refuses a variable that occurs twice.
+  return variables.filter(({ name }) => spec.pod.env?.some((own) => own.name === name) !== true);
 }
 
 /** So that `kubectl exec demo-0 -- paxosctl status` needs no options. */
