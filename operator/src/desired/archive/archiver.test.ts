@@ -141,3 +141,15 @@ test('each pod that accesses an archive in Azure gets the workload identity, and
   }
   assert.doesNotMatch(JSON.stringify(statefulSet(input)), /azure/);
 });
+
+const retentionOf = (backup: object): string[] => {
+  const input = inputExample({ image: 'paxoskv/node:0.6.0', backup: { destination, ...backup } });
+  const { args } = specOfKind('Deployment', input).template.spec.containers[0];
+  return (args as string[]).filter((option) => option.startsWith('--keep'));
+};
+
+test('the archiver is told to keep seven days unless the spec says otherwise, whatever its image defaults to', () => {
+  assert.deepEqual(retentionOf({}), ['--keep=7', '--keep-days=7']);
+  assert.deepEqual(retentionOf({ keep: 2 }), ['--keep=2', '--keep-days=7']);
+  assert.deepEqual(retentionOf({ keep: 2, keepDays: 0 }), ['--keep=2', '--keep-days=0']);
+});

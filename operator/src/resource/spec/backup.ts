@@ -44,19 +44,24 @@ export const BACKUP = record(
       DEFAULT_SCHEDULE,
     ),
     keep: defaulted(
-      integer('The number of backups to keep. Older backups are deleted with their part of the log.', {
-        min: 1,
-        max: KEEP_MAX,
-      }),
+      integer(
+        'The least number of backups to keep. Older backups are deleted with their part of the log, unless backup.keepDays needs them.',
+        {
+          min: 1,
+          max: KEEP_MAX,
+        },
+      ),
       7,
     ),
-    keepDays: optional(
+    keepDays: defaulted(
       integer(
         'How many days of history are kept for point-in-time recovery. ' +
           'The days are counted back from the newest backup. ' +
-          'The files for these days are kept even if the number of backups then exceeds backup.keep.',
-        { min: 1, max: KEEP_DAYS_MAX },
+          'The files for these days are kept even if the number of backups then exceeds backup.keep. ' +
+          'With 0, only backup.keep counts.',
+        { min: 0, max: KEEP_DAYS_MAX },
       ),
+      7,
     ),
     resources: defaulted(
       {
