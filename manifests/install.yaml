@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 50f1996d0f34e334db577e2580a1ca15fc64d325952d5676e723780adcb6a8a1
+# sha256 of the chart's files: 5ec20c2c5e23dfd716671e3fdfbbe7b783e8f3a3b9936813ec926e6fcec9ccee
 ---
 apiVersion: v1
 kind: Namespace
@@ -1482,6 +1482,9 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 65535
+                    allowWithoutTls:
+                      description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
+                      type: boolean
                   x-kubernetes-validations:
                     - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
                       message: must be absent unless the type is NodePort or LoadBalancer
@@ -1619,6 +1622,9 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 65535
+                    allowWithoutTls:
+                      description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
+                      type: boolean
                   x-kubernetes-validations:
                     - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
                       message: must be absent unless the type is NodePort or LoadBalancer
@@ -1754,6 +1760,9 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 65535
+                    allowWithoutTls:
+                      description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
+                      type: boolean
                   x-kubernetes-validations:
                     - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
                       message: must be absent unless the type is NodePort or LoadBalancer
@@ -2117,6 +2126,9 @@ spec:
                             x-kubernetes-validations:
                               - rule: isCIDR(self)
                                 message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                        allowWithoutTls:
+                          description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
+                          type: boolean
                       x-kubernetes-validations:
                         - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
                           message: must be absent unless the type is NodePort or LoadBalancer
@@ -3569,18 +3581,19 @@ spec:
                           message: 'must be @hourly, @daily, @weekly, @monthly or five cron fields: minute, hour, day, month and day of the week, such as "30 2 * * *"'
                       default: '@daily'
                     keep:
-                      description: The number of backups to keep. Older backups are deleted with their part of the log.
+                      description: The least number of backups to keep. Older backups are deleted with their part of the log, unless backup.keepDays needs them.
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 1000
                       default: 7
                     keepDays:
-                      description: How many days of history are kept for point-in-time recovery. The days are counted back from the newest backup. The files for these days are kept even if the number of backups then exceeds backup.keep.
+                      description: How many days of history are kept for point-in-time recovery. The days are counted back from the newest backup. The files for these days are kept even if the number of backups then exceeds backup.keep. With 0, only backup.keep counts.
                       type: integer
                       format: int32
-                      minimum: 1
+                      minimum: 0
                       maximum: 3650
+                      default: 7
                     resources:
                       description: Resource requests and limits of the archiver, the pod that stores the backups and the log.
                       type: object
@@ -4560,6 +4573,22 @@ spec:
                 - rule: '!has(self.tls) || !(has(self.tls.allowPlaintext) && self.tls.allowPlaintext) || !self.image.matches(''node:0[.][12][.]0(@|$)'')'
                   message: 'must not be true with an image of release 0.1.0 or 0.2.0, whose replicas cannot accept both TLS and plaintext: upgrade spec.image first'
                   fieldPath: .tls.allowPlaintext
+                - rule: '!(!has(self.tls) && has(self.service) && (self.service.type != ''ClusterIP'' || has(self.service.external)) && !(has(self.service.allowWithoutTls) && self.service.allowWithoutTls)) || (oldSelf.hasValue() && (!has(oldSelf.value().tls) && has(oldSelf.value().service) && (oldSelf.value().service.type != ''ClusterIP'' || has(oldSelf.value().service.external)) && !(has(oldSelf.value().service.allowWithoutTls) && oldSelf.value().service.allowWithoutTls)) && oldSelf.value().service.type == self.service.type)'
+                  message: 'must not be reachable from outside Kubernetes without spec.tls, since passwords and data would travel in plaintext: enable TLS, or set service.allowWithoutTls to true if the network is trusted'
+                  fieldPath: .service
+                  optionalOldSelf: true
+                - rule: '!(!has(self.tls) && has(self.writeService) && (self.writeService.type != ''ClusterIP'' || has(self.writeService.external)) && !(has(self.writeService.allowWithoutTls) && self.writeService.allowWithoutTls)) || (oldSelf.hasValue() && (!has(oldSelf.value().tls) && has(oldSelf.value().writeService) && (oldSelf.value().writeService.type != ''ClusterIP'' || has(oldSelf.value().writeService.external)) && !(has(oldSelf.value().writeService.allowWithoutTls) && oldSelf.value().writeService.allowWithoutTls)) && oldSelf.value().writeService.type == self.writeService.type)'
+                  message: 'must not be reachable from outside Kubernetes without spec.tls, since passwords and data would travel in plaintext: enable TLS, or set writeService.allowWithoutTls to true if the network is trusted'
+                  fieldPath: .writeService
+                  optionalOldSelf: true
+                - rule: '!(!has(self.tls) && has(self.readService) && (self.readService.type != ''ClusterIP'' || has(self.readService.external)) && !(has(self.readService.allowWithoutTls) && self.readService.allowWithoutTls)) || (oldSelf.hasValue() && (!has(oldSelf.value().tls) && has(oldSelf.value().readService) && (oldSelf.value().readService.type != ''ClusterIP'' || has(oldSelf.value().readService.external)) && !(has(oldSelf.value().readService.allowWithoutTls) && oldSelf.value().readService.allowWithoutTls)) && oldSelf.value().readService.type == self.readService.type)'
+                  message: 'must not be reachable from outside Kubernetes without spec.tls, since passwords and data would travel in plaintext: enable TLS, or set readService.allowWithoutTls to true if the network is trusted'
+                  fieldPath: .readService
+                  optionalOldSelf: true
+                - rule: '!(!has(self.tls) && has(self.gateway) && has(self.gateway.externalService) && !(has(self.gateway.externalService.allowWithoutTls) && self.gateway.externalService.allowWithoutTls)) || (oldSelf.hasValue() && (!has(oldSelf.value().tls) && has(oldSelf.value().gateway) && has(oldSelf.value().gateway.externalService) && !(has(oldSelf.value().gateway.externalService.allowWithoutTls) && oldSelf.value().gateway.externalService.allowWithoutTls)) && oldSelf.value().gateway.externalService.type == self.gateway.externalService.type)'
+                  message: 'must not be reachable from outside Kubernetes without spec.tls, since passwords and data would travel in plaintext: enable TLS, or set gateway.externalService.allowWithoutTls to true if the network is trusted'
+                  fieldPath: .gateway.externalService
+                  optionalOldSelf: true
                 - rule: '!has(self.gateway) || !has(self.tls) || !has(self.tls.secretName) || has(self.gateway.tlsSecretName)'
                   message: must be set together with tls.secretName, because gateways do not get the key of the replicas
                   fieldPath: .gateway.tlsSecretName

@@ -90,9 +90,11 @@ service:
   loadBalancerSourceRanges: null
   # -- The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart. Fields: host, redisPort, clusterPort.
   external: null
-# -- Settings of the Service <name>-leader, which always exists. It routes to the leader. Fields: type, labels, annotations, nodePorts, trafficDistribution, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
+  # -- Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
+  allowWithoutTls: null
+# -- Settings of the Service <name>-leader, which always exists. It routes to the leader. Fields: type, labels, annotations, nodePorts, trafficDistribution, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external, allowWithoutTls.
 writeService: null
-# -- Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable. Fields: type, labels, annotations, nodePorts, trafficDistribution, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
+# -- Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable. Fields: type, labels, annotations, nodePorts, trafficDistribution, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external, allowWithoutTls.
 readService: null
 # -- Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Fields: masterName, secretName.
 sentinel: null

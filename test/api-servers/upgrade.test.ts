@@ -2,10 +2,18 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { beforeEach, test } from 'node:test';
-import { makeNamespace, mustKubectl, removeNamespace, untilEstablished } from '../testing/api-server.ts';
+import { EXPOSURES } from '../../operator/src/resource/testing/external-specs.ts';
+import {
+  kubectl,
+  makeNamespace,
+  mustKubectl,
+  removeNamespace,
+  untilEstablished,
+} from '../testing/api-server.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { droppedFields } from '../crd/dropped-fields.ts';
 import { writeSources } from '../testing/commit-sources.ts';
-import { RELEASES } from '../testing/releases.ts';
+import { releaseNamed, RELEASES } from '../testing/releases.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';
 import {
   ALL_FEATURES,
@@ -33,7 +41,7 @@ async function assertCurrentDefinition(): Promise<void> {
 }
 
 /** The valid specs from the tests of the earlier release. */
-async function earlierClusters(namespace: string, prefix: string): Promise<object[]> {
+async function earlierClusters(namespace: string, prefix: string): Promise<{ spec: object }[]> {
   const file = path.join(root, 'operator/src/resource/testing/accepted-specs.ts');
   const { ACCEPTED_SPECS } = (await import(file)) as { ACCEPTED_SPECS: readonly { spec: object }[] };
   return ACCEPTED_SPECS.map(({ spec }, index) => ({
@@ -59,10 +67,58 @@ for (const [side, options] of Object.entries(SIDES)) {
     await assertCurrentDefinition();
     await mustKubectl(['label', DEFINITION, '--namespace', namespace, '--all', 'upgraded=true']);
     // An update is not checked in the fields that it leaves alone, but a new resource is.
-    const clusters = await earlierClusters(namespace, 'new');
+    const clusters = (await earlierClusters(namespace, 'new')).filter(({ spec }) => !needsTls(spec));
     assert.deepEqual(droppedFields(clusters, itemsOf(await apply(clusters))), []);
   });
 }
+
+/** Since release 0.7.0, such a cluster can be changed, but not created. */
+function needsTls(spec: object): boolean {
+  return !('tls' in spec) && /LoadBalancer|NodePort|"external/.test(JSON.stringify(spec));
+}
+
+const applyAll = (objects: readonly object[]) =>
+  mustKubectl(['apply', '--server-side', '--output=json', '--filename=-'], listOf(objects));
+
+test('external Services without TLS survive the upgrade from 0.6.0, and a further one is refused', async (t) => {
+  const namespace = await makeNamespace();
+  t.after(() => removeNamespace(namespace));
+  const clusters = (more: object) =>
+    EXPOSURES.map(({ spec }, index) => ({
+      apiVersion: 'paxoskv.dev/v1alpha1',
+      kind: 'PaxosCluster',
+      metadata: { name: `exposed-${index}`, namespace },
+      spec: { ...spec(), ...more, paused: true },
+    }));
+  const patch = (index: number, change: object, ...options: string[]) =>
+    kubectl([
+      'patch',
+      `pxc/exposed-${index}`,
+      '-n',
+      namespace,
+      '--type=merge',
+      '-p',
+      JSON.stringify(change),
+      ...options,
+    ]);
+  const earlier = scratchDirectory();
+  writeSources(releaseNamed('0.6.0').commit, earlier, ['manifests']);
+  await applyAll(manifestsIn('manifests/crd.yaml', earlier));
+  await untilEstablished(DEFINITION);
+  await applyAll(clusters({}));
+
+  await applyAll(manifestsIn('manifests/crd.yaml'));
+  const further = { spec: { readService: { type: 'NodePort' } } };
+  await eventually(
+    'the new rules apply',
+    async () => !(await patch(0, further, '--dry-run=server')).accepted,
+  );
+  assert.match((await patch(0, further)).stderr, /spec\.readService.* without spec\.tls/);
+  assert.match((await patch(1, { spec: { service: { type: 'LoadBalancer' } } })).stderr, /without spec\.tls/);
+  await applyAll(clusters({ replicas: 5 }));
+  const status = await patch(0, { status: { observedGeneration: 2 } }, '--subresource=status');
+  assert.ok(status.accepted, status.stderr);
+});
 
 test(`Helm upgrades both charts of ${name}`, async (t) => {
   const namespace = await makeNamespace();
@@ -73,7 +129,9 @@ test(`Helm upgrades both charts of ${name}`, async (t) => {
   for (const [verb, charts] of Object.entries({ install: path.join(root, 'charts'), upgrade: 'charts' })) {
     mustHelm(namespace, [verb, 'operator', `${charts}/paxoskv-operator`], ALL_FEATURES);
     await untilEstablished(DEFINITION);
-    mustHelm(namespace, [verb, 'cluster', `${charts}/paxoskv-cluster`], { paused: true });
+    // Only an existing Service may lack both TLS and the exception, which release 0.6.0 did not know.
+    const service = { type: 'LoadBalancer', ...(name !== '0.6.0' && { allowWithoutTls: true }) };
+    mustHelm(namespace, [verb, 'cluster', `${charts}/paxoskv-cluster`], { paused: true, service });
   }
   await assertCurrentDefinition();
 });

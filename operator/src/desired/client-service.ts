@@ -37,6 +37,7 @@ export function serviceFor(
     annotations,
     nodePorts = {},
     external: _,
+    allowWithoutTls: __,
     trafficDistribution,
     ...asInKubernetes
   } = settings;

@@ -17,10 +17,11 @@ test('peerService() publishes pods that are not ready', () => {
 });
 
 test('clientService() has the client ports, and the type and annotations in the spec', () => {
-  const service = { type: 'NodePort', annotations: { 'example.com/a': 'b' } };
+  const service = { type: 'NodePort', allowWithoutTls: true, annotations: { 'example.com/a': 'b' } };
   const object = clientService(inputExample({ service }));
   const spec = specOf(object);
   assert.equal(spec.type, 'NodePort');
+  assert.ok(!('allowWithoutTls' in spec));
   assert.equal(object.metadata.annotations['example.com/a'], 'b');
   assert.ok(!('publishNotReadyAddresses' in spec));
   assert.deepEqual(

@@ -14,7 +14,15 @@ import { imageText } from './image.ts';
 import { POD } from './pod.ts';
 import { RESOURCES } from './resources.ts';
 import { TOLERATIONS } from './scheduling.ts';
-import { EXPOSURE_FIELDS, EXPOSURE_RULES, hostText, METADATA_FIELDS, PORT, SERVICE_TYPE } from './service.ts';
+import {
+  ALLOW_WITHOUT_TLS,
+  EXPOSURE_FIELDS,
+  EXPOSURE_RULES,
+  hostText,
+  METADATA_FIELDS,
+  PORT,
+  SERVICE_TYPE,
+} from './service.ts';
 import type { TLS } from './tls.ts';
 
 /** A stopping gateway may wait this long too, which delays the shutdown of its node. */
@@ -38,6 +46,7 @@ const EXTERNAL_SERVICE = record(
       }),
     ),
     ...EXPOSURE_FIELDS,
+    allowWithoutTls: ALLOW_WITHOUT_TLS,
   },
   { rules: EXPOSURE_RULES },
 );

@@ -1,5 +1,6 @@
 /** The Services that clients use. */
 import {
+  boolean,
   choice,
   defaulted,
   integer,
@@ -89,6 +90,13 @@ export const EXPOSURE_FIELDS = {
   ),
 };
 
+/** See `external-tls.ts`. */
+export const ALLOW_WITHOUT_TLS = optional(
+  boolean(
+    'Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.',
+  ),
+);
+
 export const EXPOSURE_RULES = [
   onlyWith(['NodePort', 'LoadBalancer'], 'nodePorts'),
   onlyWith(['NodePort', 'LoadBalancer'], 'externalTrafficPolicy'),
@@ -116,6 +124,7 @@ export const SERVICE = record(
     ),
     ...EXPOSURE_FIELDS,
     external: optional(EXTERNAL),
+    allowWithoutTls: ALLOW_WITHOUT_TLS,
   },
   {
     rules: [

@@ -14,6 +14,7 @@ import { AUTH } from './auth.ts';
 import { BACKUP, BOOTSTRAP } from './backup.ts';
 import { DATABASES } from './databases.ts';
 import { ENGINE } from './engine.ts';
+import { EXTERNAL_TLS_RULES } from './external-tls.ts';
 import { GATEWAY, GATEWAY_RULES } from './gateway.ts';
 import { IMAGE_FIELDS } from './image.ts';
 import { INHERITED_METADATA } from './inherited-metadata.ts';
@@ -140,6 +141,7 @@ export const SPEC = record(
         field: 'users',
       },
       PLAINTEXT_NEEDS_RELEASE,
+      ...EXTERNAL_TLS_RULES,
       ...GATEWAY_RULES,
       ...STANDBY_RULES,
       ...SHARD_RULES,

@@ -1,4 +1,5 @@
 /** Valid specs, and changes of existing objects, for tests of the parser and of a real API server. */
+import { ACCEPTED_EXPOSURE_UPDATES, REFUSED_EXPOSURE_UPDATES } from './external-specs.ts';
 import { ACCEPTED_SHARD_UPDATES, ACCEPTED_SHARDS, REFUSED_SHARD_UPDATES } from './shard-specs.ts';
 import { ACCEPTED_STANDBYS } from './standby-specs.ts';
 
@@ -53,7 +54,7 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
   ...ACCEPTED_SHARDS,
   { what: 'nothing at all', spec: {} },
   { what: 'a pod template', spec: { podTemplate: { spec: POD_ADDITIONS } } },
-  { what: 'external addresses', spec: EXTERNAL_SERVICES },
+  { what: 'external addresses', spec: { ...EXTERNAL_SERVICES, tls: { managed: true } } },
   {
     what: 'backups in office hours',
     spec: {
@@ -192,8 +193,14 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
     spec: { service: { trafficDistribution: 'PreferSameZone' } },
   },
   {
-    what: 'a load balancer',
-    spec: { service: { type: 'LoadBalancer', annotations: { 'example.com/internal': 'true' } } },
+    what: 'an internal load balancer without TLS',
+    spec: {
+      service: {
+        type: 'LoadBalancer',
+        allowWithoutTls: true,
+        annotations: { 'example.com/internal': 'true' },
+      },
+    },
   },
   {
     what: 'a ServiceMonitor',
@@ -282,6 +289,7 @@ const TLS_AND_PLAINTEXT = { tls: { managed: true, allowPlaintext: true } };
 
 export const REFUSED_UPDATES: readonly RefusedUpdate[] = [
   ...REFUSED_SHARD_UPDATES,
+  ...REFUSED_EXPOSURE_UPDATES,
   {
     what: 'a restore into an existing cluster',
     before: {},
@@ -328,6 +336,7 @@ export const REFUSED_UPDATES: readonly RefusedUpdate[] = [
 
 export const ACCEPTED_UPDATES: readonly Update[] = [
   ...ACCEPTED_SHARD_UPDATES,
+  ...ACCEPTED_EXPOSURE_UPDATES,
   {
     what: 'a volume that grows',
     before: { storage: { size: '1Gi' } },

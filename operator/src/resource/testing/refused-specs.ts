@@ -1,4 +1,5 @@
 /** Invalid specs, for tests of the parser and of a real API server, which must agree. */
+import { REFUSED_EXPOSURES } from './external-specs.ts';
 import { REFUSED_ADDITIONS } from './refused-additions.ts';
 import { REFUSED_BACKUPS } from './refused-backups.ts';
 import { REFUSED_GATEWAYS } from './refused-gateways.ts';
@@ -17,7 +18,7 @@ export interface RefusedSpec {
   readonly must?: string;
   /** The message of the API server for other errors. */
   readonly server?: string;
-  /** Only the API server reports this error, since the parser drops unknown fields. */
+  /** Only the API server reports this error, since the parser drops unknown fields and accepts stored specs. */
   readonly serverOnly?: true;
 }
 
@@ -617,6 +618,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
   },
 
   ...REFUSED_BACKUPS,
+  ...REFUSED_EXPOSURES,
   ...REFUSED_GATEWAYS,
   ...REFUSED_STANDBYS,
   ...REFUSED_SHARDS,
