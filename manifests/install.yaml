@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 5ec20c2c5e23dfd716671e3fdfbbe7b783e8f3a3b9936813ec926e6fcec9ccee
+# sha256 of the chart's files: e031c517f61963cc4d4f000feadabb1b9b70190e993e8bced599e65b26fb7090
 ---
 apiVersion: v1
 kind: Namespace
@@ -3675,7 +3675,7 @@ spec:
                           cpu: 50m
                           memory: 256Mi
                 bootstrap:
-                  description: The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once the cluster has data.
+                  description: The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once the cluster has data. A new cluster stalls if it finds retained volumes that were not restored with the same request.
                   type: object
                   required:
                     - recovery
@@ -5381,7 +5381,7 @@ spec:
                     - message
                   properties:
                     phase:
-                      description: The state of the restore. A failed restore is retried. Skipped means that the volumes already held a cluster.
+                      description: The state of the restore. A failed restore is retried. Skipped means that the volumes already held a cluster from the same request.
                       type: string
                       enum:
                         - Running

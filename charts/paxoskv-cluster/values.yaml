@@ -160,7 +160,7 @@ engine:
 databases: null
 # -- Scheduled backups and a log archive, for point-in-time recovery to any time since the oldest backup. A change does not restart the replicas. The files are kept if you remove this field or delete the cluster. Fields: destination, schedule, keep, keepDays, resources.
 backup: null
-# -- The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once the cluster has data. Fields: recovery.
+# -- The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once the cluster has data. A new cluster stalls if it finds retained volumes that were not restored with the same request. Fields: recovery.
 bootstrap: null
 # -- Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role. Fields: source, seed, access, resources.
 standby: null

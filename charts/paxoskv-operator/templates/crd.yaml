@@ -3608,7 +3608,7 @@ spec:
                           cpu: 50m
                           memory: 256Mi
                 bootstrap:
-                  description: The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once the cluster has data.
+                  description: The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once the cluster has data. A new cluster stalls if it finds retained volumes that were not restored with the same request.
                   type: object
                   required:
                     - recovery
@@ -5314,7 +5314,7 @@ spec:
                     - message
                   properties:
                     phase:
-                      description: The state of the restore. A failed restore is retried. Skipped means that the volumes already held a cluster.
+                      description: The state of the restore. A failed restore is retried. Skipped means that the volumes already held a cluster from the same request.
                       type: string
                       enum:
                         - Running

@@ -21,6 +21,7 @@ import {
   NAMESPACE_ANNOTATION,
   REMOVED_REPLICA_ID_ANNOTATION,
   REPLICA_ID_ANNOTATION,
+  RESTORED_FROM_ANNOTATION,
 } from './read-objects.ts';
 import { Refused } from './refusals.ts';
 import { unlessGone } from './retained-objects.ts';
@@ -117,6 +118,7 @@ async function annotateVolume(
     [REPLICA_ID_ANNOTATION]: action.replicaId ?? null,
     [REMOVED_REPLICA_ID_ANNOTATION]: action.removedReplicaId ?? null,
     [NAMESPACE_ANNOTATION]: namespace,
+    ...(action.restoredFrom !== undefined && { [RESTORED_FROM_ANNOTATION]: action.restoredFrom }),
   };
   await api.patch(
     PERSISTENT_VOLUME_CLAIM,

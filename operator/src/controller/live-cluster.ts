@@ -43,6 +43,7 @@ import {
 } from '../resource/annotations.ts';
 import { type EffectiveCluster, effectiveCluster } from '../resource/copied-spec.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../resource/paxos-cluster.ts';
+import { restoreRequest } from '../resource/restore-request.ts';
 import { type WithWorkingImage, withWorkingImage } from '../resource/working-image.ts';
 import {
   type ClusterObjects,
@@ -563,6 +564,7 @@ function plannedSpec(cluster: WithWorkingImage<EffectiveCluster>): Observed['spe
     rolls: spec.updateStrategy.type === 'LeaderLast',
     replacement: spec.replacement,
     restores: spec.bootstrap !== undefined || seeds,
+    restoreRequest: spec.bootstrap && restoreRequest(spec.bootstrap.recovery),
     seeds,
     isShard: spec.shardOf !== undefined,
     isSharded: isSharded(cluster),

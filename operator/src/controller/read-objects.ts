@@ -25,6 +25,7 @@ export const REPLICA_ID_ANNOTATION = 'paxoskv.dev/replica-id';
 export const REMOVED_REPLICA_ID_ANNOTATION = 'paxoskv.dev/removed-replica-id';
 /** The namespace in which the replica on a volume last ran. */
 export const NAMESPACE_ANNOTATION = 'paxoskv.dev/namespace';
+export const RESTORED_FROM_ANNOTATION = 'paxoskv.dev/restored-from';
 const REVISION_LABEL = 'controller-revision-hash';
 /** The container that runs the replica. */
 export const CONTAINER = 'node';
@@ -260,6 +261,7 @@ function readVolume(cluster: string, claim: LooseObject, wantedSize: string): Ob
     replicaId: annotations[REPLICA_ID_ANNOTATION],
     removedReplicaId: annotations[REMOVED_REPLICA_ID_ANNOTATION],
     ...(NAMESPACE_ANNOTATION in annotations && { namespace: annotations[NAMESPACE_ANNOTATION] }),
+    ...(RESTORED_FROM_ANNOTATION in annotations && { restoredFrom: annotations[RESTORED_FROM_ANNOTATION] }),
   };
 }
 

@@ -5,6 +5,7 @@ import type { Step } from './decision.ts';
 import type { Observed } from './observed.ts';
 import { findQuorum, type QuorumFinding } from './quorum.ts';
 import { type KnownCluster, knownCluster } from './steps/bootstrap.ts';
+import { blockedRestore } from './steps/restore.ts';
 import { cutOffPods, excludedPods } from './steps/serving-label.ts';
 import { shardRestoreOf } from './steps/shard-restore-status.ts';
 import { type ClusterView, viewOf } from './cluster-view.ts';
@@ -36,7 +37,10 @@ export interface Plan {
 }
 
 export function clusterStateOf(observed: Observed): ClusterState {
-  const cluster = knownCluster(observed);
+  const copy = copyOf(observed);
+  // Replicas that still run on such volumes must not be adopted.
+  const isBlocked = copy === undefined && blockedRestore(observed) !== undefined;
+  const cluster: KnownCluster = isBlocked ? { kind: 'none' } : knownCluster(observed);
   const clusterId = cluster.kind === 'known' ? cluster.clusterId : undefined;
   const view = viewOf(observed, clusterId);
   const cutOff = cutOffPods(observed, clusterId);
@@ -45,7 +49,7 @@ export function clusterStateOf(observed: Observed): ClusterState {
     observed,
     cluster,
     clusterId,
-    copy: copyOf(observed),
+    copy,
     view,
     quorum,
     cutOff,

@@ -32,7 +32,7 @@ import { addLearner, promote } from './steps/scale-up.ts';
 import { labelServing, servingPods } from './steps/serving-label.ts';
 import { finishedRestorePod, restoreShard, stopsReplicas } from './steps/shard-restore.ts';
 import { blockedTlsChange } from './steps/tls-change.ts';
-import { annotateVolumes, recordNamespace } from './steps/annotate-volumes.ts';
+import { annotateVolumes, completeAnnotations } from './steps/annotate-volumes.ts';
 import type { ClusterView } from './cluster-view.ts';
 
 /** The requeue delay after an action, whose effect appears quickly. */
@@ -58,7 +58,11 @@ function decideForReplicas(observed: Observed): Decision {
   // During hibernation, these actions remove what is left of the requests that it has ended.
   const requested = isReadOnly
     ? []
-    : [...requestActions(state, status.standby), ...finishedRestorePod(observed), ...recordNamespace(state)];
+    : [
+        ...requestActions(state, status.standby),
+        ...finishedRestorePod(observed),
+        ...completeAnnotations(state),
+      ];
   const actions = takesNoStep ? requested : actionsOf(state, plan, requested);
   const isRestoring =
     state.copy === undefined && (stopsReplicas(observed) || restore(observed, state.clusterId) !== undefined);

@@ -80,6 +80,8 @@ export type Action =
       readonly clusterId: string | undefined;
       readonly replicaId: string | undefined;
       readonly removedReplicaId: string | undefined;
+      /** If absent, the annotation stays as it is. */
+      readonly restoredFrom?: string;
     }
   | {
       readonly kind: 'deletePod';

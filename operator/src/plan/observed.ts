@@ -32,6 +32,8 @@ export interface PlannedSpec {
   readonly rolls: boolean;
   /** Whether a pod fills the first volume, for `bootstrap.recovery` or for a standby. */
   readonly restores?: boolean;
+  /** What `bootstrap.recovery` asks for: see `resource/restore-request.ts`. */
+  readonly restoreRequest?: string | undefined;
   /** Whether that pod seeds a standby. */
   readonly seeds?: boolean;
   /** Whether the cluster is a shard of another one, and so must never start empty. */
@@ -261,6 +263,8 @@ export interface ObservedVolume extends ObjectIdentity {
   readonly removedReplicaId: string | undefined;
   /** The namespace in which it was annotated. Operators before 0.6.0 do not record it. */
   readonly namespace?: string | undefined;
+  /** The request of the restore from which its cluster descends. Operators before 0.7.0 do not record it. */
+  readonly restoredFrom?: string | undefined;
 }
 
 /** A PersistentVolume and its reclaim policy. */

@@ -26,6 +26,11 @@ const restoring = (observed: Observed): Observed => ({
   ...observed,
   spec: { ...observed.spec, restores: true },
 });
+const REQUEST = 's3://backups, backup monday';
+const requesting = (observed: Observed): Observed => ({
+  ...observed,
+  spec: { ...observed.spec, restores: true, restoreRequest: REQUEST },
+});
 const restored = (observed: Observed): Observed => ({
   ...observed,
   status: { ...observed.status, restore: { phase: 'Completed', message: '7 keys' } },
@@ -90,9 +95,10 @@ test('a restored cluster that loses its first volume, or all, is not restored ag
     assert.deepEqual(outcome(observed), [3, 'Completed']);
 });
 
-test('retained volumes are started, not replaced', () => {
-  assert.deepEqual(outcome({ ...NEW, volumes: [volumeExample(0)] }), [3, undefined]);
-  assert.deepEqual(outcome(restoring(healthy(3, { status: NEW.status }))), [3, 'Skipped']);
+test('retained volumes of the same request are started, not replaced', () => {
+  const volumes = [0, 1, 2].map((ordinal) => volumeExample(ordinal, { restoredFrom: REQUEST }));
+  assert.deepEqual(outcome(requesting({ ...NEW, volumes })), [3, undefined]);
+  assert.deepEqual(outcome(requesting(healthy(3, { status: NEW.status, volumes }))), [3, 'Skipped']);
 });
 
 test('a restore waits for the volumes of a deleted cluster of the same name to go', () => {
@@ -114,4 +120,33 @@ test('a deleted cluster of the same name is not adopted while its pods stop', ()
 test('a restored cluster says that it waits for its restored replica', () => {
   const { conditions } = decide(restored({ ...NEW, volumes: [FIRST] })).status;
   assert.match(conditions.find(({ type }) => type === 'Progressing')?.message ?? '', /restored data/);
+});
+
+test('the first claim records the request before the status records the success', () => {
+  const done = requesting(withPod({ result: '7 keys' }));
+  for (const restoredFrom of [undefined, 'an earlier attempt']) {
+    const observed = { ...done, volumes: [{ ...FIRST, restoredFrom }] };
+    assert.deepEqual(outcome(observed), [0, 'Running', 'annotateVolume']);
+    assert.partialDeepStrictEqual(decide(observed).actions, [{ restoredFrom: REQUEST }]);
+  }
+  assert.deepEqual(outcome({ ...done, volumes: [{ ...FIRST, restoredFrom: REQUEST }] }), [0, 'Completed']);
+});
+
+test('replicas that still run on the volumes of another request are not adopted', () => {
+  const observed = requesting(healthy(3, { status: NEW.status }));
+  assert.deepEqual(outcome(observed), [0, 'Failed']);
+  assert.equal(decide(observed).status.clusterId, undefined);
+});
+
+test('a restore goes ahead once the volumes that block it are deleted', () => {
+  const blocked = requesting({ ...NEW, volumes: [volumeExample(0)] });
+  const { status } = decide(blocked);
+  assert.equal(status.restore?.phase, 'Failed');
+  assert.deepEqual(outcome({ ...blocked, status, volumes: [] }), [0, 'Running', 'startRestore']);
+});
+
+test('a cluster whose restore an earlier release has skipped keeps running, and records no restore', () => {
+  const cluster = requesting(healthy());
+  const status = { ...cluster.status, restore: { phase: 'Skipped', message: '' } } as const;
+  assert.deepEqual(outcome({ ...cluster, status }), [3, 'Skipped']);
 });

@@ -2,11 +2,14 @@
  * A cluster with `spec.bootstrap.recovery` is never bootstrapped empty, and is restored only once. Before any
  * replica runs, a dedicated pod fills the first volume. The status records its success before the replicas
  * start, and the source is never read again. A standby is seeded in the same way.
+ *
+ * Retained volumes start in place of a restore only if they descend from the same request.
  */
 import type { RestoreStatus } from '../../resource/status/backup.ts';
 import { MESSAGE_CHARACTERS_MAX, statusMessage } from '../../resource/status/message.ts';
 import type { PlannedEvent, Step } from '../decision.ts';
-import { hasData, type Observed, type RestorePod } from '../observed.ts';
+import { hasData, type Observed, type ObservedVolume, type RestorePod } from '../observed.ts';
+import { annotateAgain } from './restore-record.ts';
 
 /** Each step costs a write of the status. */
 const PERCENT_STEP = 10;
@@ -20,7 +23,8 @@ export function restore(observed: Observed, clusterId: string | undefined): Step
 
 function nextStep(observed: Observed, clusterId: string | undefined): Step | undefined {
   const { restorePod: pod, volumes, pods, name } = observed;
-  if (clusterId !== undefined || hasOtherData(observed)) return undefined;
+  if (clusterId !== undefined) return undefined;
+  if (otherData(observed).length > 0) return blockedRestore(observed);
   if (!isOpen(observed)) return pod === undefined ? undefined : remove(pod);
   const leaving = pods[0] ?? volumes.find(({ deleting }) => deleting);
   if (pod === undefined) {
@@ -29,6 +33,13 @@ function nextStep(observed: Observed, clusterId: string | undefined): Step | und
   }
   if (pod.deleting || pod.obsolete || leaving !== undefined) return remove(pod);
   if (pod.result !== undefined) {
+    const [first] = volumes;
+    const { restoreRequest: restoredFrom } = observed.spec;
+    if (first !== undefined && restoredFrom !== undefined && first.restoredFrom !== restoredFrom)
+      return {
+        ...running(`recording the restore on ${first.name}`),
+        actions: [annotateAgain(first, { restoredFrom })],
+      };
     // The result follows any warnings, and says which other shards must be restored.
     const message = statusMessage(pod.result.slice(-MESSAGE_CHARACTERS_MAX));
     return { ...running(message), restore: { phase: 'Completed', message } };
@@ -42,6 +53,23 @@ function nextStep(observed: Observed, clusterId: string | undefined): Step | und
   if (pod.trouble === undefined)
     return running(`${pod.name} is ${observed.spec.seeds === true ? seeding : 'restoring the archive'}`);
   const message = statusMessage(`${pod.name}: ${pod.trouble}`);
+  return { ...failed(message), restore: { phase: 'Failed', message } };
+}
+
+/** A person must choose between the data on retained volumes and the data that the spec requests. */
+export function blockedRestore(observed: Observed): Step | undefined {
+  const { spec, status, name } = observed;
+  if (spec.restoreRequest === undefined || !isOpen(observed) || status.clusterId !== undefined)
+    return undefined;
+  const kept = otherData(observed);
+  if (kept.length === 0 || kept.some(({ restoredFrom }) => restoredFrom === spec.restoreRequest))
+    return undefined;
+  const earlier = kept.find(({ restoredFrom }) => restoredFrom !== undefined)?.restoredFrom;
+  const message = statusMessage(
+    `the claims ${kept.map((volume) => volume.name).join(', ')} may hold other data than spec.bootstrap.recovery requests, so nothing is restored or started. ` +
+      `Restore into a PaxosCluster with a different name, or remove spec.bootstrap to start with their data, or delete the claims with the label paxoskv.dev/cluster=${name} to replace it. ` +
+      (earlier === undefined ? 'They record no restore' : `They were restored from ${earlier}`),
+  );
   return { ...failed(message), restore: { phase: 'Failed', message } };
 }
 
@@ -79,7 +107,7 @@ export function restoreStatusOf(
   if (observed.spec.seeds === true) return undefined;
   return {
     phase: 'Skipped',
-    message: `the volumes hold cluster ${clusterId}, which keeps its data: to restore the archive, create a PaxosCluster with a different name`,
+    message: `the volumes hold cluster ${clusterId}, which keeps its data: to restore the archive again, create a PaxosCluster with a different name`,
   };
 }
 
@@ -111,8 +139,8 @@ function isOpen({ spec, status }: Observed): boolean {
  * Such volumes may hold a cluster: their replicas must start and report. The pod of the restore checks the
  * first volume itself.
  */
-function hasOtherData({ volumes }: Observed): boolean {
-  return volumes.some(
+function otherData({ volumes }: Observed): ObservedVolume[] {
+  return volumes.filter(
     ({ deleting, clusterId, ordinal }) => !deleting && (clusterId !== undefined || ordinal > 0),
   );
 }

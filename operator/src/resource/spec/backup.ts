@@ -84,7 +84,7 @@ export function clusterIdText(meaning: string) {
 
 export const BOOTSTRAP = record(
   'The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once ' +
-    'the cluster has data.',
+    'the cluster has data. A new cluster stalls if it finds retained volumes that were not restored with the same request.',
   {
     recovery: required(
       record(

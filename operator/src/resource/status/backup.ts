@@ -76,7 +76,7 @@ export const RESTORE_STATUS = record(
     phase: required(
       choice(
         'The state of the restore. A failed restore is retried. ' +
-          'Skipped means that the volumes already held a cluster.',
+          'Skipped means that the volumes already held a cluster from the same request.',
         ['Running', 'Failed', 'Completed', 'Skipped'],
       ),
     ),
