@@ -393,7 +393,7 @@ const STORIES: Readonly<Record<string, Story>> = {
       ['SETRANGE', 'text', '100000', 'x'],
       ['GET', 'text'],
     ];
-    await copy.begin();
+    await copy.begin('all');
     await copy.add([...longReply, ['INCR', 'count']], checkpointAt(1));
     await copy.flush();
     assert.deepEqual([copy.stored, await call(ours, 'GET', 'count')], [checkpointAt(1), '1']);
@@ -547,7 +547,10 @@ const STORIES: Readonly<Record<string, Story>> = {
   ) {
     const migration = await Migration.start(t, cluster);
     const following = await migration.follow();
-    await ours.ask('SET', 'list', 'in the way');
+    // The cluster admits a transaction that names the state of the copy.
+    const asImporter = (...words: string[]) =>
+      ours.pipeline([['MULTI'], ['EXISTS', 'paxosctl-import:state'], words, ['EXEC']]);
+    await asImporter('SET', 'list', 'in the way');
     await migration.redis.pipeline([
       ['INCR', 'earlier'],
       ['MULTI'],
@@ -571,7 +574,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     await stopsBeforeIt(following);
     // Only the size of a transaction is a reason to split it.
     await stopsBeforeIt(migration.begin('--switch', '--split-transactions'));
-    await ours.ask('DEL', 'list');
+    await asImporter('DEL', 'list');
     succeeded(await migration.begin('--switch').ended);
     await assertSameContents(ours, migration.redis);
   },

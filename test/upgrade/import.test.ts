@@ -14,6 +14,7 @@ import { programsOf, releasesAt, releasesSupporting, sourcesMissing } from '../t
 import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const COSTLY = Array.from({ length: 120 }, () => ['COPY long twin REPLACE', 'INCR copies']).flat();
+const UNGUARDED = '--allow-client-writes';
 const CUT = /warning: a transaction was applied in several parts/;
 
 async function failsInPart(t: TestContext, { cluster }: MixedCluster): Promise<void> {
@@ -21,13 +22,14 @@ async function failsInPart(t: TestContext, { cluster }: MixedCluster): Promise<v
   await target.ask('FLUSHALL');
   const port = await startRedis(t, '--repl-diskless-sync-delay', '0');
   const redis = await connectTo(t, port);
-  const following = paxosctlAt(cluster, [0], ['import', '--from', `redis://127.0.0.1:${port}`], {
+  const following = paxosctlAt(cluster, [0], ['import', '--from', `redis://127.0.0.1:${port}`, UNGUARDED], {
     onStart: (child) => t.after(() => void child.kill()),
   });
   const hasCheckpoint = async (): Promise<boolean> =>
     (await call(target, 'HEXISTS', 'paxosctl-import:state', 'checkpoint')) === 1;
   await eventually('the snapshot is copied', hasCheckpoint);
-  await target.ask('SET', 'list', 'in the way');
+  // An upgraded replica admits only a write that names the state of the copy.
+  await target.ask('MSET', 'list', 'in the way', 'pointer', 'paxosctl-import:state');
   await redis.pipeline([['MULTI'], ['INCR', 'first'], ['RPUSH', 'list', 'a'], ['INCR', 'last'], ['EXEC']]);
   assert.match((await following).error, /RPUSH "list" cannot be copied: WRONGTYPE/);
   assert.deepEqual(await call(target, 'MGET', 'first', 'last'), ['1', null]);
@@ -67,7 +69,7 @@ for (const release of releasesAt(3)) {
         const port = await startRedis(context, '--repl-diskless-sync-delay', '0');
         const redis = await connectTo(context, port);
         await redis.ask('SETRANGE', 'long', '8000000', 'x');
-        const from = ['import', '--from', `redis://127.0.0.1:${port}`];
+        const from = ['import', '--from', `redis://127.0.0.1:${port}`, UNGUARDED];
         const following = paxosctlAt(cluster, [0], from, {
           onStart: (child) => context.after(() => void child.kill()),
         });
@@ -116,6 +118,26 @@ for (const release of releasesSupporting(4)) {
       assert.equal(succeeded(await paxosctlAt(mixed.cluster, [0], ['import'], { input })).error, '');
       const { out } = succeeded(await paxosctlAt(mixed.cluster, [0], ['export', '--prefix', 'copies']));
       assert.deepEqual(JSON.parse(out), { db: 1, key: 'copies', value: '120' });
+    },
+  );
+}
+
+for (const release of releasesAt(7)) {
+  test(
+    `a live migration is refused while a replica of ${release.name} would accept the writes of clients`,
+    { skip: sourcesMissing(release) || !existsSync(REDIS) },
+    async (t) => {
+      const { cluster } = await MixedCluster.start(t, 1, programsOf(release).replica);
+      const from = [
+        'import',
+        '--from',
+        `redis://127.0.0.1:${await startRedis(t, '--repl-diskless-sync-delay', '0')}`,
+        '--switch',
+      ];
+      const { code, error } = await paxosctlAt(cluster, [0], from);
+      assert.equal(code, 4);
+      assert.match(error, /accepts writes of clients.*\n.*upgrade all replicas first/);
+      succeeded(await paxosctlAt(cluster, [0], [...from, UNGUARDED]));
     },
   );
 }

@@ -1,17 +1,22 @@
 /** The lines of `paxosctl status` about how full the cluster is, and about refused writes. */
-import { REFUSAL_ADVICE, type Usage } from '../../lib/admin-api/capacity.ts';
+import { MIGRATION_ADVICE, REFUSAL_ADVICE, type Usage } from '../../lib/admin-api/capacity.ts';
 import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 
-type Status = Pick<ReplicaStatus, 'id' | 'usage' | 'writesRefused' | 'dataQuotaBytes'>;
+type Status = Pick<
+  ReplicaStatus,
+  'id' | 'usage' | 'writesRefused' | 'unfinishedMigration' | 'dataQuotaBytes'
+>;
 
 /** Pass the leader first, whose figures are the most recent. Releases before 0.3.0 contribute nothing. */
 export function capacityNotes(statuses: readonly Status[]): string[] {
+  const migration = statuses[0]?.unfinishedMigration;
   return [
     ...dataNotes(statuses),
     ...fullestNotes('Memory', statuses, (usage) => [usage.memoryBytes, usage.memoryLimitBytes]),
     ...fullestNotes('Disk', statuses, (usage) => [usage.diskUsedBytes, usage.diskTotalBytes]),
     ...refusalNotes(statuses),
+    ...(migration === undefined ? [] : [`${migration} ${MIGRATION_ADVICE}`]),
   ];
 }
 

@@ -3,6 +3,7 @@ import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { throwIfInterrupted } from '../../lib/cli/failure.ts';
 import type { Command } from '../cli/command.ts';
 import { SOURCE_OPTIONS } from '../migration/source.ts';
+import { ALLOW_CLIENT_WRITES } from '../migration/write-barrier.ts';
 import { ALLOW_INCOMPLETE_SEARCH } from '../search/incomplete-search.ts';
 
 export const IMPORT: Command = {
@@ -21,7 +22,7 @@ export const IMPORT: Command = {
     'In a sharded cluster, each key goes to the cluster port of its shard, and --from needs --once.\n' +
     'With --from, copies a Redis server into an empty cluster and replicates its writes until Ctrl-C. ' +
     'Running the command again resumes the copy. To complete the migration, run it with --switch. Until ' +
-    'then, keys expire only when the source expires them. See docs/start/migration.md.',
+    'then, other clients cannot write, and keys expire only when the source expires them. See docs/start/migration.md.',
   options: [
     {
       name: 'existing',
@@ -61,6 +62,7 @@ export const IMPORT: Command = {
       help: 'skip keys of unsupported types, and list them in this file',
     },
     ALLOW_INCOMPLETE_SEARCH,
+    ALLOW_CLIENT_WRITES,
   ],
   async run(invocation): Promise<ExitCode> {
     // Loaded on demand: it needs the whole store, which would slow down the start of every other command.

@@ -154,6 +154,7 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
     replication: status.replication ?? null,
     digest,
     uptimeMs: Math.round(status.uptimeMs),
+    ...(status.unfinishedMigration !== undefined && { unfinishedMigration: status.unfinishedMigration }),
     ...(status.halt === undefined ? {} : { halt: status.halt }),
     ...(status.divergence === undefined ? {} : { divergence: status.divergence }),
     ...((status.slowedGateways?.length ?? 0) > 0 && { slowedGateways: status.slowedGateways }),

@@ -24,6 +24,7 @@ import { Follower } from '../migration/follower.ts';
 import { Reporter } from '../migration/reporter.ts';
 import { readOnce } from '../migration/single-copy.ts';
 import { parseSource, type Source, SOURCE_OPTIONS, SourceConnection } from '../migration/source.ts';
+import { WriteBarrier } from '../migration/write-barrier.ts';
 import { STANDARD_STREAM } from '../../lib/cli/output-file.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
@@ -155,6 +156,7 @@ async function migrate(
   const copy = new Copy(session, connections.timeoutMs, splitPolicy(invocation), home);
   const targets = new TargetDatabases(session, (message) => output.warn(message));
   const reporter = new Reporter(output);
+  const barrier = new WriteBarrier(invocation);
   const switches = line.has('switch');
   const allowsIncompleteSearch = line.has(ALLOW_INCOMPLETE_SEARCH.name);
   try {
@@ -171,6 +173,7 @@ async function migrate(
           source,
           copy,
           targets,
+          barrier,
           reporter,
           signal,
           switches,
@@ -188,6 +191,7 @@ async function migrate(
     const copied = choiceOf(checkpoint);
     reporter.show('switching', 'restoring expiry times');
     await copy.finish(checkpoint, await targets.of(copied), signal);
+    await barrier.publish();
     const keys = (await targets.keyCounts(copied)).values().reduce((sum, count) => sum + count, 0);
     reportSwitch(reporter, home, keys, checkpoint);
   } finally {

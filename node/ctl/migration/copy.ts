@@ -15,7 +15,13 @@ import {
 import { CommandBatch } from '../redis/command-batch.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
-import { IMPORT_STATE_KEY } from '../../lib/import-state.ts';
+import {
+  ANNOUNCED_FIELD,
+  announcement,
+  IMPORT_STATE_KEY,
+  type ImportScope,
+  SCOPE_FIELD,
+} from '../../src/kv/state/import-state.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import type { DatabaseChoice } from '../records/database-choice.ts';
 import { newerStreamsProbe } from '../records/newer-streams.ts';
@@ -66,6 +72,10 @@ export function choiceOf({ database, target = 0 }: Checkpoint): DatabaseChoice {
   return database === 'all' ? database : { source: database, target };
 }
 
+function scopeOf(choice: DatabaseChoice): ImportScope {
+  return choice === 'all' ? 'all' : 'one';
+}
+
 interface State {
   readonly session: string;
   readonly checkpoint: Checkpoint;
@@ -79,6 +89,7 @@ export class Copy {
   readonly #policy: SplitPolicy;
   /** The database of `STATE_KEY`. */
   readonly #home: number;
+  #scope: ImportScope = 'one';
   #batch = new CommandBatch();
   /** The checkpoints of the batch, keyed by the number of its commands that precede each checkpoint. */
   #checkpoints = new Map<number, Checkpoint>();
@@ -106,11 +117,19 @@ export class Copy {
     return await this.#session.supports(newerStreamsProbe(this.#home, STATE_KEY));
   }
 
-  async begin(): Promise<void> {
+  /** From then on, the cluster refuses the writes of other clients to the chosen databases. */
+  async begin(choice: DatabaseChoice): Promise<void> {
+    this.#scope = scopeOf(choice);
     const [isFirst] = await this.#session.transaction([
       this.#atHome('HSETNX', STATE_KEY, 'session', await this.#session.id()),
+      this.#atHome('HSETNX', STATE_KEY, SCOPE_FIELD, this.#scope),
     ]);
     if (isFirst !== 1) throw refused('another paxosctl has begun a copy into this cluster');
+  }
+
+  /** Deletes the state, which opens the databases to all clients. */
+  async end(): Promise<void> {
+    await this.#session.repeatable(this.#atHome('DEL', STATE_KEY));
   }
 
   /**
@@ -128,6 +147,7 @@ export class Copy {
     // for data loss.
     await this.#session.repeatable(['PXKV.SESSION', 'END', state.session]);
     this.stored = state.checkpoint;
+    this.#scope = scopeOf(choiceOf(state.checkpoint));
     return this.stored;
   }
 
@@ -155,7 +175,7 @@ export class Copy {
     }
     for (const database of databases)
       await releaseExpiries(this.#session, database, checkpoint.translator.held, signal);
-    await this.#session.repeatable(this.#atHome('DEL', STATE_KEY));
+    await this.end();
   }
 
   async close(): Promise<void> {
@@ -251,10 +271,13 @@ export class Copy {
       // even if this process dies before it learns of the failure.
       this.#atHome('HDEL', STATE_KEY, 'checkpoint'),
     ];
-    // The session is set again because the source's flushes and swaps remove it.
-    const closing = [this.#atHome('HSET', STATE_KEY, 'session', id, ...checkpoint)];
+    // The session and the scope are set again because the source's flushes and swaps remove them.
+    const fields = ['session', id, SCOPE_FIELD, this.#scope, ANNOUNCED_FIELD, '', ...checkpoint];
+    const closing = [this.#atHome('HSET', STATE_KEY, ...fields)];
+    const announce = ([name = '', ...args]: RedisCommand): DatabaseCommand =>
+      this.#atHome('HSET', STATE_KEY, ANNOUNCED_FIELD, announcement(name, args));
     const replies = await part
-      .execute({ opening, closing })
+      .execute({ opening, closing, announce })
       .catch(async (error: unknown): Promise<Reply[]> => {
         if (!(error instanceof CommandFailure) || error.problem !== 'REPLYNOTKEPT') throw error;
         // The reply to a large transaction was lost. It has stored its checkpoint only if every write

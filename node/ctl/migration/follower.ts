@@ -22,6 +22,7 @@ import { indexChanges, searchOfSource } from './source-indexes.ts';
 import { type Source, SourceConnection, SourceLost } from './source.ts';
 import type { TargetDatabases } from './target-databases.ts';
 import { mayChangeIndexes, START_OVER, Translator } from './translator.ts';
+import type { WriteBarrier } from './write-barrier.ts';
 
 /**
  * The interval between acknowledgements, and between polls of the source's offset. The switch requires one
@@ -44,6 +45,7 @@ export interface FollowerParts {
   readonly source: Source;
   readonly copy: Copy;
   readonly targets: TargetDatabases;
+  readonly barrier: WriteBarrier;
   readonly reporter: Reporter;
   readonly signal: AbortSignal;
   /** Whether to finish once the source's clients have stopped writing. */
@@ -124,7 +126,7 @@ export class Follower {
    * following. Returns the number of keys in the source.
    */
   async #check(found: Checkpoint | undefined): Promise<number> {
-    const { source, copy, targets, signal, switches } = this.#parts;
+    const { source, copy, targets, barrier, signal, switches } = this.#parts;
     const choice = this.#choice;
     const info = await SourceConnection.with(source, signal, (connection) => connection.info());
     const databases = checkSource({ ...source, choice }, info);
@@ -134,6 +136,7 @@ export class Follower {
         'stop the writes, and copy each master with --once',
       );
     if (switches) requireMaster(source, info);
+    await barrier.require();
     await targets.requireUsable(choice === 'all' ? 0 : choice.target);
     for (const { target } of databases.toReversed()) await targets.requireUsable(target);
     if (found === undefined) requireEmpty(await targets.keyCounts(choice));
@@ -172,11 +175,26 @@ export class Follower {
     }
   }
 
+  /** A client may have written since the first check, and before the cluster began to refuse that. */
+  async #begin(): Promise<void> {
+    const { copy, targets, barrier } = this.#parts;
+    const choice = this.#choice;
+    await copy.begin(choice);
+    await barrier.publish();
+    const home = choice === 'all' ? 0 : choice.target;
+    const counts = await targets.keyCounts(choice);
+    const others = (counts.get(home) ?? 0) - 1;
+    if (others > 0) counts.set(home, others);
+    else counts.delete(home);
+    if (counts.size > 0) await copy.end();
+    requireEmpty(counts);
+  }
+
   async #copySnapshot(link: ReplicationLink, reader: RdbReader, total: number): Promise<void> {
     const { copy, targets, reporter } = this.#parts;
     const commands = new KeyCommands({ replaces: false });
     let keys = 0;
-    await copy.begin();
+    await this.#begin();
     try {
       for await (const part of link.snapshot(reader)) {
         await targets.requireUsable(part.database ?? 0);
@@ -361,7 +379,7 @@ function requireEmpty(keyCounts: ReadonlyMap<number, number>): void {
   );
   throw refused(
     `in the cluster, ${counts.join(', ')}, and must be empty to follow a Redis`,
-    `if the switch is complete, nothing is left to do. Otherwise choose an empty database with --to-database, or copy with --once, which replaces keys of the same name. If an unfinished copy has lost ${STATE_KEY}: ${START_OVER}`,
+    `if the switch is complete, nothing is left to do. Otherwise choose an empty database with --to-database, or copy with --once. If an unfinished copy has lost ${STATE_KEY}: ${START_OVER}`,
   );
 }
 

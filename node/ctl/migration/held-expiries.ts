@@ -5,6 +5,7 @@
  */
 import type { Reply } from '../../lib/redis/reply.ts';
 import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
+import { IMPORT_STATE_KEY } from '../../src/kv/state/import-state.ts';
 import { commandIn } from '../redis/database-commands.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
 
@@ -83,9 +84,17 @@ export async function releaseExpiries(
     for (;;) {
       throwIfInterrupted(signal);
       try {
-        const reply = await session.repeatable(
-          commandIn(database, ['EVAL', script, String(keys.length), ...keys, ...args, String(items)]),
-        );
+        // The scripts ignore the last argument, without which the cluster would refuse their writes.
+        const words = [
+          'EVAL',
+          script,
+          String(keys.length),
+          ...keys,
+          ...args,
+          String(items),
+          IMPORT_STATE_KEY,
+        ];
+        const reply = await session.repeatable(commandIn(database, words));
         items = Math.min(PAGE_ITEMS_MAX, Math.ceil(items * PAGE_GROWTH));
         return reply;
       } catch (error) {

@@ -45,6 +45,8 @@ export interface Range {
 export interface Frame {
   readonly opening: readonly DatabaseCommand[];
   readonly closing: readonly DatabaseCommand[];
+  /** Returns a command that follows the opening ones if `command` has to run outside of a transaction. */
+  readonly announce?: (command: DatabaseCommand) => DatabaseCommand;
 }
 
 const NO_FRAME: Frame = { opening: [], closing: [] };
@@ -248,7 +250,8 @@ function asRollback(
  * commands of the frame run in separate transactions before and after it.
  */
 async function executeAlone(session: RedisSession, frame: Frame, command: DatabaseCommand): Promise<Reply[]> {
-  const before = await executeTransaction(session, frame, frame.opening);
+  const opening = frame.announce ? [...frame.opening, frame.announce(command)] : frame.opening;
+  const before = (await executeTransaction(session, frame, opening)).slice(0, frame.opening.length);
   if (before.some((reply) => reply instanceof ErrorReply)) return before;
   const reply = await session.atMostOnce(command);
   if (reply instanceof ErrorReply) throw new TransactionAborted(reply.message);

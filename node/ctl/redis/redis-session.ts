@@ -22,7 +22,7 @@ export const PASSWORD_HINT = 'pass the password with --password-file';
 const ABORTED =
   /^(?:EXECABORT |ERR this request was not executed, because it needs |ERR a transaction has at most |ERR the different scripts of a transaction )/;
 /** The causes of an abort that do not depend on the size of the transaction. */
-const NOT_ABOUT_SIZE = /^(?:EXECABORT .*because of: )?(?:OOM|MISCONF|NOPERM|NOAUTH) /;
+const NOT_ABOUT_SIZE = /^(?:EXECABORT .*because of: )?(?:OOM|MISCONF|NOPERM|NOAUTH|READONLY) /;
 
 /** The transaction changed nothing. A smaller one may succeed. */
 export class TransactionAborted extends CommandFailure {

@@ -59,8 +59,13 @@ export const CAPACITY_FIELDS = {
    * report this.
    */
   writesRefused: optional(knownRefusal),
+  /** Present while a live migration from Redis keeps clients from writing. It is a complete sentence. */
+  unfinishedMigration: optional(text),
 };
 export type Capacity = ObjectOf<typeof CAPACITY_FIELDS>;
+
+export const MIGRATION_ADVICE =
+  'Finish it with paxosctl import --from URL --switch, or without the source with paxosctl import --keep.';
 
 /** What to do about each cause of refused writes. */
 export const REFUSAL_ADVICE: Readonly<Record<RefusalCause, string>> = {

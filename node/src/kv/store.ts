@@ -77,7 +77,7 @@ export class Store implements StoreScope {
     this.usage = new UsageTracker(this, hashSeed);
     this.reclaimer = new MemoryReclaimer(this.state, this.databases, this.changes);
     this.commands = new AgreedCommands(this.state);
-    this.admission = new Admission(this.state, this.work, this.units);
+    this.admission = new Admission(this.state, this.work, this.units, this.databases);
     this.executor = new Executor(this);
   }
 

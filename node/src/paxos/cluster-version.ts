@@ -121,6 +121,9 @@ export const SINCE = {
   newerStreams: 7,
   /** There are Bloom filters, which snapshots hold too. */
   bloomFilters: 7,
+
+  /** The log refuses writes that disturb a live import. Replicas that support this refuse them earlier too. */
+  importGuards: 8,
 } as const;
 
 /**

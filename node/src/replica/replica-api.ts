@@ -370,6 +370,8 @@ export interface DataStatus {
   readonly searchDialect: number;
   /** True while the leader's disk is full. Commands that would grow the data are then refused. */
   readonly diskFull: boolean;
+  /** The databases that are read-only because a live import is unfinished, if there are any. */
+  readonly importedDatabases?: 'all' | readonly number[] | undefined;
 }
 
 /** A database that is above its own quota, and has no key to evict. */

@@ -68,6 +68,7 @@ export class Executor implements NestedExecutor {
   /** Must be called before the commands of a batch. `checksum` is that of its bytes. */
   beginBatch(slot: number, checksum: number): void {
     this.#store.scripts.beginBatch();
+    this.#store.admission.beginBatch(this.#store.rules.guardsImports);
     this.#store.state.mixBatch(slot, checksum);
     this.#store.state.evictionCandidates = undefined;
     this.#store.state.uploads.age(this.#store.state.timeMs);
@@ -177,11 +178,15 @@ export class Executor implements NestedExecutor {
   }
 
   executeWithin(code: number, args: readonly string[], context: Context): Reply {
-    const { rules, work } = this.#store;
+    const { rules, work, admission } = this.#store;
     const command = knownCommand(code);
     work.charge(1);
     if (command.takesJobs) this.#store.units.noteWorker();
-    return refuseArguments(command, args, rules) ?? (this.#perform(command, args, context, false) as Reply);
+    return (
+      refuseArguments(command, args, rules) ??
+      admission.refuseCall(code, args) ??
+      (this.#perform(command, args, context, false) as Reply)
+    );
   }
 
   noteServed(code: number, args: readonly string[], reply: Reply): void {

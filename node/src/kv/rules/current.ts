@@ -153,6 +153,7 @@ export const CURRENT_RULES: StoreRules = {
   keysCounted,
   hasQuotaSetting: true,
   hasManagedSettings: true,
+  guardsImports: true,
 
   // Transactions and sessions.
   transactionKeysMax: COMMAND_KEYS_MAX,

@@ -4,4 +4,6 @@
  */
 import type { StoreRules } from '../scope/store-scope.ts';
 
-export const VERSION_7: Partial<StoreRules> = {};
+export const VERSION_7: Partial<StoreRules> = {
+  guardsImports: false,
+};

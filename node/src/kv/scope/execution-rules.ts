@@ -22,6 +22,8 @@ export interface ExecutionRules<Store> extends KeyCountRules {
   readonly hasQuotaSetting: boolean;
   /** Whether the operator can manage settings. */
   readonly hasManagedSettings: boolean;
+  /** Whether the log refuses writes that disturb a live import. If not, only the receiving replica does. */
+  readonly guardsImports: boolean;
 
   // Transactions and sessions.
 

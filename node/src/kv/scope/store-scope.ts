@@ -55,8 +55,12 @@ export interface CommandLookup {
 
 /** Each check returns the error with which a write is refused, or undefined if it may be executed. */
 export interface AdmissionChecks {
-  /** Checks the permissions of the user who sent the write. */
+  /** Must be called before the commands of a batch. */
+  beginBatch(guardsImports: boolean): void;
+  /** Checks the permissions of the user who sent the write, and that it does not disturb a live import. */
   refuseAccess(code: number, args: readonly string[]): ErrorReply | undefined;
+  /** Checks that a script of that write does not reach into a live import. */
+  refuseCall(code: number, args: readonly string[]): ErrorReply | undefined;
   /** Checks that this shard serves the keys that the request names. */
   refuseHashSlots(code: number, args: readonly string[]): ErrorReply | undefined;
   /** Checks the quota and the disk if the write may enlarge the data. */

@@ -33,7 +33,20 @@ export function capacityReport(status: Status, machine: MachineUsage): Capacity 
     ...machine,
   };
   const writesRefused = describeRefusal(status, machine);
-  return writesRefused === undefined ? { usage } : { usage, writesRefused };
+  const { importedDatabases } = status.data;
+  return {
+    usage,
+    ...(writesRefused && { writesRefused }),
+    ...(importedDatabases && { unfinishedMigration: migrationMessage(importedDatabases) }),
+  };
+}
+
+function migrationMessage(databases: 'all' | readonly number[]): string {
+  const place =
+    databases === 'all'
+      ? 'all databases'
+      : `database${databases.length > 1 ? 's' : ''} ${listText(databases.map(String))}`;
+  return `A live migration from Redis is unfinished, so writes to ${place} are refused with READONLY.`;
 }
 
 function describeRefusal(status: Status, machine: MachineUsage): WritesRefused | undefined {

@@ -1,5 +1,5 @@
 /** Protects a standby or a live import, which would stop working if sharding were enabled. */
-import { IMPORT_STATE_KEY } from '../../../lib/import-state.ts';
+import { IMPORT_STATE_KEY } from '../../kv/state/import-state.ts';
 import type { Store } from '../../kv/store.ts';
 
 /** Returns why `enable` must not be logged. The log itself refuses it if the cluster is sharded. */

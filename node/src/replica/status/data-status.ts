@@ -1,4 +1,5 @@
 /** Reports the size of the data and the limits on its growth. */
+import { LiveImports } from '../../kv/execution/live-imports.ts';
 import { keptReplyBytesMax } from '../../kv/state/gateway-limits.ts';
 import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
 import { DIALECT_SETTING } from '../../kv/limits.ts';
@@ -12,7 +13,7 @@ import {
 import type { Store } from '../../kv/store.ts';
 import type { DatabaseStatus, DataStatus, GatewayStatus, ReplicaStatus } from '../replica-api.ts';
 
-export function dataStatus({ state, quota }: Store): DataStatus {
+export function dataStatus({ state, quota, databases }: Store): DataStatus {
   return {
     bytes: quota.usedBytes,
     evictableBytes: quota.evictableBytes,
@@ -28,6 +29,7 @@ export function dataStatus({ state, quota }: Store): DataStatus {
     searchDialect: Number(settingOf(state.definitions, DIALECT_SETTING)),
     managedSettings: state.rules.hasManagedSettings ? managedSettingsOf(state.definitions) : undefined,
     diskFull: state.growth.diskFull,
+    importedDatabases: LiveImports.of(databases)?.databases,
   };
 }
 

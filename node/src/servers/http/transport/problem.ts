@@ -167,6 +167,7 @@ const REFUSALS: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
   ['WRONGTYPE', { status: 409, name: 'wrong-type', title: 'The key holds another type' }],
   ['NOAUTH', { status: 401, name: 'unauthorized', title: 'Unauthorized' }],
   ['NOPERM', { status: 403, name: 'no-permission', title: 'Permission denied' }],
+  ['READONLY', { status: 409, name: 'unfinished-migration', title: 'A live migration is unfinished' }],
   ['OOM', { status: 507, name: 'out-of-space', title: 'Data quota exceeded' }],
   ['MISCONF', { status: 507, name: 'disk-full', title: 'The disk is full' }],
   ['REPLYTOOLARGE', { status: 413, name: 'reply-too-large', title: 'The reply would be too large' }],
