@@ -81,7 +81,7 @@ export class AdminPorts {
         pod,
         problemOf(response.statusCode ?? 0, await readBody(response)),
       );
-      throw new CommandFailure(exitCode, message, `kubectl paxoskv status ${cluster.metadata.name}`);
+      throw new CommandFailure(exitCode, message, kubectl.suggestStatus(cluster.metadata.name));
     } catch (error) {
       socket.destroy();
       throw error instanceof CommandFailure ? error : connectionLost(pod, error, body);

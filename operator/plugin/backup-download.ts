@@ -8,6 +8,7 @@ import { checkBackup } from './backup-check.ts';
 import type { Invocation } from './command.ts';
 import { noAnswer, SILENCE_MS_MAX } from './pod-socket.ts';
 import { joined, leaderOf, unavailable } from './survey.ts';
+import type { Kubectl } from './kubectl.ts';
 
 export interface Download extends Pick<SnapshotSummary, 'header' | 'bytes'> {
   readonly file: string;
@@ -25,7 +26,7 @@ export async function downloadBackup(
   const { name } = cluster.metadata;
   checkOutputFile(file);
   const admin = new AdminPorts(kubectl, cluster);
-  const { pod, upToDate } = await sourceOf(admin, name);
+  const { pod, upToDate } = await sourceOf(kubectl, admin, name);
   if (!upToDate) output.note(`${name} has no leader: ${pod} may lack the last acknowledged writes`);
   const target = await openOutputFile(file);
   try {
@@ -42,13 +43,17 @@ export async function downloadBackup(
  * Picks a replica that has applied every slot chosen so far, preferably a follower. If there is no leader,
  * picks the most up-to-date replica.
  */
-async function sourceOf(admin: AdminPorts, name: string): Promise<{ pod: string; upToDate: boolean }> {
+async function sourceOf(
+  kubectl: Kubectl,
+  admin: AdminPorts,
+  name: string,
+): Promise<{ pod: string; upToDate: boolean }> {
   let replicas = await admin.survey();
   const leader = leaderOf(replicas)?.status;
   if (leader === undefined) {
     const [best] = joined(replicas);
     if (best === undefined)
-      throw unavailable(replicas, name, `no replica of ${name} is running and has data`);
+      throw unavailable(kubectl, replicas, name, `no replica of ${name} is running and has data`);
     return { pod: best.name, upToDate: false };
   }
   // A new leader has accepted every slot that its predecessor chose, but may not know yet that they are
@@ -62,5 +67,5 @@ async function sourceOf(admin: AdminPorts, name: string): Promise<{ pod: string;
     if (source !== undefined) return { pod: source.name, upToDate: true };
     replicas = await admin.survey();
   }
-  throw unavailable(replicas, name, `no replica of ${name} has applied slot ${slot}`);
+  throw unavailable(kubectl, replicas, name, `no replica of ${name} has applied slot ${slot}`);
 }

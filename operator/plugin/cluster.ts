@@ -8,6 +8,7 @@ import { InvalidInput } from '../../node/lib/errors.ts';
 import { suggestion } from '../../node/lib/logging/suggestion.ts';
 import { rootName } from '../src/desired/shard-labels.ts';
 import { NAME_RULES } from '../src/resource/cluster-name.ts';
+import { withContext } from '../src/resource/kubectl-command.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import type { Condition, ConditionType } from '../src/resource/status/conditions.ts';
 import { asFailure, type Kubectl } from './kubectl.ts';
@@ -24,18 +25,23 @@ export function clusterName(field: string, text: string): string {
 
 export async function findCluster(kubectl: Kubectl, name: string): Promise<PaxosCluster | undefined> {
   const cluster = await kubectl.find<PaxosCluster>(RESOURCE, name);
-  return cluster && withDefaults(cluster);
+  return cluster && completed(cluster, kubectl);
 }
 
 export async function listClusters(kubectl: Kubectl, ...options: string[]): Promise<PaxosCluster[]> {
-  return (await kubectl.list<PaxosCluster>(RESOURCE, ...options)).map(withDefaults);
+  return (await kubectl.list<PaxosCluster>(RESOURCE, ...options)).map((cluster) =>
+    completed(cluster, kubectl),
+  );
 }
 
-/** A newly created cluster may not have these fields. */
-function withDefaults(cluster: PaxosCluster): PaxosCluster {
+/** Adds the fields that a new cluster may lack, and the user's context to the commands that its status suggests. */
+function completed(cluster: PaxosCluster, { context }: Kubectl): PaxosCluster {
+  const status = JSON.stringify({ ...cluster.status }, (_, value: unknown) =>
+    typeof value === 'string' ? withContext(value, context) : value,
+  );
   return {
     ...cluster,
-    status: { ...cluster.status },
+    status: JSON.parse(status) as PaxosCluster['status'],
     metadata: { ...cluster.metadata, annotations: { ...cluster.metadata.annotations } },
   };
 }
@@ -54,7 +60,7 @@ export async function readCluster(kubectl: Kubectl, name: string): Promise<Paxos
   throw new CommandFailure(
     EXIT.no,
     `there is no PaxosCluster ${name} in this namespace${meant}`,
-    'kubectl get pxc --all-namespaces',
+    kubectl.suggest('get', 'pxc', '--all-namespaces'),
   );
 }
 
@@ -62,16 +68,24 @@ export async function readCluster(kubectl: Kubectl, name: string): Promise<Paxos
 export async function readAwakeCluster(kubectl: Kubectl, name: string): Promise<PaxosCluster> {
   const cluster = await readCluster(kubectl, name);
   if (cluster.spec.hibernated === true && holds(cluster, 'Hibernated'))
-    throw refused(`${name} is hibernated`, `kubectl paxoskv hibernate off ${rootName(cluster)}`);
+    throw refused(`${name} is hibernated`, kubectl.suggest('paxoskv', 'hibernate', 'off', rootName(cluster)));
   return cluster;
 }
 
 /** For commands that depend on the operator. */
-export function requireUnpaused({ metadata: { name }, spec }: PaxosCluster): void {
+export function requireUnpaused(kubectl: Kubectl, { metadata: { name }, spec }: PaxosCluster): void {
   if (spec.paused)
     throw refused(
       `${name} is paused, so the operator makes no changes`,
-      `kubectl patch pxc ${spec.shardOf?.name ?? name} --type merge -p '{"spec":{"paused":false}}'`,
+      kubectl.suggest(
+        'patch',
+        'pxc',
+        spec.shardOf?.name ?? name,
+        '--type',
+        'merge',
+        '-p',
+        '{"spec":{"paused":false}}',
+      ),
     );
 }
 

@@ -9,6 +9,7 @@ import { isatty } from 'node:tty';
 import { EXIT, type ExitCode } from '../../node/lib/cli/exit-code.ts';
 import { CommandFailure } from '../../node/lib/cli/failure.ts';
 import type { CommandLine, OptionSpec } from '../../node/lib/cli/command-line.ts';
+import { suggestedCommand } from '../../node/lib/suggested-command.ts';
 import { KubectlStderr } from './kubectl-stderr.ts';
 import { withoutKubercDefaults } from './kuberc.ts';
 
@@ -54,6 +55,9 @@ export interface Running {
 }
 
 export class Kubectl {
+  /** The options that a suggested command needs to reach the same API server as the same user. */
+  readonly context: readonly string[];
+  readonly #namespace: readonly string[];
   readonly #options: readonly string[];
   readonly #showPrompt: (text: string) => void;
   #environment: NodeJS.ProcessEnv | undefined;
@@ -63,7 +67,22 @@ export class Kubectl {
     this.#options = KUBECTL_OPTIONS.flatMap(({ name }) =>
       line.texts(name).map((value) => `--${name}=${value}`),
     );
+    this.#namespace = this.#options.filter((option) => option.startsWith('--namespace='));
+    this.context = this.#options
+      .filter((option) => !/^--(?:namespace|request-timeout)=/.test(option))
+      // Messages end up in logs and in bug reports.
+      .map((option) => (option.startsWith('--token=') ? '--token=TOKEN' : option));
     this.#showPrompt = showPrompt;
+  }
+
+  /** Returns a command for the user to paste, which reaches the same namespace as this object. */
+  suggest(...words: string[]): string {
+    return suggestedCommand(['kubectl', ...words], [...this.#namespace, ...this.context]);
+  }
+
+  /** The usual advice after a failure. */
+  suggestStatus(cluster: string): string {
+    return this.suggest('paxoskv', 'status', cluster);
   }
 
   /** Starts kubectl without a time limit. A `--namespace` in `args` overrides the user's option. */

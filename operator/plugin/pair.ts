@@ -119,7 +119,7 @@ export async function replicationOf({ kubectl, cluster, title }: Site): Promise<
     leader === undefined
       ? `has no leader: ${cluster.status.message ?? 'it has not started'}`
       : 'runs a release before 0.4.0';
-  throw unavailable(replicas, cluster.metadata.name, `${title} ${why}`);
+  throw unavailable(kubectl, replicas, cluster.metadata.name, `${title} ${why}`);
 }
 
 export function roleText({ role, following, problem }: ReplicationStatus): string {

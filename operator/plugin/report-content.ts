@@ -1,6 +1,7 @@
 /** Collects the files of a report, and redacts them before they leave memory. */
 import { CommandFailure } from '../../node/lib/cli/failure.ts';
 import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
+import { suggestedCommand } from '../../node/lib/suggested-command.ts';
 import { passwordSources, validPasswordsSource } from '../src/desired/password-sources.ts';
 import { clusterSecretName, ordersName } from '../src/desired/names.ts';
 import { rootName } from '../src/desired/shard-labels.ts';
@@ -47,6 +48,8 @@ export class Report {
     this.#kubectl = kubectl;
     this.#cluster = cluster;
     this.#redaction = redaction;
+    // The commands in the status have got these options, which describe the user's machine.
+    redaction.addSecret(suggestedCommand(kubectl.context));
   }
 
   async collect(): Promise<{ files: Map<string, string>; missing: string[] }> {

@@ -5,6 +5,7 @@ import type { StandbyStatus } from '../src/resource/status/standby.ts';
 import { patchCluster } from './cluster.ts';
 import type { Site } from './pair.ts';
 import type { Wait } from './waiting.ts';
+import type { Kubectl } from './kubectl.ts';
 
 const ANNOTATIONS = { switchover: SWITCHOVER_ANNOTATION, promotion: PROMOTE_ANNOTATION };
 type Kind = keyof typeof ANNOTATIONS;
@@ -28,7 +29,7 @@ export async function requestRole(
   const { name } = cluster.metadata;
   const { standby } = cluster.status;
   if (standby === undefined)
-    throw refused(`the operator has not reported a role for ${title}`, `kubectl paxoskv status ${name}`);
+    throw refused(`the operator has not reported a role for ${title}`, kubectl.suggestStatus(name));
   const running = runningRequest({ cluster }, kind, standbyId);
   if (running !== undefined) return running;
   const request = `${standbyId}/${standby.token}`;
@@ -38,13 +39,14 @@ export async function requestRole(
 
 /** Throws `CommandFailure` unless the request is completed. */
 export async function awaitRequest(
+  kubectl: Kubectl,
   wait: Wait,
   kind: Kind,
   request: string,
 ): Promise<StandbyStatus | undefined> {
   const { status } = await wait(({ metadata, status: { standby } }) => {
     const last = standby?.[kind];
-    const hint = `kubectl paxoskv standby status ${metadata.name}`;
+    const hint = kubectl.suggest('paxoskv', 'standby', 'status', metadata.name);
     if (last?.request !== request) {
       if (request.endsWith(`/${standby?.token}`)) return 'waiting for the operator';
       throw refused(

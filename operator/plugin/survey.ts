@@ -3,6 +3,7 @@ import { type CommandFailure, refused } from '../../node/lib/cli/failure.ts';
 import { isConfirmedLeader } from '../../node/lib/admin-api/leader.ts';
 import type { MemberStatus, ReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
 import type { Pod } from './pods.ts';
+import type { Kubectl } from './kubectl.ts';
 
 /** A replica that is not running has neither a status nor a failure. */
 export interface Replica {
@@ -40,10 +41,15 @@ export function podOf({ addresses }: MemberStatus): string {
  * Explains why a command cannot continue. If no replica was reachable, that failure is more useful than
  * `message`.
  */
-export function unavailable(replicas: readonly Replica[], cluster: string, message: string): CommandFailure {
+export function unavailable(
+  kubectl: Kubectl,
+  replicas: readonly Replica[],
+  cluster: string,
+  message: string,
+): CommandFailure {
   const cause =
     joined(replicas).length === 0
       ? replicas.find(({ failure }) => failure !== undefined)?.failure
       : undefined;
-  return cause ?? refused(message, `kubectl paxoskv status ${cluster}`);
+  return cause ?? refused(message, kubectl.suggestStatus(cluster));
 }

@@ -34,7 +34,7 @@ export function waiterOf({ kubectl, name, line, output }: Invocation): Wait {
         throw new CommandFailure(
           EXIT.unknown,
           `not finished after ${line.text('timeout')}, but the request remains in effect: ${missing}`,
-          `kubectl paxoskv status ${name}`,
+          kubectl.suggestStatus(name),
         );
       if (missing !== shown) output.note(missing);
       shown = missing;

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Environment } from './stage.ts';
+import { suggestedCommand } from '../../node/lib/suggested-command.ts';
 
 /** A stage did not pass. The message says why. */
 export class StageFailure extends Error {}
@@ -15,9 +16,7 @@ export function interruptionSignal(): AbortSignal {
 
 /** Joins words into a shell command, and quotes those that need it. */
 export function shellWords(...words: readonly string[]): string {
-  return words
-    .map((word) => (/^[\w./:=-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`))
-    .join(' ');
+  return suggestedCommand(words);
 }
 
 /** Shows the output of the command as it runs. Throws `StageFailure`. */

@@ -54,6 +54,7 @@ const PURE_DEPENDENCIES = [
   'node/lib/memory/budget.ts',
   'node/lib/progress-counter.ts',
   'node/lib/retry/',
+  'node/lib/suggested-command.ts',
 ];
 
 /** The folders of the replica from the bottom up, as `node/src/README.md` lists them. */

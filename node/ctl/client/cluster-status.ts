@@ -14,6 +14,7 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { jsonObject, problemOf, Refusal } from './problem.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
+import { suggestedCommand } from '../../lib/suggested-command.ts';
 
 export interface Reached {
   readonly endpoint: Endpoint;
@@ -210,8 +211,8 @@ function lostMembers(
     const { host, peerPort } = member.addresses;
     const failure = new CommandFailure(
       EXIT.unreachable,
-      `its disk is lost: another replica, ${answer.id}, answers at its address. To replace it: paxosctl member add ${answer.id} ` +
-        `${hostAndPort(host, peerPort)}; when that has caught up, paxosctl member remove ${member.id} and paxosctl member promote ${answer.id}`,
+      `its disk is lost: another replica, ${answer.id}, answers at its address. To replace it: ${memberCommand('add', answer.id, hostAndPort(host, peerPort))}; ` +
+        `when that has caught up, ${memberCommand('remove', member.id)} and ${memberCommand('promote', answer.id)}`,
     );
     lost.push({ endpoint, member, failure, isLost: true });
   }
@@ -231,4 +232,8 @@ function noReplicaAnswers(failures: ReadonlyMap<Endpoint, CommandFailure>): Comm
     mostInformative?.hint,
     mostInformative?.problem === undefined ? {} : { problem: mostInformative.problem },
   );
+}
+
+function memberCommand(...words: string[]): string {
+  return suggestedCommand(['paxosctl', 'member', ...words]);
 }

@@ -42,7 +42,10 @@ export const HEAL: Command = {
         return error.hint === undefined ? error.message : `${error.message} (try: ${error.hint})`;
       });
       if (signal.aborted) break;
-      if (detail !== reported) output.result({ detail, healed: detail === HEALED }, detail);
+      if (detail !== reported) {
+        const text = output.advice(detail);
+        output.result({ detail: text, healed: detail === HEALED }, text);
+      }
       reported = detail;
       if (detail === HEALED && !watches) return EXIT.ok;
       // Ctrl-C aborts the pause, which is not an error.

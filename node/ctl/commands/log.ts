@@ -16,6 +16,7 @@ import { requireDirectory } from '../offline/read-only-files.ts';
 import type { Row } from '../../lib/cli/output.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { type Reached, survey } from '../client/cluster-status.ts';
+import { suggestedCommand } from '../../lib/suggested-command.ts';
 
 const KINDS = [
   'header',
@@ -72,7 +73,11 @@ function printDirectory({ line, output }: Invocation, directory: string): ExitCo
   let printed = 0;
   for (const found of readRecords(directory)) {
     if (found.kind === 'damage')
-      throw new CommandFailure(EXIT.no, found.text, `paxosctl verify --dir ${directory}`);
+      throw new CommandFailure(
+        EXIT.no,
+        found.text,
+        suggestedCommand(['paxosctl', 'verify', '--dir', directory]),
+      );
     const { record, file, offset } = found;
     if (from !== undefined && !((slotOf(record) ?? 0) >= from)) continue;
     const steps = stepsIn(record);

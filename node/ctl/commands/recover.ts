@@ -21,11 +21,12 @@ import { requireDirectory } from '../offline/read-only-files.ts';
 import { highestRound } from '../offline/recovery-plan.ts';
 import { revisionAfter } from '../../src/replication/revisions.ts';
 import { type Seed, writeSeed } from '../offline/seed.ts';
-import { SKIP_OPTIONS, skipOptionsText, type SkipRules, skipRulesOf } from '../offline/skip-rules.ts';
+import { SKIP_OPTIONS, skipOptions, type SkipRules, skipRulesOf } from '../offline/skip-rules.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 import { bootstrapConfiguration, newClusterId, newVoter } from '../offline/new-cluster.ts';
 import { type Found, examine } from '../offline/survivors.ts';
+import { suggestedCommand } from '../../lib/suggested-command.ts';
 
 export const RECOVER: Command = {
   name: 'recover',
@@ -138,10 +139,11 @@ function tellOnly(
   },
 ): ExitCode {
   const { cluster, consequences } = found;
+  const directories = names.flatMap((name) => ['--dir', name]);
+  const options = [...directories, ...skipOptions(rules), '--into', into ?? 'NEWDIR', '--force', cluster];
   output.result(
     { ...rowOf(found), done: false },
-    `${consequences.join('\n')}\n\nNothing was changed. To recover: paxosctl recover ` +
-      `${names.map((name) => `--dir ${name}`).join(' ')}${skipOptionsText(rules)} --into ${into ?? 'NEWDIR'} --force ${cluster}`,
+    `${consequences.join('\n')}\n\nNothing was changed. To recover: ${suggestedCommand(['paxosctl', 'recover', ...options])}`,
   );
   if (force === undefined) return EXIT.refused;
   throw refused(`--force ${force} is not the id of the cluster of these directories: ${cluster}`);

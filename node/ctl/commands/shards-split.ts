@@ -11,6 +11,7 @@ import { Connections } from '../client/connections.ts';
 import { isSameEndpoint, parseEndpoints } from '../client/endpoint.ts';
 import { ClusterLink } from '../replication/cluster-link.ts';
 import { openSplit, readShards, type ShardGroup } from '../sharding/shard-groups.ts';
+import { suggestedCommand } from '../../lib/suggested-command.ts';
 
 const SWEEP_POLL_MS = 1_000;
 
@@ -152,12 +153,18 @@ function instructions({ source: { connections, status }, split }: OpenSplit): st
   const what = `Shard ${status.ownership.shard} gives the hash slots ${rangeText(split.slots)} to shard ${split.shard}.`;
   if (status.handover?.phase !== 'open') return what;
   const options = [
-    `--shard ${split.shard} --primary ${connections.endpoints.join(',')}`,
-    ...(connections.secretFor('admin') === undefined ? [] : ['--primary-secret-file CLUSTER_SECRET_FILE']),
-    ...(connections.tls.ca === undefined ? [] : ['--primary-ca-file CA_FILE']),
-    ...split.endpoints.map(
-      (endpoint) => `--dir DIR --address ${endpoint.replace(/^.*\/\/|:\d+$/g, '')}:PEER_PORT`,
-    ),
+    '--shard',
+    String(split.shard),
+    '--primary',
+    connections.endpoints.join(','),
+    ...(connections.secretFor('admin') === undefined ? [] : ['--primary-secret-file', 'CLUSTER_SECRET_FILE']),
+    ...(connections.tls.ca === undefined ? [] : ['--primary-ca-file', 'CA_FILE']),
+    ...split.endpoints.flatMap((endpoint) => [
+      '--dir',
+      'DIR',
+      '--address',
+      `${endpoint.replace(/^.*\/\/|:\d+$/g, '')}:PEER_PORT`,
+    ]),
   ];
-  return `${what} Unless you have done so, create its replicas with this command, and start them:\n  paxosctl seed ${options.join(' ')}`;
+  return `${what} Unless you have done so, create its replicas with this command, and start them:\n  ${suggestedCommand(['paxosctl', 'seed', ...options])}`;
 }

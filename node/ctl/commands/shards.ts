@@ -65,11 +65,11 @@ export const SHARDS_STATUS: Command = {
       });
     else {
       output.rows(shards.map(rowOf), COLUMNS);
-      for (const shard of shards) output.print(await splitText(shard, invocation));
+      for (const shard of shards) output.print(output.advice(await splitText(shard, invocation)));
       for (const { shard } of shards.filter(({ report }) => isFenced(report?.replication)))
-        output.print(`${fencedNote(shard)}\n`);
+        output.print(`${output.advice(fencedNote(shard))}\n`);
       for (const { shard, cluster, host } of fenced)
-        output.print(`${fencedNote(shard)} It is cluster ${cluster}, and runs at ${host}.\n`);
+        output.print(`${output.advice(fencedNote(shard))} It is cluster ${cluster}, and runs at ${host}.\n`);
       if (slowedGateways.length > 0) output.print(`${slowedNote(slowedGateways)}\n`);
     }
     const isWell = fenced.length === 0 && shards.every((shard) => problemOf(shard) === undefined);
@@ -113,7 +113,7 @@ export const SHARDS_ENABLE: Command = {
     const text = changed
       ? 'The cluster is now shard 0. Check your applications, and then add shards with paxosctl shards split.'
       : 'The cluster is already sharded.';
-    output.result({ sharded: true, changed }, text);
+    output.result({ sharded: true, changed }, output.advice(text));
     return EXIT.ok;
   },
 };

@@ -59,9 +59,10 @@ function parseSkip(option: Skip['option'], text: string): Skip {
 }
 
 /** The options that give these rules, each with a leading space. */
-export function skipOptionsText({ onFailure, skips }: SkipRules): string {
-  const options = skips.map(
-    ({ option, slot, position }) => ` --${option} ${slot}${position === undefined ? '' : `:${position}`}`,
-  );
-  return (onFailure === undefined ? '' : ` --on-failure ${onFailure}`) + options.join('');
+export function skipOptions({ onFailure, skips }: SkipRules): string[] {
+  const options = skips.flatMap(({ option, slot, position }) => [
+    `--${option}`,
+    `${slot}${position === undefined ? '' : `:${position}`}`,
+  ]);
+  return onFailure === undefined ? options : ['--on-failure', onFailure, ...options];
 }

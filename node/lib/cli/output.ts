@@ -20,6 +20,9 @@ export interface Streams {
   readonly errorIsTerminal: boolean;
 }
 
+/** Completes the commands that a text suggests with the options that select the cluster. */
+export type Advice = (text: string) => string;
+
 /** The separator between two columns. */
 const GAP = '  ';
 /** A long value is printed in pieces, because with its escapes it might not fit into one string. */
@@ -28,8 +31,11 @@ const PIECE_BYTES = 64 * 1024;
 export class Output {
   readonly json: boolean;
   readonly streams: Streams;
+  /** Notes and warnings pass through it. Results may contain data, and so do not. */
+  readonly advice: Advice;
 
-  constructor(json: boolean, streams: Streams) {
+  constructor(json: boolean, streams: Streams, advice: Advice = (text) => text) {
+    this.advice = advice;
     this.json = json;
     this.streams = streams;
   }
@@ -78,11 +84,12 @@ export class Output {
 
   /** Prints additional information, unless the output is JSON. */
   note(text: string): void {
-    if (!this.json) this.printError(`${text}\n`);
+    if (!this.json) this.printError(`${this.advice(text)}\n`);
   }
 
   /** Prints a warning. Unlike a note, it is also printed when the output is JSON. */
-  warn(message: string): void {
+  warn(text: string): void {
+    const message = this.advice(text);
     this.printError(`${this.json ? JSON.stringify({ warning: { message } }) : `warning: ${message}`}\n`);
   }
 

@@ -2,7 +2,7 @@
 import { InvalidInput, NewerData } from '../errors.ts';
 import { EXIT, type ExitCode } from './exit-code.ts';
 import { CommandFailure, isExpected, refused } from './failure.ts';
-import { Output, type Streams } from './output.ts';
+import { type Advice, Output, type Streams } from './output.ts';
 
 /** Matches the credentials of a misplaced Redis URL, which an error message quotes as JSON. */
 const REDIS_LOGIN = /((?:redis|valkey)s?:\/\/)(?:[^"\\]|\\.)*@/;
@@ -21,7 +21,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 });
 
 /** Prints an expected error and returns its exit code. Any other error is a bug, and is rethrown. */
-export function reportFailure(program: string, error: unknown, json: boolean): ExitCode {
+export function reportFailure(program: string, error: unknown, json: boolean, advice?: Advice): ExitCode {
   if (!isExpected(error)) throw error;
   if (error instanceof NewerData) {
     const message = `${error.finding}. The data is not damaged, but a newer release wrote it`;
@@ -33,14 +33,16 @@ export function reportFailure(program: string, error: unknown, json: boolean): E
   }
   const exitCode =
     error instanceof CommandFailure ? error.exitCode : error instanceof InvalidInput ? EXIT.usage : EXIT.no;
+  const output = new Output(json, PROCESS_STREAMS, advice);
   const hint =
     error instanceof CommandFailure
-      ? error.hint
+      ? error.hint && output.advice(error.hint)
       : error instanceof InvalidInput
         ? `${program} COMMAND --help`
         : undefined;
-  const message = error instanceof InvalidInput ? error.message.replace(REDIS_LOGIN, '$1…@') : error.message;
-  const output = new Output(json, PROCESS_STREAMS);
+  const message = output.advice(
+    error instanceof InvalidInput ? error.message.replace(REDIS_LOGIN, '$1…@') : error.message,
+  );
   if (json) output.printError(`${JSON.stringify({ error: { message, hint: hint ?? null, exitCode } })}\n`);
   else output.printError(`${program}: ${message}\n${hint === undefined ? '' : `  try: ${hint}\n`}`);
   return exitCode;

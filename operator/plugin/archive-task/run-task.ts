@@ -63,7 +63,7 @@ async function readArchiver(kubectl: Kubectl, { metadata, spec }: PaxosCluster):
   if (archiver !== undefined) return archiver;
   throw refused(
     `the operator has not created the Deployment ${archiverName(metadata.name)}`,
-    `kubectl paxoskv status ${metadata.name}`,
+    kubectl.suggestStatus(metadata.name),
   );
 }
 
@@ -93,7 +93,7 @@ async function untilRunning({ kubectl, output }: Invocation, task: Task): Promis
     if (hasEnded(pod) || performance.now() >= deadline)
       throw refused(
         `the pod ${task.podName} did not start: ${reason}`,
-        `kubectl events --for pod/${task.podName} shows the details. --memory and --timeout change what the pod needs, and how long it may take`,
+        `${kubectl.suggest('events', '--for', `pod/${task.podName}`)} shows the details. --memory and --timeout change what the pod needs, and how long it may take`,
       );
     if (reason !== shown && !/(?:^Pending|ContainerCreating|PodInitializing)$/.test(reason))
       output.note(reason);

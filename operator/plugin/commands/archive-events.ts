@@ -18,7 +18,7 @@ export const ARCHIVE_EVENTS: Command = {
     const command = { words: ['archive', 'events'], options: EVENT_OPTIONS, check: eventQueryOf };
     const request = taskRequestOf(invocation, command);
     const cluster = await readCluster(invocation.kubectl, invocation.name);
-    requireWholeCluster(cluster, 'archive events');
+    requireWholeCluster(invocation.kubectl, cluster, 'archive events');
     return await runTask(invocation, cluster, 'archive-events', request);
   },
 };

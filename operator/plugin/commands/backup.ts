@@ -22,6 +22,7 @@ import {
   SHARD_OPTION,
 } from '../sharding/shards.ts';
 import { WAIT_OPTIONS, waiterOf } from '../waiting.ts';
+import type { Kubectl } from '../kubectl.ts';
 
 export const BACKUP: Command = {
   name: 'backup',
@@ -50,13 +51,13 @@ async function toArchive(invocation: Invocation): Promise<ExitCode> {
       '--shard needs --file, because the archivers back up all shards together',
     );
   const before = await readAwakeCluster(kubectl, name);
-  requireWholeCluster(before, 'backup');
+  requireWholeCluster(kubectl, before, 'backup');
   if (before.spec.backup === undefined)
     throw refused(
       `${name} has no backup destination, because spec.backup is not set`,
-      `kubectl paxoskv backup ${name} --file FILE`,
+      kubectl.suggest('paxoskv', 'backup', name, '--file', 'FILE'),
     );
-  requireUnpaused(before);
+  requireUnpaused(kubectl, before);
   const id = randomUUID();
   await patchCluster(kubectl, name, { metadata: { annotations: { [BACKUP_ANNOTATION]: id } } });
   if (line.has('no-wait')) {
@@ -72,7 +73,7 @@ async function toArchive(invocation: Invocation): Promise<ExitCode> {
       // The source of a split still has all keys of the new shard.
       if (shard.isNew && parent.status.shards?.split?.phase !== 'HandingOver') return undefined;
       backups.set(shard.name, cluster.status.backup?.request?.backup);
-      return progressOf(cluster, latest);
+      return progressOf(kubectl, cluster, latest);
     });
   });
   const shards = Array.from(backups, ([shard, backup]) => ({ name: shard, backup }));
@@ -88,7 +89,7 @@ async function toArchive(invocation: Invocation): Promise<ExitCode> {
   return EXIT.ok;
 }
 
-function progressOf(cluster: PaxosCluster, id: string): string | undefined {
+function progressOf(kubectl: Kubectl, cluster: PaxosCluster, id: string): string | undefined {
   const { name } = cluster.metadata;
   const { request, running } = cluster.status.backup ?? {};
   if (request?.id !== id) return 'waiting for the operator';
@@ -97,7 +98,7 @@ function progressOf(cluster: PaxosCluster, id: string): string | undefined {
     throw new CommandFailure(
       EXIT.unknown,
       `the backup failed, and the archiver will retry it: ${request.message}`,
-      `kubectl paxoskv logs ${name}`,
+      kubectl.suggest('paxoskv', 'logs', name),
     );
   if (running !== undefined) return `backup in progress: ${bytesText(running.bytes)}`;
   return `waiting for the archiver${holds(cluster, 'BackupsReady') ? '' : `: ${conditionOf(cluster, 'BackupsReady')?.message}`}`;

@@ -98,10 +98,7 @@ async function runOnAll(invocation: Invocation, route: Route, login: Words): Pro
     throw new CommandFailure(EXIT.usage, `${operands[0]} works on one shard at a time`, 'use --shard N');
   const shards = await readShards(kubectl, route.cluster);
   if (shards.filter(({ isNew }) => !isNew).length !== route.cluster.spec.shards)
-    throw refused(
-      `${name} is being split, so the command could miss a shard`,
-      `kubectl paxoskv status ${name}`,
-    );
+    throw refused(`${name} is being split, so the command could miss a shard`, kubectl.suggestStatus(name));
   const sessions: Session[] = [];
   try {
     for (const shard of shards) {
@@ -200,6 +197,6 @@ async function openSession(
   }
   throw (
     failure ??
-    new CommandFailure(EXIT.unreachable, `no pod of ${name} is running`, `kubectl paxoskv status ${name}`)
+    new CommandFailure(EXIT.unreachable, `no pod of ${name} is running`, kubectl.suggestStatus(name))
   );
 }

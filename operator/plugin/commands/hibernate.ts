@@ -30,8 +30,8 @@ async function hibernate(invocation: Invocation, hibernated: boolean): Promise<E
   const { kubectl, name, line, output } = invocation;
   const wait = waiterOf(invocation);
   const before = await readCluster(kubectl, name);
-  requireWholeCluster(before, `hibernate ${hibernated ? 'on' : 'off'}`);
-  requireUnpaused(before);
+  requireWholeCluster(kubectl, before, `hibernate ${hibernated ? 'on' : 'off'}`);
+  requireUnpaused(kubectl, before);
   const { spec } = await patchCluster(kubectl, name, { spec: { hibernated: hibernated || null } });
   // The API server silently drops a field that the installed CRD does not define.
   if (hibernated && spec.hibernated !== true)

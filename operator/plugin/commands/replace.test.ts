@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
+import { Kubectl } from '../kubectl.ts';
 import { replaceableMember } from './replace.ts';
 
+const kubectl = new Kubectl({ texts: () => [] }, assert.fail);
 const CONDITIONS = ['QuorumAvailable', 'MembersSpread'].map((type) => ({ type, status: 'True' }));
 
 /** Asks for a replacement in a cluster whose pod demo-2 is down. */
@@ -18,7 +20,7 @@ function ask(pod: string, status: object = {}): string {
     spec: {},
     status: { members, conditions: CONDITIONS, ...status },
   };
-  return replaceableMember(cluster as unknown as PaxosCluster, pod);
+  return replaceableMember(kubectl, cluster as unknown as PaxosCluster, pod);
 }
 
 test('replace accepts only a member that the quorum does not need, one at a time', () => {

@@ -10,6 +10,7 @@ import { conditionOf, holds, patchCluster, readAwakeCluster, requireUnpaused } f
 import { CLUSTER_NAME, type Command } from '../command.ts';
 import { WAIT_OPTIONS, waiterOf } from '../waiting.ts';
 import { readShardOfPod, SHARD_OPTION } from '../sharding/shards.ts';
+import type { Kubectl } from '../kubectl.ts';
 
 export const REPLACE: Command = {
   name: 'replace',
@@ -30,7 +31,7 @@ export const REPLACE: Command = {
     const { name } = shard.metadata;
     const wait = waiterOf({ ...invocation, name });
     const pod = /^\d+$/.test(wanted) ? `${name}-${wanted}` : wanted;
-    const id = replaceableMember(shard, pod);
+    const id = replaceableMember(kubectl, shard, pod);
     const request = (value: string | null): Promise<unknown> =>
       patchCluster(kubectl, name, { metadata: { annotations: { [REPLACE_MEMBER_ANNOTATION]: value } } });
     await request(id);
@@ -41,7 +42,7 @@ export const REPLACE: Command = {
         if (degraded?.reason !== REPLACEMENT_FORBIDDEN) return progressOf(cluster, pod, id);
         // The request must not take effect unexpectedly when the permissions are granted.
         await request(null);
-        throw refused(degraded.message, `kubectl paxoskv status ${name}`);
+        throw refused(degraded.message, kubectl.suggestStatus(name));
       });
     }
     output.result({ name, pod, formerReplica: id, done }, `${pod} ${done ? 'has been' : 'will be'} replaced`);
@@ -50,10 +51,10 @@ export const REPLACE: Command = {
 };
 
 /** Returns the id of the member in the pod. The operator checks the quorum again before each step. */
-export function replaceableMember(cluster: PaxosCluster, pod: string): string {
+export function replaceableMember(kubectl: Kubectl, cluster: PaxosCluster, pod: string): string {
   const { members = [], replacement } = cluster.status;
-  const hint = `kubectl paxoskv status ${cluster.metadata.name}`;
-  requireUnpaused(cluster);
+  const hint = kubectl.suggestStatus(cluster.metadata.name);
+  requireUnpaused(kubectl, cluster);
   if (!holds(cluster, 'QuorumAvailable'))
     throw refused('the operator reports no quorum, and every volume may be needed to restore it', hint);
   if (conditionOf(cluster, 'MembersSpread') === undefined)

@@ -6,7 +6,7 @@ import { InvalidInput } from '../../../node/lib/errors.ts';
 import { runTask } from '../archive-task/run-task.ts';
 import { TASK_OPTIONS, taskRequestOf } from '../archive-task/task-options.ts';
 import { readAwakeCluster } from '../cluster.ts';
-import { CLUSTER_NAME, type Command } from '../command.ts';
+import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { requireWholeCluster } from '../sharding/shards.ts';
 
 const OPTIONS: readonly OptionSpec[] = [
@@ -27,19 +27,23 @@ export const RESTORE_KEYS: Command = {
   ],
   options: [...OPTIONS, ...TASK_OPTIONS],
   async run(invocation) {
-    const request = taskRequestOf(invocation, { words: ['restore-keys'], options: OPTIONS, check });
+    const request = taskRequestOf(invocation, {
+      words: ['restore-keys'],
+      options: OPTIONS,
+      check: (line) => check(line, invocation),
+    });
     const cluster = await readAwakeCluster(invocation.kubectl, invocation.name);
-    requireWholeCluster(cluster, 'restore-keys');
+    requireWholeCluster(invocation.kubectl, cluster, 'restore-keys');
     return await runTask(invocation, cluster, 'restore-keys', request);
   },
 };
 
-function check(line: CommandLine): void {
+function check(line: CommandLine, { kubectl, name: cluster }: Invocation): void {
   requestOf(line);
   if (!['before-flush', 'time', 'backup'].some((name) => line.has(name)))
     throw new InvalidInput(
       '--before-flush',
       undefined,
-      'must be given, unless --time or --backup is. kubectl paxoskv archive events lists the flushes',
+      `must be given, unless --time or --backup is. ${kubectl.suggest('paxoskv', 'archive', 'events', cluster)} lists the flushes`,
     );
 }

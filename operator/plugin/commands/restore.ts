@@ -170,7 +170,7 @@ async function create({ kubectl, name, line }: Invocation, manifest: object, sha
     if ((await kubectl.list('persistentvolumeclaims', clusterSelector(shard))).length > 0)
       throw refused(
         `volumes of an earlier cluster ${shard} still exist, and a restore never replaces data`,
-        `choose another name, or list the volumes: kubectl get pvc ${clusterSelector(shard)}`,
+        `choose another name, or list the volumes: ${kubectl.suggest('get', 'pvc', clusterSelector(shard))}`,
       );
   }
   // Validation is strict, because an older CRD would drop spec.bootstrap and the cluster would start empty.
@@ -239,12 +239,12 @@ async function upload(
 
 async function progressOfAll({ kubectl }: Invocation, parent: PaxosCluster): Promise<string | undefined> {
   const pending = await progressOfShards(kubectl, parent, (cluster, { isNew }) =>
-    isNew ? undefined : progressOf(cluster),
+    isNew ? undefined : progressOf(kubectl, cluster),
   );
   return pending ?? (parent.spec.shards === undefined ? undefined : progressTowards(parent, 'ShardsReady'));
 }
 
-function progressOf(cluster: PaxosCluster): string | undefined {
+function progressOf(kubectl: Kubectl, cluster: PaxosCluster): string | undefined {
   const {
     metadata: { name },
     status: { restore },
@@ -253,7 +253,7 @@ function progressOf(cluster: PaxosCluster): string | undefined {
     throw new CommandFailure(
       EXIT.unknown,
       `the restore failed, and the operator will retry it: ${restore.message}`,
-      `kubectl paxoskv status ${name}`,
+      kubectl.suggestStatus(name),
     );
   if (restore?.phase === 'Skipped')
     throw new CommandFailure(EXIT.no, `nothing was restored: ${restore.message}`);

@@ -17,6 +17,7 @@ import { confirm } from '../confirmation.ts';
 import { chosenShard } from '../sharding/shards.ts';
 import { progressTowards, WAIT_OPTIONS, waiterOf } from '../waiting.ts';
 import { TIME_OPTIONS } from './restore.ts';
+import type { Kubectl } from '../kubectl.ts';
 
 export const SHARDS_RESTORE: Command = {
   name: 'shards restore',
@@ -44,7 +45,7 @@ export const SHARDS_RESTORE: Command = {
       output.result({ name, done: false, message: null }, `${name} will be restored`);
       return EXIT.ok;
     }
-    const { status } = await wait((cluster) => progressOf(cluster, request));
+    const { status } = await wait((cluster) => progressOf(invocation.kubectl, cluster, request));
     const message = status.shardRestore?.request?.message;
     output.result({ name, done: true, message }, `${name} is restored: ${message}`);
     return EXIT.ok;
@@ -67,14 +68,14 @@ async function readShard(invocation: Invocation): Promise<PaxosCluster> {
   const { kubectl, name } = invocation;
   const named = await readAwakeCluster(kubectl, name);
   if (named.spec.shards === undefined && named.spec.shardOf === undefined)
-    throw refused(`${name} has no shards`, `kubectl paxoskv restore NEWNAME --from ${name}`);
+    throw refused(`${name} has no shards`, kubectl.suggest('paxoskv', 'restore', 'NEWNAME', '--from', name));
   const chosen = chosenShard(invocation, named) ?? (named.spec.shardOf && name);
   if (chosen === undefined) throw new InvalidInput('--shard', undefined, 'must name the shard to restore');
   if (chosen === name) return named;
   const shard = await readAwakeCluster(kubectl, chosen);
   // An independent cluster with this name would restore its own shard 0.
   if (shard.spec.shardOf?.name !== name)
-    throw refused(`the PaxosCluster ${chosen} is not a shard of ${name}`, `kubectl paxoskv status ${name}`);
+    throw refused(`the PaxosCluster ${chosen} is not a shard of ${name}`, kubectl.suggestStatus(name));
   return shard;
 }
 
@@ -92,7 +93,7 @@ async function sendRequest(
 ): Promise<string> {
   const { name } = shard.metadata;
   const token = shard.status.shardRestore?.token;
-  requireUnpaused(shard);
+  requireUnpaused(kubectl, shard);
   if (shard.spec.backup === undefined) throw refused(`${name} has no spec.backup, and therefore no archive`);
   if (token === undefined)
     throw refused(
@@ -113,9 +114,9 @@ async function sendRequest(
 }
 
 /** Throws `CommandFailure` if the request has failed. */
-function progressOf(cluster: PaxosCluster, request: string): string | undefined {
+function progressOf(kubectl: Kubectl, cluster: PaxosCluster, request: string): string | undefined {
   const { token, request: last } = cluster.status.shardRestore ?? {};
-  const hint = `kubectl paxoskv status ${cluster.metadata.name}`;
+  const hint = kubectl.suggestStatus(cluster.metadata.name);
   if (last?.annotation !== request) {
     if (token === tokenOf(request)) return 'waiting for the operator';
     throw refused('the request has no effect, because another one came first or has replaced it', hint);

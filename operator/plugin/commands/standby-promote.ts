@@ -22,7 +22,7 @@ export const STANDBY_PROMOTE: Command = {
     const { name, line, output } = invocation;
     const wait = waiterOf(invocation);
     const own = await ownSite(invocation);
-    requireUnpaused(own.cluster);
+    requireUnpaused(own.kubectl, own.cluster);
     const { role, cluster, following } = await replicationOf(own);
     if (role === 'primary') {
       const { completeThrough = null } = own.cluster.status.standby ?? {};
@@ -46,7 +46,7 @@ export const STANDBY_PROMOTE: Command = {
       output.result({ name, done: false, completeThrough: null }, `${own.title} will be promoted`);
       return EXIT.ok;
     }
-    const { completeThrough = null } = (await awaitRequest(wait, 'promotion', request)) ?? {};
+    const { completeThrough = null } = (await awaitRequest(own.kubectl, wait, 'promotion', request)) ?? {};
     output.result(
       { name, done: true, completeThrough },
       `${own.title} is now the primary. It has every write that was acknowledged before ${completeThrough}`,

@@ -42,7 +42,7 @@ export const STANDBY_SWITCHOVER: Command = {
     const request = await requestRole(own, 'switchover', standbyId);
     const done = !line.has('no-wait');
     if (done) {
-      await awaitRequest(wait, 'switchover', request);
+      await awaitRequest(own.kubectl, wait, 'switchover', request);
       const waitForPeer = waiterOf({
         ...invocation,
         kubectl: peer.kubectl,
@@ -68,8 +68,8 @@ function follows(standby: Site, primary: Site): boolean {
 }
 
 function requireReadyPair(primary: Site, standby: Site): void {
-  const hint = `kubectl paxoskv standby status ${primary.cluster.metadata.name}`;
-  requireUnpaused(primary.cluster);
+  const hint = primary.kubectl.suggest('paxoskv', 'standby', 'status', primary.cluster.metadata.name);
+  requireUnpaused(primary.kubectl, primary.cluster);
   if (!follows(standby, primary))
     throw refused(`${standby.title} is not a standby of ${primary.title}`, hint);
   for (const { cluster, title } of [primary, standby]) {

@@ -36,13 +36,13 @@ export const SWITCHOVER: Command = {
             replicas.map((each) => each.pod),
           );
     const leader = leaderOf(replicas);
-    if (leader === undefined) throw unavailable(replicas, name, `${name} has no leader`);
+    if (leader === undefined) throw unavailable(kubectl, replicas, name, `${name} has no leader`);
     const target = joined(replicas).find(
       (each) => mayLead(each, leader) && (pod === undefined ? each !== leader : each.pod === pod),
     );
     if (target === undefined) {
       const why = pod === undefined ? 'no other voter is ready' : `${pod.metadata.name} is not a ready voter`;
-      throw refused(`${why}: ${leader.name} remains the leader`, `kubectl paxoskv status ${name}`);
+      throw refused(`${why}: ${leader.name} remains the leader`, kubectl.suggestStatus(name));
     }
     if (target !== leader) await admin.ask(leader.name, '/v1/transfer', { to: target.status.id });
     output.result(

@@ -94,11 +94,15 @@ export async function readShardOfPod(
 }
 
 /** For changes that the operator copies to all shards, and would overwrite on a single one. */
-export function requireWholeCluster({ metadata, spec: { shardOf } }: PaxosCluster, command: string): void {
+export function requireWholeCluster(
+  kubectl: Kubectl,
+  { metadata, spec: { shardOf } }: PaxosCluster,
+  command: string,
+): void {
   if (shardOf !== undefined)
     throw refused(
       `${metadata.name} is shard ${shardOf.shard} of ${shardOf.name}, and this command applies to all shards together`,
-      `kubectl paxoskv ${command} ${shardOf.name}`,
+      kubectl.suggest('paxoskv', ...command.split(' '), shardOf.name),
     );
 }
 

@@ -6,6 +6,7 @@ import type { LooseObject } from './cluster-objects.ts';
 import type { KnownNode } from './infrastructure.ts';
 import { templateSpec } from './pod-specs.ts';
 import { isReady, statusOf } from './read-objects.ts';
+import { kubectlCommand } from '../resource/kubectl-command.ts';
 
 /** A new node may take this long to pull the image and to start its gateway. */
 const MISSING_MS = 60_000;
@@ -118,19 +119,22 @@ type Cause = Omit<MissingGateway, 'node'>;
 
 function absence({ metadata }: LooseObject, rejection: string | undefined): Cause {
   return rejection === undefined
-    ? { reason: 'NoPod', message: `"kubectl describe daemonset ${metadata.name}" shows why no pod exists` }
+    ? {
+        reason: 'NoPod',
+        message: `"${kubectlCommand(metadata, 'describe', 'daemonset', metadata.name)}" shows why no pod exists`,
+      }
     : { reason: 'FailedCreate', message: rejection };
 }
 
 function troubleOf(pod: LooseObject): Cause {
   const status = statusOf(pod);
   const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = status;
-  const { name } = pod.metadata;
+  const describe = kubectlCommand(pod.metadata, 'describe', 'pod', pod.metadata.name);
   const unscheduled = conditions.find((each) => each.type === 'PodScheduled' && each.status === 'False');
   const waiting = [...initContainerStatuses, ...containerStatuses].find(
     ({ state }) => state?.waiting !== undefined,
   )?.state?.waiting;
-  const { reason = 'NotReady', message = `"kubectl describe pod ${name}" and the pod's log show why` } =
+  const { reason = 'NotReady', message = `"${describe}" and the pod's log show why` } =
     (status.reason === undefined ? undefined : status) ?? unscheduled ?? waiting ?? {};
   // The kubelet alternates between these two reasons, which would restart the alert.
   return { reason: reason === 'ErrImagePull' ? 'ImagePullBackOff' : reason, message };

@@ -29,6 +29,7 @@ import { statusOf } from './read-objects.ts';
 import { dataOf, lackingText, type SecretData } from './secret-data.ts';
 import { timeText } from './status-record.ts';
 import { podsOfShards } from './sharding/siblings.ts';
+import { kubectlCommand } from '../resource/kubectl-command.ts';
 
 const TLS_KEYS = ['tls.crt', 'tls.key', 'ca.crt'];
 /** The releases whose replicas cannot accept both TLS and plaintext. */
@@ -196,7 +197,7 @@ export class LiveTls {
       return (
         `the operator cannot reach the pods that were started with the Secret ${earlier} (${fault}), so it ` +
         `cannot move them to the Secret ${secretName} one by one. Restart them together, which interrupts ` +
-        `clients and keeps the data: run "kubectl delete pod ${names.toSorted().join(' ')}", or set ` +
+        `clients and keeps the data: run "${kubectlCommand(this.#cluster.metadata, 'delete', 'pod', ...names.toSorted())}", or set ` +
         'spec.hibernated and remove it when the pods are gone'
       );
     }

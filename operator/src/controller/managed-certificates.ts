@@ -16,6 +16,7 @@ import type { LooseObject } from './cluster-objects.ts';
 import type { SecretTools } from './generated-secrets.ts';
 import { dataOf, type SecretData, storeValues } from './secret-data.ts';
 import type { Reason } from '../resource/status/reasons.ts';
+import { kubectlCommand } from '../resource/kubectl-command.ts';
 
 /** The longest sequence restores the authority, replaces it and publishes it. */
 const CHANGES_MAX = 4;
@@ -77,7 +78,7 @@ export class ManagedCertificates {
     for (let changes = 0; changes < CHANGES_MAX; changes += 1) {
       const state = this.#stateOf(cluster, secrets, nowMs);
       const step = nextStep(state);
-      if (step.kind === 'lost') return result(lostText(name, step.id));
+      if (step.kind === 'lost') return result(lostText(cluster.metadata, step.id));
       if (step.kind === 'none' || cluster.spec.paused || deletionTimestamp !== undefined) break;
       const { carryOut } = await import('../pki/issuer.ts');
       const { secret, files } = await carryOut(step, state);
@@ -167,11 +168,11 @@ function takenName(secrets: Secrets, cluster: string): string | undefined {
   );
 }
 
-function lostText(cluster: string, id: string): string {
+function lostText(cluster: PaxosCluster['metadata'], id: string): string {
   return (
-    `the Secret ${managedAuthorityName(cluster)} is missing or damaged, so the certificate cannot be renewed: ` +
+    `the Secret ${managedAuthorityName(cluster.name)} is missing or damaged, so the certificate cannot be renewed: ` +
     'restore it from a backup, or request a new certificate authority, which clients must then trust, with ' +
-    `"kubectl annotate --overwrite pxc ${cluster} ${REPLACE_AUTHORITY_ANNOTATION}=${id}"`
+    `"${kubectlCommand(cluster, 'annotate', '--overwrite', 'pxc', cluster.name, `${REPLACE_AUTHORITY_ANNOTATION}=${id}`)}"`
   );
 }
 

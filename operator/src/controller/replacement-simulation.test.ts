@@ -101,7 +101,7 @@ test('an existing cluster must opt in, and an operator without permissions repor
   await scene.after(DELAY_MS);
   assert.match(
     scene.condition('Degraded'),
-    /node c.*"kubectl paxoskv replace demo demo-2".*automatic to true/,
+    /node c.*"kubectl paxoskv replace demo demo-2 --namespace=shop".*automatic to true/,
   );
   world.spec.replacement = { automatic: true };
   world.nodes.forbidden = true;

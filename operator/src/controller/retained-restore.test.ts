@@ -69,10 +69,10 @@ test('a cluster that 0.6.0 has restored keeps running, and can be recreated only
   );
   assert.deepEqual(podsOf(), pods);
 
-  // Neither other keys nor another notation of the time change what is restored.
+  // Other keys do not change what is restored.
   await recreate(cluster, {
     source: { s3: { ...source.s3, secretName: 'new' } },
-    time: '2026-03-02T01:00:00+01:00',
+    time: MONDAY.time,
   });
   await cluster.settled();
   assert.partialDeepStrictEqual(statusOf(cluster), {

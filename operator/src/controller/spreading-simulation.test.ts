@@ -69,7 +69,7 @@ for (const [nodes, replicas] of [
     assert.deepEqual(scene.world.status.replacement, replacement);
     assert.match(
       scene.condition('MembersSpread'),
-      /^False Quorum.*did not improve.*allowedTopologies.*"kubectl paxoskv replace demo demo-\d"/,
+      /^False Quorum.*did not improve.*allowedTopologies.*"kubectl paxoskv replace demo demo-\d --namespace=shop"/,
     );
   });
 

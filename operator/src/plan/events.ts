@@ -18,7 +18,7 @@ export function eventsOf(observed: Observed, { step, waiting }: Plan, next: Reco
     ...shardRestoreEvents(observed.status.shardRestore, next.shardRestore),
     ...standbyEvents(observed.status.standby, next.standby),
     ...backupEvents(observed.status, next),
-    ...podFailureEvents(observed.status, next),
+    ...podFailureEvents(observed, next),
   ];
   // A step that is refused or stuck gets one event, not one for each reconcile.
   const reported = new Set(observed.status.conditions.map(({ message }) => withoutOtherShards(message)));

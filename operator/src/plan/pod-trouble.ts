@@ -4,6 +4,7 @@ import type { PlannedEvent } from './decision.ts';
 import { EXIT_DAMAGED, EXIT_OUTDATED, EXIT_REMOVED } from './exit-codes.ts';
 import type { Observed, ObservedPod, PodFailure, RecordedStatus, Summary } from './observed.ts';
 import type { Reason } from '../resource/status/reasons.ts';
+import { kubectlCommand } from '../resource/kubectl-command.ts';
 
 export const OOM_KILLED = 'OOMKilled';
 /** A container that restarts after a failure looks healthy. The status names the failure for this time. */
@@ -51,7 +52,7 @@ function troubleOf(pod: ObservedPod, observed: Observed): Summary | undefined {
   const isFailureCurrent =
     waitingReason !== undefined || (failure !== undefined && isRecent(failure, observed));
   if (failure?.reason === OOM_KILLED && isFailureCurrent)
-    return { reason: OOM_KILLED, message: failureText(failure) };
+    return { reason: OOM_KILLED, message: failureText(failure, observed) };
   if (waitingReason === undefined || STARTING.has(waitingReason)) return undefined;
   if (SCHEDULING.has(waitingReason)) {
     if (observed.nowMs - pod.createdMs < SCHEDULING_MS) return undefined;
@@ -76,13 +77,14 @@ function troubleOf(pod: ObservedPod, observed: Observed): Summary | undefined {
  * Reports a pod that has not started in time but shows no error. Only Kubernetes events have the reason, and
  * the pod may just be slow.
  */
-export function unstartedPod({ name, pods, statefulSet, status, nowMs }: Observed): Summary | undefined {
+export function unstartedPod(observed: Observed): Summary | undefined {
+  const { name, pods, statefulSet, status, nowMs } = observed;
   const late = pods.find(
     ({ neverStarted, deleting, createdMs }) =>
       neverStarted === true && !deleting && nowMs - createdMs >= CREATION_MS,
   );
   if (late !== undefined) {
-    const message = `${late.name} has no container yet. "kubectl describe pod ${late.name}" shows whether it is waiting for a volume, a Secret or an image`;
+    const message = `${late.name} has no container yet. "${kubectlCommand(observed, 'describe', 'pod', late.name)}" shows whether it is waiting for a volume, a Secret or an image`;
     return { reason: 'ContainerCreating', message };
   }
   const count = statefulSet?.replicas ?? 0;
@@ -90,7 +92,7 @@ export function unstartedPod({ name, pods, statefulSet, status, nowMs }: Observe
   const isLasting = updated?.status === 'False' && nowMs - updated.sinceMs >= CREATION_MS;
   // The pod of a rolling update is missing for a moment, too, but is back before the next reconcile.
   if (!isLasting || pods.length >= count || status.replicas >= count) return undefined;
-  const message = `${pods.length} of ${count} pods exist. "kubectl describe statefulset ${name}" shows whether a quota or a policy is blocking the others`;
+  const message = `${pods.length} of ${count} pods exist. "${kubectlCommand(observed, 'describe', 'statefulset', name)}" shows whether a quota or a policy is blocking the others`;
   return { reason: 'PodsMissing', message };
 }
 
@@ -119,14 +121,17 @@ function isRecent({ endedMs }: PodFailure, { nowMs }: Observed): boolean {
   return nowMs - endedMs < FAILURE_RECENT_MS;
 }
 
-export function failureSummary(failure: PodFailure): Summary & { readonly reason: Reason } {
+export function failureSummary(
+  failure: PodFailure,
+  observed: Observed,
+): Summary & { readonly reason: Reason } {
   return {
     reason: failure.reason === OOM_KILLED ? OOM_KILLED : 'ContainerFailed',
-    message: failureText(failure),
+    message: failureText(failure, observed),
   };
 }
 
-function failureText({ pod, container, reason, exitCode }: PodFailure): string {
+function failureText({ pod, container, reason, exitCode }: PodFailure, observed: Observed): string {
   if (reason === OOM_KILLED) {
     const field =
       container === REPLICA_CONTAINER || container === 'prepare'
@@ -135,14 +140,15 @@ function failureText({ pod, container, reason, exitCode }: PodFailure): string {
     return `${pod}: the container ${container} ran out of memory (OOMKilled). A restart does not solve this: raise ${field}`;
   }
   const meaning = container === REPLICA_CONTAINER ? EXIT_MEANINGS[exitCode] : undefined;
-  return `${pod}: the container ${container} exited with code ${exitCode}${meaning === undefined ? '' : ` (${meaning})`}. Read its log with "kubectl logs ${pod} -c ${container} --previous"`;
+  return `${pod}: the container ${container} exited with code ${exitCode}${meaning === undefined ? '' : ` (${meaning})`}. Read its log with "${kubectlCommand(observed, 'logs', pod, '-c', container, '--previous')}"`;
 }
 
 /** One event for each failure. */
-export function podFailureEvents(before: RecordedStatus, next: RecordedStatus): PlannedEvent[] {
+export function podFailureEvents(observed: Observed, next: RecordedStatus): PlannedEvent[] {
+  const before = observed.status;
   return (next.podFailures ?? [])
     .filter(
       ({ pod, endedMs }) => !before.podFailures?.some((old) => old.pod === pod && old.endedMs === endedMs),
     )
-    .map((failure) => ({ type: 'Warning', ...failureSummary(failure) }));
+    .map((failure) => ({ type: 'Warning', ...failureSummary(failure, observed) }));
 }

@@ -62,7 +62,7 @@ function faultOf(find: Conditions, observed: Observed): Summary | undefined {
     (degraded === undefined || NOT_CAUSES.has(degraded.reason) ? undefined : degraded) ??
     lostVolume(observed) ??
     podTrouble(observed) ??
-    (killed && failureSummary(killed)) ??
+    (killed && failureSummary(killed, observed)) ??
     unstartedPod(observed)
   );
 }
@@ -103,7 +103,7 @@ function warningOf(find: Conditions, observed: Observed): Summary | undefined {
     find('StandbyReady', 'False') ??
     find('GatewaysReady', 'False') ??
     find('BackupsReady', 'False') ??
-    (failure && failureSummary(failure)) ??
+    (failure && failureSummary(failure, observed)) ??
     find('MonitoringReady', 'False')
   );
 }

@@ -13,8 +13,7 @@ export function restoreRequest({ source, time, clock, backup, clusterId }: Recov
     account: source.azure?.account,
     clusterId,
     backup,
-    // `toJSON` returns null for a time that only the API server can read.
-    time: time && (new Date(time).toJSON() ?? time),
+    time,
     clock,
   };
   const given = Object.entries(choices).flatMap(([name, value]) =>

@@ -17,6 +17,7 @@ import type { Addresses, Configuration, Member } from '../../paxos/configuration
 import { VERSION } from '../../paxos/cluster-version.ts';
 import { ALPHA } from '../../replica/limits.ts';
 import { type PeerAddress, peerText, samePeer } from '../../../lib/net/peer-address.ts';
+import { suggestedCommand } from '../../../lib/suggested-command.ts';
 
 /** The pause between two rounds of probes is a twentieth of the time since startup, within these limits. */
 const PAUSE_MS_MIN = 100;
@@ -277,5 +278,12 @@ function nameOf({ sender, addresses }: Hello): string {
 }
 
 function addCommand(id: ReplicaId, { host, peerPort }: Addresses): string {
-  return `paxosctl member add ${replicaText(id)} ${peerText({ host, peerPort })} --promote`;
+  return suggestedCommand([
+    'paxosctl',
+    'member',
+    'add',
+    replicaText(id),
+    peerText({ host, peerPort }),
+    '--promote',
+  ]);
 }

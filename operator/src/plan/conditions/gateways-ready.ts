@@ -3,6 +3,7 @@ import type { GatewayStatus } from '../../resource/status/gateway.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
 import type { Observed, ObservedGateways } from '../observed.ts';
+import { kubectlCommand } from '../../resource/kubectl-command.ts';
 
 const CANNOT_REFUSE =
   'Connections from a node without a ready gateway hang, because the operator may not watch Nodes and ' +
@@ -45,14 +46,14 @@ function causesOf({ status: { missing = [] }, rejection }: ObservedGateways): st
     .join('. ');
 }
 
-function findingOf({ gateways, spec, name }: Observed): Omit<Condition, 'type'> {
+function findingOf({ gateways, spec, name, namespace }: Observed): Omit<Condition, 'type'> {
   if (gateways === undefined)
     return { status: 'True', reason: 'NotAskedFor', message: 'gateways are not configured' };
   if (spec.hibernated)
     return { status: 'Unknown', reason: 'Hibernated', message: 'the gateways are stopped with the replicas' };
   if (gateways.obstacle !== undefined) return gateways.obstacle;
   const { nodes, readyNodes, updatedNodes, misscheduledNodes = 0 } = gateways.status;
-  const advice = `If this lasts, run "kubectl describe daemonset,pods -l paxoskv.dev/gateway-of=${name}"`;
+  const advice = `If this lasts, run "${kubectlCommand({ namespace }, 'describe', 'daemonset,pods', '-l', `paxoskv.dev/gateway-of=${name}`)}"`;
   if (!gateways.isCurrent)
     return {
       status: 'False',

@@ -18,7 +18,7 @@ export function memorySufficient(state: ClusterState): Condition {
 
 function findingOf({ observed, clusterId, view }: ClusterState): Finding {
   const killed = recentFailures(observed).find(({ reason }) => reason === OOM_KILLED);
-  if (killed !== undefined) return { status: 'False', ...failureSummary(killed) };
+  if (killed !== undefined) return { status: 'False', ...failureSummary(killed, observed) };
   const held = holdMemoryLimit(observed);
   if (held?.needsPerson === true) return { status: 'False', reason: held.reason, message: held.message };
   const { request = 0 } = observed.memory;

@@ -2,6 +2,7 @@ import type { Condition } from '../decision.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { ObservedVolume } from '../observed.ts';
 import { classText } from '../steps/correct-storage.ts';
+import { kubectlCommand } from '../../resource/kubectl-command.ts';
 
 /** Whether each pod has a bound volume of the requested size. */
 export function storageReady({ observed }: ClusterState): Condition {
@@ -45,5 +46,5 @@ export function storageReady({ observed }: ClusterState): Condition {
 
 export function pendingText({ name, pending }: ObservedVolume): string {
   if (pending === undefined) return `${name} is not bound to a volume`;
-  return `${name} is waiting for a volume of ${pending.size} from ${classText(pending)}. If this persists, check with "kubectl get storageclass" that the class exists, and read the events of the claim`;
+  return `${name} is waiting for a volume of ${pending.size} from ${classText(pending)}. If this persists, check with "${kubectlCommand({}, 'get', 'storageclass')}" that the class exists, and read the events of the claim`;
 }

@@ -1,6 +1,7 @@
 /** Whether and when the operator replaces members without being asked. */
 import { REPLACE_AFTER_SECONDS } from '../../resource/spec/replacement.ts';
 import { type Observed, podName } from '../observed.ts';
+import { kubectlCommand } from '../../resource/kubectl-command.ts';
 
 /** True for a resource that this release has seen before it had a cluster. Older resources must opt in. */
 export function replacesByDefault({ status, volumes }: Observed): boolean {
@@ -42,8 +43,8 @@ export function manualRemedy(pod: string, observed: Observed): string | undefine
   return `To replace it, run "${replaceCommand(pod, observed)}" or set spec.replacement.automatic to true`;
 }
 
-export function replaceCommand(pod: string, { name }: Observed): string {
-  return `kubectl paxoskv replace ${name} ${pod}`;
+export function replaceCommand(pod: string, observed: Observed): string {
+  return kubectlCommand(observed, 'paxoskv', 'replace', observed.name, pod);
 }
 
 export function permissionRemedy(pod: string, { documentation }: Observed): string {

@@ -7,6 +7,7 @@ import { type Copy, needsCurrentRelease } from '../copies.ts';
 import type { Step } from '../decision.ts';
 import type { Observed } from '../observed.ts';
 import { startRecovery } from './recovery.ts';
+import { kubectlCommand } from '../../resource/kubectl-command.ts';
 
 export function detachCopy(observed: Observed, copy: Copy): Step {
   const { name, namespace, spec, status, detachRequest } = observed;
@@ -26,7 +27,14 @@ export function detachCopy(observed: Observed, copy: Copy): Step {
     );
   }
   const image = needsCurrentRelease(spec) ? ', and spec.image has release 0.6.0 or newer' : '';
-  const command = `kubectl annotate --overwrite --namespace ${namespace} pxc ${name} ${DETACH_COPY_ANNOTATION}=${namespace}`;
+  const command = kubectlCommand(
+    observed,
+    'annotate',
+    '--overwrite',
+    'pxc',
+    name,
+    `${DETACH_COPY_ANNOTATION}=${namespace}`,
+  );
   const message = `this is a copy of the cluster in the namespace ${copy.origin}, so its replicas, gateways and backups do not start. When the restore is complete${image}, make it an independent cluster: ${command}`;
   const event = { type: 'Warning', reason: 'RestoredCopy', message } as const;
   return { reason: 'RestoredCopy', message, actions: [], event, needsPerson: true };

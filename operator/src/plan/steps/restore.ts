@@ -10,6 +10,7 @@ import { MESSAGE_CHARACTERS_MAX, statusMessage } from '../../resource/status/mes
 import type { PlannedEvent, Step } from '../decision.ts';
 import { hasData, type Observed, type ObservedVolume, type RestorePod } from '../observed.ts';
 import { annotateAgain } from './restore-record.ts';
+import { kubectlCommand } from '../../resource/kubectl-command.ts';
 
 /** Each step costs a write of the status. */
 const PERCENT_STEP = 10;
@@ -77,19 +78,21 @@ export function blockedRestore(observed: Observed): Step | undefined {
  * Called instead of the bootstrap when all replicas are empty. Reports a failure if they should hold restored
  * data.
  */
-export function refuseEmptyCluster({ spec, status, name, shards }: Observed): Step | undefined {
+export function refuseEmptyCluster({ spec, status, name, namespace, shards }: Observed): Step | undefined {
+  const restoreShard = (...options: string[]): string =>
+    kubectlCommand({ namespace }, 'paxoskv', 'shards', 'restore', name, ...options);
   const claims = `the claims with the label paxoskv.dev/cluster=${name}`;
   if (status.restore?.phase === 'Completed')
     return failed(
       `the restored volume was lost before its replica started: delete this PaxosCluster and ${claims}, and create it again`,
     );
   if (spec.restores !== true && spec.isShard === true) {
-    const message = `the volumes of this shard are empty, and a shard never starts without its data: restore ${claims}, or restore the shard from the archive with "kubectl paxoskv shards restore ${name}"`;
+    const message = `the volumes of this shard are empty, and a shard never starts without its data: restore ${claims}, or restore the shard from the archive with "${restoreShard()}"`;
     return { ...failed(message), reason: 'ShardDataLost' };
   }
   const survivor = shards?.all.find((each) => each.shard > 0 && hasData(each));
   if (spec.restores !== true && survivor !== undefined) {
-    const message = `the volumes of shard 0 are empty, but ${survivor.name} still has data: restore ${claims}, or restore the shard from the archive with "kubectl paxoskv shards restore ${name} --shard 0". To start without any data, delete the other shards and their claims`;
+    const message = `the volumes of shard 0 are empty, but ${survivor.name} still has data: restore ${claims}, or restore the shard from the archive with "${restoreShard('--shard', '0')}". To start without any data, delete the other shards and their claims`;
     return { ...failed(message), reason: 'ShardDataLost' };
   }
   if (spec.restores !== true) return undefined;
