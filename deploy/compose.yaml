@@ -12,6 +12,8 @@ x-container: &container
   stop_grace_period: 15s
   environment:
     PAXOSCTL_ENDPOINTS: replica-0,replica-1,replica-2
+    # The ports are published only on localhost. Set a password and a cluster secret before you change that.
+    PAXOSKV_NO_AUTHENTICATION: 'true'
 
 # An empty replica bootstraps a cluster only if all of these replicas respond and are also empty.
 x-peers: &peers '--peers=replica-0,replica-1,replica-2'

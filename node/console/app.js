@@ -8,7 +8,6 @@ import { LogBars } from './log-bars.js';
 import { Members } from './members.js';
 import { identityText, Overview } from './overview.js';
 import { SearchIndexes } from './search-indexes.js';
-import { forget } from './session.js';
 import { ShardCheck } from './shard-check.js';
 import { Shards } from './shards.js';
 import { signInForm } from './sign-in.js';
@@ -16,6 +15,7 @@ import { Verdict } from './verdict.js';
 
 /** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
 /** @import {Connection} from './live.js' */
+/** @import {SecretKind} from './session.js' */
 
 const REFRESH_MS = 1_000;
 
@@ -57,19 +57,18 @@ function connectionChanged(next) {
   setText(connection, TEXTS[next.kind]);
   setAttribute(connection, 'data-state', next.kind === 'live' ? 'live' : 'stale');
   if (next.kind === 'away') verdict.lost(next.why);
-  if (next.kind === 'unauthorized') askForSecret(next.wasTried);
+  if (next.kind === 'unauthorized') askForSecret(next.wants, next.wasTried);
   else if (next.kind === 'live') setHidden(signIn, true);
 }
 
 const TEXTS = { live: 'live', away: 'stale', unauthorized: 'signed out' };
 
-/** @param {boolean} wasTried */
-function askForSecret(wasTried) {
-  forget('cluster secret');
+/** @param {SecretKind} kind @param {boolean} wasTried */
+function askForSecret(kind, wasTried) {
   // The panels show data that requires the secret.
   byId('panels').hidden = true;
   verdict.clear();
-  const { form, input } = signInForm('cluster secret', wasTried, () => live.hurry());
+  const { form, input } = signInForm(kind, wasTried, () => live.hurry());
   const title = document.createElement('h2');
   title.id = 'sign-in-title';
   title.textContent = 'Sign in';

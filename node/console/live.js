@@ -2,12 +2,13 @@
  * The live channel. It reads server-sent events with `fetch`, because `EventSource` cannot send the cluster
  * secret, and reconnects indefinitely.
  */
-import { authorization } from './session.js';
+import { adminKind, authorization, forget } from './session.js';
 
 /** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
+/** @import {SecretKind} from './session.js' */
 /**
- * @typedef {{kind: 'live'} | {kind: 'away', why: string} | {kind: 'unauthorized', wasTried: boolean}}
- *   Connection
+ * @typedef {{kind: 'live'} | {kind: 'away', why: string} |
+ *   {kind: 'unauthorized', wants: SecretKind, wasTried: boolean}} Connection
  */
 
 const RETRY_MS_MIN = 500;
@@ -54,11 +55,17 @@ export class LiveChannel {
   /** @returns {Promise<Exclude<Connection, {kind: 'live'}>>} */
   async #once() {
     this.#abort = new AbortController();
-    const headers = authorization('cluster secret');
+    const shown = adminKind();
+    const headers = authorization(shown);
     const silence = new Silence(() => this.#abort.abort());
     try {
       const response = await fetch('live', { headers, signal: this.#abort.signal, cache: 'no-store' });
-      if (response.status === 401) return { kind: 'unauthorized', wasTried: 'Authorization' in headers };
+      if (response.status === 401) {
+        const wants =
+          response.headers.get('PaxosKV-Credential') === 'password' ? 'password' : 'cluster secret';
+        forget(shown);
+        return { kind: 'unauthorized', wants, wasTried: wants === shown && 'Authorization' in headers };
+      }
       if (response.status !== 200 || response.body === null) {
         return { kind: 'away', why: await problemText(response) };
       }

@@ -26,6 +26,11 @@ export function authorization(kind) {
   return secret === undefined ? {} : { Authorization: `Bearer ${secret}` };
 }
 
+/** The credentials of the admin port, which takes the password if the cluster has no secret. */
+export function adminKind() {
+  return secretOf('cluster secret') === undefined ? 'password' : 'cluster secret';
+}
+
 /** @param {SecretKind} kind */
 function nameOf(kind) {
   return `paxoskv ${kind} ${location.pathname}`;

@@ -1,7 +1,7 @@
 /** The requests that shards would refuse, divide or slow down. They are fetched when the user asks. */
 import { byId, make, setText } from './elements.js';
 import { counted, grouped } from './numbers.js';
-import { authorization } from './session.js';
+import { adminKind, authorization } from './session.js';
 
 /** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
 /** @import {ClusterFindings, ShardingFinding} from '../lib/admin-api/sharding-findings.ts' */
@@ -53,7 +53,7 @@ export class ShardCheck {
     setText(this.#summary, 'Asking the replicas…');
     try {
       const response = await fetch('findings', {
-        headers: authorization('cluster secret'),
+        headers: authorization(adminKind()),
         cache: 'no-store',
       });
       if (!response.ok) throw new Error(`the replica returned HTTP status ${response.status}`);

@@ -39,5 +39,5 @@ export function signInForm(kind, wasTried, done) {
 const EXPLANATIONS = {
   'cluster secret':
     'Enter the cluster secret, from the file given as --cluster-secret-file. The browser forgets it when you close this tab.',
-  password: 'Enter the client password to browse keys. The browser forgets it when you close this tab.',
+  password: 'Enter the client password. The browser forgets it when you close this tab.',
 };

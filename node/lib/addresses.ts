@@ -29,5 +29,5 @@ export function remoteHostOf({ remoteAddress }: { readonly remoteAddress?: strin
 }
 
 export function isLoopback(host: string): boolean {
-  return /^(?:127\.|::1$|localhost\.?$)/i.test(host);
+  return /^(?:127(?:\.\d+){1,3}|::1|localhost\.?)$/i.test(host);
 }

@@ -25,8 +25,8 @@ export class AdminClient {
   /** Throws `InvalidInput` if a file is invalid. */
   constructor(files: CredentialFiles = NO_CREDENTIALS) {
     // Changes of the files are not logged here, because the replicas log them.
-    const { clusterSecrets, tls } = openCredentials(files, () => undefined);
-    this.#secrets = clusterSecrets;
+    const { clusterSecrets, passwords, tls } = openCredentials(files, () => undefined);
+    this.#secrets = clusterSecrets ?? passwords;
     this.#tls = tls;
   }
 

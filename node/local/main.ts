@@ -7,6 +7,7 @@ import { requireFreeGatewayPort, requireFreePorts, requireFreeSentinelPorts } fr
 import { parseLocalOptions, replicasOfAllShards } from './options.ts';
 import { runLocalCluster } from './local-cluster.ts';
 import { divideMemory } from './memory-shares.ts';
+import { withOwnSecret } from './own-secret.ts';
 import { onParentGone } from './parent-watch.ts';
 import { prepareDirectory } from './prepare-directory.ts';
 import { REPLICA_PROGRAM } from './supervisor.ts';
@@ -27,7 +28,8 @@ try {
   if (options.gatewayPort !== undefined) await requireFreeGatewayPort(options.gatewayPort);
   await prepareDirectory(options, shutdown.signal);
   const memory = divideMemory(memoryLimitBytes(), options.replicas, replicasOfAllShards(options));
-  const all = { ...options, memory, program: REPLICA_PROGRAM };
+  const access = withOwnSecret(options.access, options.directory);
+  const all = { ...options, access, memory, program: REPLICA_PROGRAM };
   process.exit(await runLocalCluster(all, console.log, shutdown.signal));
 } catch (error) {
   if (!(error instanceof InvalidInput)) process.exit(reportFailure('paxoskv', error, false));

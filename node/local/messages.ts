@@ -106,7 +106,7 @@ export function describeSwitchover(
     'cluster-secret-file': peerAccess['primary-secret-file'] && 'SECRET_OF_THE_PRIMARY',
     'tls-ca-file': peerAccess['primary-ca-file'],
     to: `${own?.host}:${own?.adminPort}`,
-    'to-secret-file': access.clusterSecret,
+    'to-secret-file': access.isSecretOptional === true ? access.password : access.clusterSecret,
     'to-ca-file': access.tls?.authority,
   };
   const options = Object.entries(values).flatMap(([name, value]) =>

@@ -29,7 +29,7 @@ test('the image serves a published port, stops with 0, and a new container finds
   t.after(() => docker(`volume rm ${NAME}`));
   for (const [index, options] of ['', ' --lease', ' --dir /data/replica --listen-host 0.0.0.0'].entries()) {
     const id = await docker(
-      `run --pull never --detach --publish 127.0.0.1::8379 --volume ${NAME}:/data ${IMAGE}${options}`,
+      `run --pull never --detach --publish 127.0.0.1::8379 --volume ${NAME}:/data ${IMAGE} --no-authentication${options}`,
     );
     try {
       const client = new Client({ endpoints: [`http://${await docker(`port ${id} 8379`)}`] });
@@ -42,6 +42,13 @@ test('the image serves a published port, stops with 0, and a new container finds
       await docker(`rm --force ${id}`);
     }
   }
+});
+
+test('the image does not open its ports without credentials unless it is told to', async () => {
+  await assert.rejects(docker(`run --pull never --rm --network none ${IMAGE}`), {
+    code: 2,
+    stderr: /add --password-file and add --cluster-secret-file, or accept the risk with --no-authentication/,
+  });
 });
 
 test('the programs start from the paths that they had in earlier images', async () => {

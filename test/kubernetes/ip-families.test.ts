@@ -70,7 +70,13 @@ function portsOf({
 
 function replicaCommand(addresses: Addresses): string[] {
   const ports = Object.entries(portsOf(addresses)).map(([name, port]) => `--${name}-port=${port}`);
-  return [REPLICA_PROGRAM, `--dir=${folder}/${addresses.redisPort}`, '--exit-with-parent', ...ports];
+  return [
+    REPLICA_PROGRAM,
+    `--dir=${folder}/${addresses.redisPort}`,
+    '--exit-with-parent',
+    '--no-authentication',
+    ...ports,
+  ];
 }
 
 async function responds(url: string): Promise<void> {

@@ -16,9 +16,9 @@ import { StandbyPair } from '../testing/standby.ts';
 const RECOMMENDED = '-flushall -flushdb -swapdb';
 const CHANGED = { changed: ['default'], refused: [] };
 
-async function setRules(cluster: RealCluster, rules: string): Promise<unknown> {
+async function setRules(cluster: RealCluster, rules: string, headers = {}): Promise<unknown> {
   const url = `http://127.0.0.1:${cluster.address(0).adminPort}/v1/users/default`;
-  return await (await fetch(url, { method: 'PUT', body: JSON.stringify({ rules }) })).json();
+  return await (await fetch(url, { method: 'PUT', headers, body: JSON.stringify({ rules }) })).json();
 }
 
 /** Returns the replies on a new connection, separated by spaces. */
@@ -84,8 +84,9 @@ test('the user default', async (t) => {
 
   await t.test('keeps its password when it gets all permissions back', async () => {
     await replies(redisPort, 'CONFIG SET requirepass secret');
-    assert.deepEqual(await setRules(cluster, ''), CHANGED);
-    assert.deepEqual(await setRules(cluster, ''), { changed: [], refused: [] });
+    const headers = { Authorization: 'Bearer secret' };
+    assert.deepEqual(await setRules(cluster, '', headers), CHANGED);
+    assert.deepEqual(await setRules(cluster, '', headers), { changed: [], refused: [] });
     assert.match(await replies(redisPort, 'FLUSHALL; AUTH secret; FLUSHALL'), /^-NOAUTH.* \+OK \+OK$/);
   });
 });

@@ -4,6 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { passwordHash } from '../../node/src/auth/passwords.ts';
+import { secretsOf } from '../../node/src/auth/testing/secret-files.ts';
+import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { RawClient } from '../../node/src/servers/resp/testing/raw-client.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
@@ -34,10 +36,15 @@ test('users are the same on all replicas', async (t) => {
   const admin = (method: string, route: string, body?: object): Promise<unknown> =>
     eventually('the admin port answers', async () => {
       const url = `http://127.0.0.1:${cluster.address(0).adminPort}${route}`;
-      const response = await fetch(url, { method, body: JSON.stringify(body) });
+      const response = await fetch(url, {
+        method,
+        headers: cluster.adminHeaders,
+        body: JSON.stringify(body),
+      });
       return response.ok ? await response.json() : undefined;
     });
   await replies(0, 'ACL SETUSER root on >root-password ~* &* +@all');
+  cluster.administerWith({ ...NO_CREDENTIALS, password: secretsOf(t, ['root-password']).name });
 
   await t.test('a change holds at another replica as soon as it is acknowledged', async () => {
     for (let round = 0; round < 15; round += 1) {

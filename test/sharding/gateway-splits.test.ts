@@ -7,6 +7,8 @@ import { LossyLinks } from '../gateway/testing/lossy-links.ts';
 import { installAll } from '../programs/testing/languages.ts';
 import { PushClient } from '../testing/push-client.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
+import { SECRET, secretsOf } from '../../node/src/auth/testing/secret-files.ts';
+import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import type { Site } from '../testing/standby.ts';
 import { PlainClients } from './testing/plain-clients.ts';
@@ -27,7 +29,8 @@ async function scanFrom(client: Redis, cursor: string): Promise<string[]> {
 
 test('plain ioredis and BullMQ clients notice neither splits nor crashes', async (t) => {
   assert.equal((await installAll(['node'])).get('node'), undefined);
-  const cluster = await ShardedCluster.start(t, { shards: 0, replicas: THOROUGH ? 3 : 1 });
+  const access = { ...NO_CREDENTIALS, clusterSecret: secretsOf(t, [SECRET]).name };
+  const cluster = await ShardedCluster.start(t, { shards: 0, replicas: THOROUGH ? 3 : 1, access });
   const gateway = await RealGateway.start(cluster.shard(0).cluster, { t, args: ['--quorum-timeout=90s'] });
   const administrator = await RawClient.open(gateway.port);
   await administrator.ask('ACL SETUSER default >secret\r\n', '+OK\r\n');

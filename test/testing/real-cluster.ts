@@ -211,8 +211,13 @@ export class RealCluster {
   restartWith(index: number, access: CredentialFiles, program = REPLICA_PROGRAM): void {
     this.#supervisor.reconfigure(index, { access, program });
     if (access.tls !== undefined)
-      this.#client = new AdminClient({ ...access, tls: { ...access.tls, allowsPlaintext: true } });
+      this.administerWith({ ...access, tls: { ...access.tls, allowsPlaintext: true } });
     this.restart(index);
+  }
+
+  /** From now on, this object shows these credentials to the admin ports. */
+  administerWith(access: CredentialFiles): void {
+    this.#client = new AdminClient(access);
   }
 
   /** Like `restart`, and names all replicas to this one: with `--peers`, or in the file of a supervisor. */

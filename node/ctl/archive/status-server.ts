@@ -1,11 +1,11 @@
 /** The archiver's HTTP server: status, metrics, and requests for a backup. It reveals no data. */
 import { randomUUID } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
-import { refusedBrowser } from '../../src/servers/admin/browser-guard.ts';
+import { refusedBrowser } from '../../lib/net/browser-guard.ts';
 import type { SecretFile } from '../../src/auth/secret-file.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { guard } from '../../src/servers/http/transport/authorization.ts';
-import { refuseWhere } from '../../src/servers/http/transport/cross-origin.ts';
+import { refuseWhere } from '../../src/servers/http/transport/refuse-where.ts';
 import { busy, sendProblem } from '../../src/servers/http/transport/problem.ts';
 import { parseQuery, splitTarget } from '../../src/servers/http/transport/query.ts';
 import { sendJson } from '../../src/servers/http/transport/responses.ts';
@@ -18,14 +18,10 @@ const REQUEST_ID = /^[ -~]{1,128}$/;
 
 /** Creates the server, but does not start listening. */
 export function statusServer(archiver: Archiver, host: string, tokens: SecretFile | undefined): Server {
-  const terms = { ownHost: host, hasSecret: tokens !== undefined, nameless: OPEN };
+  const terms = { ownHosts: [host], isOpen: tokens === undefined, nameless: OPEN };
   return createServer(
     application((routes) => {
-      routes.use(
-        refuseWhere(({ method, originalUrl, headers }) =>
-          refusedBrowser({ method, target: originalUrl, headers }, terms),
-        ),
-      );
+      routes.use(refuseWhere((request) => refusedBrowser(request, terms)));
       routes.use(guard({ secrets: tokens, server: 'admin', open: OPEN, observer: undefined }));
       routes.get('/livez', ({ headers }, response) => {
         // A header selects the readiness probe. Archivers of earlier releases ignore the header, whereas a

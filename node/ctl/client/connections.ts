@@ -42,7 +42,7 @@ export const CONNECTION_OPTIONS: readonly OptionSpec[] = [
   { name: 'endpoints', value: 'URL,...', help: 'admin endpoints (default: the local cluster of npm start)' },
   { name: 'timeout', value: 'TIME', help: 'how long to wait for a response', fallback: '5s' },
   { name: 'cluster-secret-file', value: 'FILE', help: 'cluster secret, for admin ports' },
-  { name: 'password-file', value: 'FILE', help: 'client password' },
+  { name: 'password-file', value: 'FILE', help: 'client password; without a secret, also for admin ports' },
   { name: 'tls-ca-file', value: 'FILE', help: 'CA certificate of the replicas' },
   { name: 'tls-cert-file', value: 'FILE', help: 'client certificate' },
   { name: 'tls-key-file', value: 'FILE', help: 'private key of the client certificate' },
@@ -52,7 +52,7 @@ export const CONNECTION_OPTIONS: readonly OptionSpec[] = [
   return variable === undefined ? option : { ...option, help: `${option.help} [$${variable}]` };
 });
 
-/** `admin` requires the cluster secret, `client` a password. */
+/** `client` requires a password. `admin` requires the cluster secret, or a password if the cluster has none. */
 export type ServerKind = 'admin' | 'client';
 
 /** The default of `timeoutMs` is the value of `--timeout`. */
@@ -102,10 +102,9 @@ export class Connections {
       return value === undefined || value === '' ? undefined : { field: `$${variable}`, value };
     };
     this.timeoutMs = line.durationMs('timeout') ?? 0;
-    this.#secrets = {
-      admin: readSecret(named('cluster-secret-file'), 'cluster secret'),
-      client: readSecret(named('password-file'), 'password'),
-    };
+    const secret = readSecret(named('cluster-secret-file'), 'cluster secret');
+    const password = readSecret(named('password-file'), 'password');
+    this.#secrets = { admin: secret ?? password, client: password };
     this.tls = readTls({
       authority: named('tls-ca-file'),
       certificate: named('tls-cert-file'),

@@ -76,7 +76,7 @@ function exitCodeAndHint(status: number, outcome: unknown): [ExitCode, string | 
     case 401:
       return [
         EXIT.refused,
-        'pass the secret with --cluster-secret-file (admin port) or --password-file (keys)',
+        'pass the secret with --cluster-secret-file (admin port) or --password-file (keys, or a cluster without a secret)',
       ];
     case 404:
       return [EXIT.refused, undefined];

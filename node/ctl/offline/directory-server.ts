@@ -12,6 +12,7 @@ import { pipeline } from 'node:stream/promises';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { unreachable } from '../../lib/cli/failure.ts';
+import { refusedBrowser } from '../../lib/net/browser-guard.ts';
 import { listeningAt } from '../../lib/net/listen.ts';
 
 const PATH = '/v1/directory';
@@ -22,6 +23,7 @@ export class DirectoryServer {
   readonly #directory: string;
   readonly #secret: string | undefined;
   readonly #server: http.Server;
+  #host = '';
 
   constructor(directory: string, connections: Connections) {
     const { tls } = connections;
@@ -33,6 +35,7 @@ export class DirectoryServer {
   }
 
   async listen(host: string, port: number): Promise<void> {
+    this.#host = host;
     await listeningAt(this.#server, { host, port });
   }
 
@@ -42,6 +45,8 @@ export class DirectoryServer {
   }
 
   #serve(request: IncomingMessage, response: ServerResponse): void {
+    const terms = { ownHosts: [this.#host], isOpen: this.#secret === undefined };
+    if (refusedBrowser(request, terms) !== undefined) return end(response, 403);
     if (!this.#isAllowed(request.headers.authorization)) return end(response, 401);
     const url = request.url ?? '';
     if (url === PATH) {

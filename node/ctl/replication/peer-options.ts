@@ -49,7 +49,7 @@ export function peerArchive(line: CommandLine, signal: AbortSignal): Destination
 export function peerFailure(failure: CommandFailure, option: PeerOption = 'primary'): CommandFailure {
   const names = optionNames(option);
   const hint = failure.hint
-    ?.replace(' (admin port) or --password-file (keys)', '')
+    ?.replace(/ \(admin port\) or --password-file .*/, ', or the password if that cluster has no secret')
     .replaceAll(/--([a-z-]+)/g, (_, name: string) => `--${names[name] ?? name}`);
   return new CommandFailure(failure.exitCode, failure.message, hint, { cause: failure });
 }

@@ -1,6 +1,6 @@
 /** The passwords of ACL users. They are hashed here, before anything enters the log. */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { DEFAULT_USER, PROOF, PROOF_DIGITS, type Users } from '../kv/acl/users.ts';
+import { ANONYMOUS, DEFAULT_USER, PROOF, PROOF_DIGITS, type Users } from '../kv/acl/users.ts';
 import type { Login } from '../kv/wrappers/as-user-command.ts';
 import type { Secret } from './secret.ts';
 import type { SecretFile } from './secret-file.ts';
@@ -19,6 +19,11 @@ export function passwordHash(password: string): string {
 export function hashedRule(rule: string): string {
   if (rule.startsWith('>')) return `#${passwordHash(rule.slice(1))}`;
   return rule.startsWith('<') ? `!${passwordHash(rule.slice(1))}` : rule;
+}
+
+/** Whether a client without any password is logged in, as the user `default`. */
+export function admitsAnonymous(users: Users, file: SecretFile | undefined): boolean {
+  return file === undefined && users.of(ANONYMOUS) !== undefined;
 }
 
 /** Whether the user may log in with the password that has this hash. */

@@ -64,7 +64,7 @@ test('a secret is what its author sees, however the editor has saved the file', 
     assert.equal(file.current.length, 2, JSON.stringify(text));
     assert.deepEqual([file.match('first'), file.match('second')], file.current);
   }
-  for (const same of ['#hash', 'a # b', 'a#', 'p\u00e4ss']) {
+  for (const same of ['a # b', 'a#', 'p\u00e4ss']) {
     const { file } = secretsOf(t, [same]);
     assert.ok(file.match(Buffer.from(same).toString('latin1')), same);
   }
@@ -100,14 +100,23 @@ test('a file that is not UTF-8 is refused by encoding and line, and never quoted
   }
 });
 
-test('a line that begins with # is a comment if a blank follows, else a secret, of which the file tells', async (t) => {
-  const secrets = secretsOf(t, ['# none', '#hush']);
-  const doubt = 'line 2 begins with # and is read as a password: a comment needs a space after the #';
-  assert.equal(secrets.file.doubt, doubt);
-  await secrets.replace('# none', 'a', '#hush');
-  assert.match(secrets.reports[0] ?? '', /2 passwords of \S+; line 3 begins with #/);
-  await secrets.replace('a');
-  assert.equal(secrets.file.doubt, undefined);
+test('a line that begins with # is a comment if a blank follows, and otherwise invalidates the file', async (t) => {
+  for (const lines of [['#hush', 'a'], ['a', '#hush'], ['\uFEFF#hush', 'a'], ['##hush']]) {
+    assert.throws(
+      () => secretsOf(t, lines),
+      (error) =>
+        error instanceof InvalidInput &&
+        /line [12] could be a comment or a secret/.test(error.message) &&
+        !inspect(error).includes('hush'),
+    );
+  }
+  const secrets = secretsOf(t, ['# none', '#', 'a#b']);
+  await secrets.replace('#hush', 'c');
+  assert.match(secrets.reports[0] ?? '', /line 1 could be a comment/);
+  assert.deepEqual(
+    secrets.file.current.map((secret) => secret.reveal()),
+    ['a#b'],
+  );
 });
 
 test('links are proven with a secret that is known to a replica that takes marks for a part of it', (t) => {

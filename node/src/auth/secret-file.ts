@@ -34,8 +34,6 @@ export interface SecretFileOptions {
 interface Secrets {
   readonly current: readonly Secret[];
   readonly linking: readonly Secret[];
-  /** A warning about a line that may not be meant as a secret. */
-  readonly doubt: string | undefined;
 }
 
 export class SecretFile {
@@ -46,9 +44,8 @@ export class SecretFile {
     const { option, name, noun, report, pollIntervalMs } = options;
     this.#files = new FileReloader<Secrets>({
       names: [name],
-      read: (previous) => secretsOf(readLines(options), noun, previous),
-      describe: ({ current, doubt }) =>
-        `${counted(current.length, noun)} of ${name}${doubt === undefined ? '' : `; ${doubt}`}`,
+      read: (previous) => secretsOf(readLines(options), previous),
+      describe: ({ current }) => `${counted(current.length, noun)} of ${name}`,
       report: (text, isValid) => report(`${option} ${text}`, isValid),
       ...(pollIntervalMs === undefined ? {} : { pollIntervalMs }),
     });
@@ -67,11 +64,6 @@ export class SecretFile {
     return this.#files.value.linking;
   }
 
-  /** A warning about a line that may not be meant as a secret. */
-  get doubt(): string | undefined {
-    return this.#files.value.doubt;
-  }
-
   /** Finds the secret with the given text, one character per byte, in constant time. */
   match(given: string): Secret | undefined {
     return matchingSecret(this.current, givenSecret(given));
@@ -88,21 +80,17 @@ export class SecretFile {
 }
 
 /** A secret that stays valid keeps its object, so that callers can compare objects. */
-function secretsOf(lines: readonly SecretLine[], noun: string, previous: Secrets | undefined): Secrets {
+function secretsOf(lines: readonly SecretLine[], previous: Secrets | undefined): Secrets {
   const known = [...(previous?.current ?? []), ...(previous?.linking ?? [])];
   const secretOf = (text: string): Secret => {
     const found = matchingSecret(known, text) ?? new Secret(text);
     known.push(found);
     return found;
   };
-  const hash = lines.find(({ text }) => text.startsWith('#'));
   return {
     current: lines.map(({ text }) => secretOf(text)),
     // The first secret as this release reads it, and the last secret as older releases read it.
     linking: [...new Set([lines[0]?.text ?? '', lines.at(-1)?.written ?? ''])].map(secretOf),
-    doubt:
-      hash &&
-      `line ${hash.number} begins with # and is read as a ${noun}: a comment needs a space after the #`,
   };
 }
 

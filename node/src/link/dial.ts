@@ -5,7 +5,7 @@
 import type { Secret } from '../auth/secret.ts';
 import { receiveFirstFrame, receiveProofs } from './handshake-frames.ts';
 import type { FirstFrameOutcome } from './handshake-frames.ts';
-import { encodeHello, mismatchOf } from './hello.ts';
+import { encodeHello, mismatchOf, needsProofs } from './hello.ts';
 import type { Hello } from './hello.ts';
 import { encodeProofs, secretsProven } from './secret-challenge.ts';
 import type { Transcript } from './secret-challenge.ts';
@@ -102,8 +102,8 @@ class Attempt {
       if (outcome.kind !== 'hello') return this.#answered(channel, outcome, []);
       const mismatch = mismatchOf(hello, outcome.hello);
       if (mismatch !== undefined) this.#answered(channel, { kind: 'invalid', reason: mismatch }, []);
-      else if (hello.nonce === undefined) this.#answered(channel, outcome, []);
-      else this.#prove(channel, outcome, sent);
+      else if (needsProofs(hello, outcome.hello)) this.#prove(channel, outcome, sent);
+      else this.#answered(channel, outcome, []);
     });
   }
 

@@ -85,14 +85,19 @@ export interface Hello {
   readonly objection?: ObjectionKind | undefined;
   /** 64 random hexadecimal digits, new for each hello. Undefined if the sender has no cluster secret. */
   readonly nonce: string | undefined;
+  /** The sender has a cluster secret, but also links to a replica that has none. */
+  readonly isSecretOptional?: true | undefined;
 }
 
 export function encodeHello(hello: Hello): string {
+  // An optional nonce has its own field, which release 0.6.0 ignores instead of refusing the link.
+  const [nonce, optionalNonce] = hello.isSecretOptional === true ? [undefined, hello.nonce] : [hello.nonce];
   return JSON.stringify({
     protocol: PROTOCOL,
     version: VERSION,
-    authentication: hello.nonce === undefined ? UNPROVEN : BY_SECRET,
-    nonce: hello.nonce ?? null,
+    authentication: nonce === undefined ? UNPROVEN : BY_SECRET,
+    nonce: nonce ?? null,
+    optionalNonce,
     purpose: hello.purpose,
     cluster: hello.cluster ?? null,
     sender: replicaText(hello.sender),
@@ -154,7 +159,7 @@ export function parseHello(value: unknown): Hello {
     addresses: decodeAddresses(fields['addresses']),
     ...(fields['announces'] === true ? { announces: true } : {}),
     ...parseObjection(fields['objection']),
-    nonce,
+    ...nonce,
   };
 }
 
@@ -213,11 +218,17 @@ function parsePosition(value: unknown, name: string): EpochPosition {
   return { applied: count(applied, `${name}.applied`), epoch: parseBallot(epoch, `${name}.epoch`) };
 }
 
-/** Returns the reason for a refusal if only one of the two replicas has a cluster secret. */
+/** Whether the two replicas must prove to each other that they know the cluster secret. */
+export function needsProofs(mine: Hello, theirs: Hello): boolean {
+  return mine.nonce !== undefined && theirs.nonce !== undefined;
+}
+
+/** Returns the reason for a refusal if one replica requires a cluster secret, and the other has none. */
 export function mismatchOf(mine: Hello, theirs: Hello): string | undefined {
   if ((mine.nonce === undefined) === (theirs.nonce === undefined)) return undefined;
   const [having, lacking] = mine.nonce === undefined ? [theirs, mine] : [mine, theirs];
-  return `replica ${replicaText(having.sender)} has a cluster secret, and replica ${replicaText(lacking.sender)} has none: give both the same --cluster-secret-file`;
+  if (having.isSecretOptional === true) return undefined;
+  return `replica ${replicaText(having.sender)} has a cluster secret, and replica ${replicaText(lacking.sender)} has none: give both the same --cluster-secret-file, with --cluster-secret-optional until all replicas have it`;
 }
 
 /**
@@ -303,15 +314,20 @@ function only(fields: Record<string, unknown>, name: string, expected: string | 
   throw new InvalidInput(`hello.${name}`, fields[name], `must be ${JSON.stringify(expected)}`);
 }
 
-/** A hello has a nonce if and only if it announces a proof. */
-function parseNonce(fields: Record<string, unknown>): string | undefined {
-  const { authentication, nonce } = fields;
-  if (authentication === BY_SECRET) return digits(nonce, 'nonce', /^[0-9a-f]{64}$/, '64 hexadecimal digits');
+/** A hello has a nonce if and only if it announces or offers a proof. */
+function parseNonce(fields: Record<string, unknown>): Pick<Hello, 'nonce' | 'isSecretOptional'> {
+  const { authentication, nonce, optionalNonce } = fields;
+  const nonceIn = (name: string): string =>
+    digits(fields[name], name, /^[0-9a-f]{64}$/, '64 hexadecimal digits');
+  if (authentication === BY_SECRET) return { nonce: nonceIn('nonce') };
   if (authentication !== UNPROVEN) {
     throw new InvalidInput('hello.authentication', authentication, `must be "${UNPROVEN}" or "${BY_SECRET}"`);
   }
-  if (nonce === null || nonce === undefined) return undefined;
-  throw new InvalidInput('hello.nonce', nonce, `must be null if the authentication is "${UNPROVEN}"`);
+  if (nonce !== null && nonce !== undefined)
+    throw new InvalidInput('hello.nonce', nonce, `must be null if the authentication is "${UNPROVEN}"`);
+  return optionalNonce === undefined
+    ? { nonce: undefined }
+    : { nonce: nonceIn('optionalNonce'), isSecretOptional: true };
 }
 
 function parsePurpose(value: unknown): Purpose {

@@ -20,11 +20,14 @@ import type { PeerPort, PeerPortOwner } from './transport.ts';
 import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS } from './web-socket-options.ts';
 import { WebSocketChannel } from './websocket-channel.ts';
 import { remoteHostOf } from '../../lib/addresses.ts';
+import { refusedBrowser } from '../../lib/net/browser-guard.ts';
 import { listenAt } from '../../lib/net/listen.ts';
 
 /** The response to a plaintext client on a TLS port. paxosctl recognizes it by the words "speaks TLS". */
 const PLAIN_ANSWER =
   'HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\nThis port speaks TLS.\n';
+
+const PAGE_ANSWER = 'HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\nConnection: close\r\n\r\n';
 
 /** The limit for connections without a hello. It allows four for each peer of the largest cluster. */
 export const PENDING_CONNECTIONS_MAX = 256;
@@ -83,7 +86,10 @@ export class PeerServer implements PeerPort {
       socket.destroy();
     });
     this.#server.on('upgrade', (request, stream, head) => {
-      if (request.url === PULSE_PATH) this.#upgradeToPulses(request, head);
+      // A browser sends an Origin with every WebSocket. Replicas send none, and may use any name.
+      const refusal = refusedBrowser(request, { ownHosts: [], isOpen: 'origin' in request.headers });
+      if (refusal !== undefined) this.#refusePage(request, refusal.detail);
+      else if (request.url === PULSE_PATH) this.#upgradeToPulses(request, head);
       else if (tls !== undefined && FALLBACK_HEADER in request.headers) stream.destroy();
       else this.#upgrade(request, stream, head);
     });
@@ -153,6 +159,13 @@ export class PeerServer implements PeerPort {
   #settle(name: string): void {
     clearTimeout(this.#pending.get(name)?.timer);
     this.#pending.delete(name);
+  }
+
+  #refusePage({ socket }: IncomingMessage, reason: string): void {
+    this.#owner.refused(remoteHostOf(socket), reason);
+    // After an upgrade request, the HTTP server no longer handles the errors of the socket.
+    socket.on('error', () => socket.destroy());
+    socket.end(PAGE_ANSWER, () => socket.destroy());
   }
 
   /** A ticket is no longer valid once its link has ended, so an unknown one is not worth a log message. */

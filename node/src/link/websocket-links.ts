@@ -19,7 +19,7 @@ import type { Tls } from '../../lib/tls/tls.ts';
 import { dial, WRONG_SECRET } from './dial.ts';
 import type { Dialled } from './dial.ts';
 import { receiveProofs } from './handshake-frames.ts';
-import { encodeHello, mismatchOf, refusalOf } from './hello.ts';
+import { encodeHello, mismatchOf, needsProofs, refusalOf } from './hello.ts';
 import type { Hello, Intent, Purpose, Refusal } from './hello.ts';
 import { FaultTracker } from '../../lib/logging/fault-tracker.ts';
 import { queueBytesFor } from './connection.ts';
@@ -82,6 +82,8 @@ export interface WebSocketLinksOptions {
   readonly logBytes?: number;
   /** The cluster secrets. If undefined, any program that reaches the peer port may connect. */
   readonly secrets: Pick<SecretFile, 'linking' | 'onChange'> | undefined;
+  /** See `Hello.isSecretOptional`. */
+  readonly isSecretOptional?: true | undefined;
   readonly transport: Transport;
   /** Undefined if links are not encrypted. */
   readonly tls: Tls | undefined;
@@ -283,7 +285,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerPortOwner {
     const { cluster, replica, bootstrapped, intent, diskState, supports, ...limits } =
       this.#options.identity();
     const { versionMax, scriptMemory, dataMemory, history } = limits;
-    const { addresses, announces, secrets } = this.#options;
+    const { addresses, announces, secrets, isSecretOptional } = this.#options;
     const nonce = secrets === undefined ? undefined : generateNonce();
     const own = { cluster, sender: replica, bootstrapped, intent, ...diskState, addresses, supports };
     return {
@@ -295,6 +297,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerPortOwner {
       ...(dataMemory === undefined ? {} : { dataMemory }),
       ...(history === undefined ? {} : { history }),
       nonce,
+      ...(isSecretOptional && { isSecretOptional }),
       ...(announces === true ? { announces } : {}),
     };
   }
@@ -310,7 +313,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerPortOwner {
     if (hello.purpose !== 'probe' && this.#declines(hello)) return channel.discard();
     const answer = encodeHello({ ...mine, objection: this.#objectionToProbe(mine, hello) });
     channel.sendText(answer);
-    if (mine.nonce !== undefined) this.#prove(received, answer, channel, admit);
+    if (needsProofs(mine, hello)) this.#prove(received, answer, channel, admit);
     else if (hello.purpose === 'probe') this.#probed(hello);
     else this.#linkTo(hello.sender).accept(hello, channel, [], admit);
   }
@@ -368,7 +371,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerPortOwner {
    * peers.
    */
   #refusalUnproven(mine: Hello, hello: Hello): Refusal | undefined {
-    const counts = mine.nonce === undefined || hello.sender === mine.sender;
+    const counts = !needsProofs(mine, hello) || hello.sender === mine.sender;
     return (counts ? this.refusalOf(mine, hello) : undefined) ?? this.#refusalOverLimit(hello);
   }
 

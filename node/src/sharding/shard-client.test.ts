@@ -25,6 +25,6 @@ test('a shard is reached with either cluster secret, and a refusal is explained'
 
   assert.equal(await send('/v1/shard', [REJECTED_SECRET, OTHER_SECRET]), 'report');
   await assert.rejects(send('/other', [OTHER_SECRET]), { message: 'HTTP status 404: no such route' });
-  await assert.rejects(send('/v1/shard', [REJECTED_SECRET]), /the cluster secret was rejected/);
-  await assert.rejects(send('/v1/shard'), /the cluster secret was rejected/);
+  await assert.rejects(send('/v1/shard', [REJECTED_SECRET]), /the credentials were rejected/);
+  await assert.rejects(send('/v1/shard'), /the credentials were rejected/);
 });

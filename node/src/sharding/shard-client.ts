@@ -1,4 +1,4 @@
-/** Sends requests to the admin ports of other shards, with this replica's cluster secret and TLS files. */
+/** Sends requests to the admin ports of other shards, with this replica's credentials and TLS files. */
 import { HttpClient, type HttpRequest, type HttpResponse } from '../../lib/admin-api/http-client.ts';
 import { sendToPeer } from '../../lib/admin-api/peer-request.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
@@ -13,7 +13,7 @@ const IDLE_SOCKETS_MAX = 2;
 const QUOTED_BYTES_MAX = 300;
 
 export interface ShardCredentials {
-  readonly secrets: SecretFile | undefined;
+  readonly secrets: Pick<SecretFile, 'linking'> | undefined;
   readonly tls: Tls | undefined;
 }
 
@@ -46,7 +46,9 @@ export class ShardClient {
     const target = { host, port: Number(port), tls, secrets: secrets?.linking };
     const accepted = await sendToPeer(this.#http, target, request);
     if (accepted === undefined)
-      throw new Error('the cluster secret was rejected; all shards must have the same one');
+      throw new Error(
+        'the credentials were rejected; all shards must have the same cluster secret, or without one the same passwords',
+      );
     if (accepted.response.status >= 300) throw new RefusedByShard(accepted.response);
     return accepted.response;
   }

@@ -1,5 +1,6 @@
 /** The options for passwords, the cluster secret and TLS, of a replica and of `npm start`. */
 import type { CommandLine, OptionSpec } from '../../../lib/cli/command-line.ts';
+import { isLoopback } from '../../../lib/addresses.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
 import type { TlsSettings } from '../../../lib/tls/tls.ts';
 
@@ -8,6 +9,8 @@ export interface CredentialFiles {
   /** The passwords of clients. */
   readonly password: string | undefined;
   readonly clusterSecret: string | undefined;
+  /** Replicas and tools without the cluster secret are still admitted, so that it can be introduced. */
+  readonly isSecretOptional?: true;
   /** The secret with which a standby cluster reads from the admin port. */
   readonly standbySecret?: string;
   readonly tls: TlsSettings | undefined;
@@ -34,6 +37,10 @@ export const CREDENTIAL_SPECS: readonly OptionSpec[] = [
     help: 'file with the secret for the peer and admin ports (at most two, one per line)',
   },
   {
+    name: 'cluster-secret-optional',
+    help: 'also admit replicas and tools without the secret, while adding it to a running cluster',
+  },
+  {
     name: 'standby-secret-file',
     value: 'FILE',
     help: 'file with a read-only secret of the admin port, for a standby cluster',
@@ -57,23 +64,42 @@ export const CREDENTIAL_SPECS: readonly OptionSpec[] = [
 export function parseCredentialFiles(line: CommandLine): CredentialFiles {
   const clusterSecret = line.text('cluster-secret-file');
   const standbySecret = line.text('standby-secret-file');
-  if (standbySecret !== undefined && clusterSecret === undefined) {
-    const rule =
-      'must be given together with --cluster-secret-file, without which the admin port is open to all';
-    throw new InvalidInput('--standby-secret-file', standbySecret, rule);
+  if (clusterSecret === undefined) {
+    const dependents = [{ name: 'standby-secret-file' }, { name: 'cluster-secret-optional' }];
+    line.refuseOptions(dependents, 'must be given together with --cluster-secret-file');
   }
   return Object.freeze({
     password: line.text('password-file'),
     clusterSecret,
+    ...(line.has('cluster-secret-optional') && { isSecretOptional: true }),
     ...(standbySecret === undefined ? {} : { standbySecret }),
     tls: parseTls(line),
   });
+}
+
+/**
+ * The password protects the ports of clients, and the secret the peer and admin ports. Either alone would leave
+ * all data open to the network. `option` is the source of `listenHost`. Throws `InvalidInput`.
+ */
+export function requireProtection(option: string, listenHost: string, files: CredentialFiles): void {
+  const missing = [
+    ...(files.password === undefined ? ['add --password-file'] : []),
+    ...(files.clusterSecret === undefined ? ['add --cluster-secret-file'] : []),
+    ...(files.isSecretOptional === true ? ['remove --cluster-secret-optional'] : []),
+  ];
+  if (isLoopback(listenHost) || missing.length === 0) return;
+  const rule =
+    'must be a loopback address, because anyone who reaches this replica could read and change all data. ' +
+    `To listen on a network, ${missing.join(' and ')}, or accept the risk with --no-authentication ` +
+    '(see docs/operate/security.md)';
+  throw new InvalidInput(option, listenHost, rule);
 }
 
 /** Converts the file names to command-line options for a replica. */
 export function credentialArguments({
   password,
   clusterSecret,
+  isSecretOptional,
   standbySecret,
   tls,
 }: CredentialFiles): string[] {
@@ -89,7 +115,11 @@ export function credentialArguments({
   const files = Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}=${value}`],
   );
-  return tls?.allowsPlaintext === true ? [...files, '--tls-allow-plaintext'] : files;
+  return [
+    ...files,
+    ...(isSecretOptional === true ? ['--cluster-secret-optional'] : []),
+    ...(tls?.allowsPlaintext === true ? ['--tls-allow-plaintext'] : []),
+  ];
 }
 
 function parseTls(line: CommandLine): TlsSettings | undefined {

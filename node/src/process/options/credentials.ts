@@ -23,22 +23,15 @@ const PASSWORD_BYTES_MIN = 1;
 /** An attacker who has recorded a handshake can guess offline, and would find a short secret. */
 const CLUSTER_SECRET_BYTES_MIN = 32;
 
-/**
- * Throws `InvalidInput`. `report` gets a message when a file is reloaded or invalid, or has a suspicious
- * line.
- */
+/** Throws `InvalidInput`. `report` gets a message when a file is reloaded or invalid. */
 export function openCredentials(
   files: CredentialFiles,
   report: Report,
   sentinelPassword?: string,
 ): Credentials {
   const { password, clusterSecret, standbySecret, tls } = files;
-  const open = (option: string, name: string | undefined, noun: string, bytesMin: number) => {
-    if (name === undefined) return undefined;
-    const file = new SecretFile({ option, name, noun, bytesMin, report });
-    if (file.doubt !== undefined) report(`${option}: ${file.doubt}`, true);
-    return file;
-  };
+  const open = (option: string, name: string | undefined, noun: string, bytesMin: number) =>
+    name === undefined ? undefined : new SecretFile({ option, name, noun, bytesMin, report });
   const credentials: Credentials = {
     passwords: open('--password-file', password, 'password', PASSWORD_BYTES_MIN),
     clusterSecrets: open('--cluster-secret-file', clusterSecret, 'cluster secret', CLUSTER_SECRET_BYTES_MIN),

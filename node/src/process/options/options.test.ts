@@ -43,6 +43,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     announces: false,
     loadBalancer: undefined,
     sentinel: undefined,
+    ownHosts: ['127.0.0.1'],
     listenHost: '127.0.0.1',
     listenPorts: { redisPort: 6379, peerPort: 7379, httpPort: 8379, adminPort: 9379, clusterPort: 5379 },
     peers: [{ host: '127.0.0.1', peerPort: 7379 }],
@@ -71,12 +72,14 @@ test('parseOptions() gives a replica on its own the default ports', () => {
 });
 
 test('parseOptions() listens on the announced host unless told otherwise', () => {
-  assert.equal(parse('--dir', 'd', '--host', 'db-0.db').listenHost, 'db-0.db');
-  assert.equal(parse('--dir', 'd', '--host', 'db-0.db', '--listen-host', '::').listenHost, '::');
+  const named = ['--dir', 'd', '--host', 'db-0.db', '--no-authentication'];
+  assert.equal(parse(...named).listenHost, 'db-0.db');
+  assert.equal(parse(...named, '--listen-host', '::').listenHost, '::');
 });
 
 test('parseOptions() announces another host and other ports, as behind NAT', () => {
   const announced = [
+    '--no-authentication',
     '--announce-host=db.example.com',
     '--announce-redis-port=16379',
     '--announce-peer-port=17379',
@@ -254,4 +257,34 @@ test('the highest cluster version comes from its option, or else from its variab
   });
   for (const value of ['1', '0.3.0', '256'])
     refuses(['--dir=d', `--max-cluster-version=${value}`], /^--max-cluster-version must be .*2 to 255/);
+});
+
+test('beyond loopback, a replica needs both credentials or an explicit exception', () => {
+  const [password, secret] = ['--password-file=p', '--cluster-secret-file=s'];
+  for (const host of ['localhost', '127.0.0.2', '::1']) parse('--dir=d', `--host=${host}`);
+  parse('--dir=d', '--host=kv.example', '--listen-host=127.0.0.1');
+  for (const where of [
+    '--host=10.0.0.1',
+    '--host=127.example',
+    '--listen-host=::',
+    '--listen-host=0.0.0.0',
+  ]) {
+    const base = ['--dir=d', where];
+    refuses(base, /host must be a loopback address.* add --password-file and add --cluster-secret-file, or /);
+    refuses([...base, password], /network, add --cluster-secret-file, or .* --no-authentication/);
+    refuses([...base, secret], /network, add --password-file, or /);
+    refuses([...base, password, secret, '--cluster-secret-optional'], /remove --cluster-secret-optional/);
+    parse(...base, password, secret);
+    for (const given of [[], [password], [secret], [password, secret]])
+      parse(...base, ...given, '--no-authentication');
+  }
+});
+
+const parseWith = (value: string) =>
+  parseOptions(['--dir=d', '--listen-host=::'], { env: { PAXOSKV_NO_AUTHENTICATION: value }, stdout: {} });
+
+test('the exception can be given as a variable', () => {
+  assert.partialDeepStrictEqual(parseWith('true'), { listenHost: '::' });
+  assert.throws(() => parseWith('false'), /--listen-host must be a loopback address/);
+  assert.throws(() => parseWith('yes'), /PAXOSKV_NO_AUTHENTICATION must be true or false: it is "yes"/);
 });

@@ -1,6 +1,11 @@
 /** The options of one replica, parsed and checked once. */
 import { endpointOf, requireHost } from './address-options.ts';
-import { CREDENTIAL_SPECS, type CredentialFiles, parseCredentialFiles } from './credential-options.ts';
+import {
+  CREDENTIAL_SPECS,
+  type CredentialFiles,
+  parseCredentialFiles,
+  requireProtection,
+} from './credential-options.ts';
 import { HELP_OPTIONS, CommandLine, type OptionSpec } from '../../../lib/cli/command-line.ts';
 import { withSwitches, withVariables } from '../../../lib/cli/option-variables.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
@@ -15,6 +20,7 @@ import { type PeerAddress, peerText, samePeer } from '../../../lib/net/peer-addr
 import { requireReachable } from '../../../lib/net/reachable-host.ts';
 import { readAddressFile, splitAddresses } from '../../../lib/config-files/address-list.ts';
 import type { Endpoint } from '../../servers/sentinel/named-master.ts';
+import { ownHostsOf } from './own-hosts.ts';
 import { parsePeer } from './peer-list.ts';
 import { parseSentinelChoice, SENTINEL_SPECS, type SentinelChoice } from './sentinel-options.ts';
 import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options.ts';
@@ -44,6 +50,8 @@ export interface Options extends TracesSettings {
   readonly loadBalancer: Pick<Addresses, 'host' | 'clusterPort'> | undefined;
   /** Undefined if the Sentinel port is off. */
   readonly sentinel: SentinelOptions | undefined;
+  /** All names under which this replica is reached. */
+  readonly ownHosts: readonly string[];
   /** The address that the sockets bind to. */
   readonly listenHost: string;
   readonly listenPorts: Ports;
@@ -109,6 +117,7 @@ const OPTION_VARIABLES = {
   '--standby-retention': 'PAXOSKV_STANDBY_RETENTION',
 } as const;
 const SWITCH_VARIABLES = {
+  '--cluster-secret-optional': 'PAXOSKV_CLUSTER_SECRET_OPTIONAL',
   '--no-authentication': 'PAXOSKV_NO_AUTHENTICATION',
 } as const;
 
@@ -269,12 +278,13 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
   // This runs before `parsePeers`, so that giving both options reports the conflict.
   const join = parseJoin(line);
   const balancer = parseEndpoint(line, 'load-balancer', addresses.clusterPort);
-  return Object.freeze({
+  const options: Options = Object.freeze({
     directory,
     addresses,
     announces: ['host', ...PORT_NAMES].some((name) => line.text(`announce-${name}`) !== undefined),
     loadBalancer: balancer && { host: balancer.host, clusterPort: balancer.port },
     sentinel: parseSentinel(line, addresses.redisPort, balancer?.host),
+    ownHosts: ownHostsOf([host, addresses.host, balancer?.host ?? host]),
     listenHost: requireHost('--listen-host', line.text('listen-host') ?? host),
     listenPorts,
     peers: parsePeers(line, addresses, listenPorts.peerPort),
@@ -302,6 +312,13 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     exitWithParent: line.has('exit-with-parent'),
     access: parseCredentialFiles(line),
   });
+  if (!line.has('no-authentication'))
+    requireProtection(
+      line.has('listen-host') ? '--listen-host' : '--host',
+      options.listenHost,
+      options.access,
+    );
+  return options;
 }
 
 /** `of` returns a port and the option that it comes from. */

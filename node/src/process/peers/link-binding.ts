@@ -44,6 +44,7 @@ export class LinkBinding {
         observer: events.observe,
         random: Math.random,
         secrets: access.clusterSecrets,
+        isSecretOptional: options.access.isSecretOptional,
         tls: access.tls,
         transport: systemTransport(access.tls, access.descriptors.unauthenticated),
         logBytes: memory.budget.shares.logBytes,

@@ -35,18 +35,17 @@ export interface ClientServerParts {
 }
 
 export function makeClientServers(
-  { options, hub, events, tracing, memory, access }: Needs,
+  { options, hub, events, tracing, memory: { budget }, access }: Needs,
   { replica, served, shards, shardingRefusals, limiter }: ClientServerParts,
 ): (RespServer | HttpApiServer | SentinelServer)[] {
-  const { budget } = memory;
-  const { listenHost, listenPorts, sentinel } = options;
+  const { listenPorts, sentinel } = options;
   const { availability } = replica.clients;
   const shared = {
     replica: served,
     availability,
     replication: replica.replication,
     sharding: { replication: replica.replication, directory: shards },
-    listenHost,
+    listenHost: options.listenHost,
     observer: events.observe,
     tls: access.tls,
     limiter,
@@ -85,6 +84,7 @@ export function makeClientServers(
     onCrossSlot: (user, host) => shardingRefusals.addHttpTransaction(user, host),
     traced: tracing !== undefined,
     passwords: access.passwords,
+    ownHosts: options.ownHosts,
     listenPort: listenPorts.httpPort,
     crashEnabled: options.crashRoute,
     printLog: new LogPrinter(new DiskFiles(options.directory)),

@@ -1,4 +1,5 @@
 /** Starts the parts that talk to the other shards. */
+import { AdminCredentials } from '../../auth/admin-credentials.ts';
 import type { AssembledReplica } from '../../replica/assemble.ts';
 import { PollingDirectory } from '../../sharding/polling-directory.ts';
 import { relayMessages } from '../../sharding/shard-relay.ts';
@@ -15,7 +16,11 @@ export function followShards(
     routing: clients.availability,
     gate: servingGate,
     loadBalancer: options.loadBalancer,
-    secrets: access.clusterSecrets,
+    secrets: new AdminCredentials(clients, {
+      secrets: access.clusterSecrets,
+      isSecretOptional: options.access.isSecretOptional,
+      passwords: access.passwords,
+    }),
     tls: access.tls,
     observe,
   });

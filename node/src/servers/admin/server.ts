@@ -1,10 +1,14 @@
 /** The admin port: for the kubelet, Prometheus, the operator and `paxosctl`; not for clients. */
 import type { Express, Response } from 'express';
+import { AdminCredentials } from '../../auth/admin-credentials.ts';
+import { admitsAnonymous } from '../../auth/passwords.ts';
+import { usersOf } from '../../kv/acl/users.ts';
+import { refusedBrowser } from '../../../lib/net/browser-guard.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
 import { FINDINGS_ROUTE } from '../../../lib/admin-api/sharding-findings.ts';
 import type { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
 import { sendJson } from '../http/transport/responses.ts';
-import { refuseWhere } from '../http/transport/cross-origin.ts';
+import { refuseWhere } from '../http/transport/refuse-where.ts';
 import { HttpListener, type Listened } from '../http/transport/listener.ts';
 import { sendProblem } from '../http/transport/problem.ts';
 import { parseQuery, splitTarget } from '../http/transport/query.ts';
@@ -16,7 +20,7 @@ import type { ReplicaAdmin } from '../../replica/admin-api.ts';
 import type { ReplicaApi, ReplicationApi } from '../../replica/replica-api.ts';
 import type { Tls } from '../../../lib/tls/tls.ts';
 import { addBackupRoute } from './backup-route.ts';
-import { refusedBrowser } from './browser-guard.ts';
+import { adminGuard } from './admin-guard.ts';
 import { BusyProbes } from './busy-probes.ts';
 import { Console, type ConsoleParts } from './console/console.ts';
 import { addContentCheckRoutes, type ContentChecking } from './content-check-routes.ts';
@@ -36,7 +40,6 @@ import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberIps } from './member-ips-header.ts';
 import { addMemberRoutes } from './member-routes.ts';
 import { addSplitPaceRoute, type SplitPacer } from './split-pace-route.ts';
-import { guardWithStandbys } from './standby-guard.ts';
 import { livenessAnswer, type ProcessFacts, readinessAnswer, statusRecord } from './status.ts';
 import { addUsersRoute } from './users-route.ts';
 
@@ -53,13 +56,15 @@ export interface AdminServerOptions extends ProcessFacts, LogEntriesParts {
   /** Takes a snapshot and reports its slot. See `SnapshotTaker.request`. */
   readonly takeSnapshot: SnapshotTaking;
   readonly disconnectClients: Disconnecting;
-  /** The host that other replicas use. */
-  readonly host: string;
+  /** The names under which this replica is known. */
+  readonly ownHosts: readonly string[];
   readonly listenHost: string;
   /** With 0, the system chooses a port, which `listen` reports. */
   readonly listenPort: number;
-  /** Undefined if no secret is required. */
+  /** Undefined if the cluster has no secret. */
   readonly secrets: SecretFile | undefined;
+  /** The value of `--cluster-secret-optional`. */
+  readonly isSecretOptional?: boolean | undefined;
   /** The secrets that only allow what a standby cluster needs to read. */
   readonly standbySecrets?: SecretFile | undefined;
   /** The passwords of the user `default`. */
@@ -96,30 +101,29 @@ export class AdminServer {
 
   constructor(options: AdminServerOptions) {
     this.#options = options;
-    const { secrets, tls, observer, release, capacityOf, slowedGateways, olderGateways, host } = options;
+    const { tls, observer, release, capacityOf, slowedGateways, olderGateways, ownHosts } = options;
     const readers = new LogReaders();
-    const terms = { ownHost: host, hasSecret: secrets !== undefined, nameless: OPEN };
+    const credentials = new AdminCredentials(options.console.replica, options);
+    const hasSecret = credentials.requiredSecrets !== undefined;
+    const isOpen = (): boolean =>
+      !hasSecret && admitsAnonymous(usersOf(options.console.replica), options.passwords);
     this.#console = new Console({
       ...options.console,
       release,
       capacityOf,
       slowedGateways,
       olderGateways,
-      secrets,
+      credentials,
       tls,
       observer,
     });
     this.#listener = new HttpListener(
       application((routes) => {
         routes.use(
-          refuseWhere(({ method, originalUrl, headers }) =>
-            refusedBrowser({ method, target: originalUrl, headers }, terms),
-          ),
+          refuseWhere((request) => refusedBrowser(request, { ownHosts, isOpen: isOpen(), nameless: OPEN })),
         );
         this.#console.add(routes);
-        routes.use(
-          guardWithStandbys({ secrets, server: 'admin', open: OPEN, observer }, options.standbySecrets),
-        );
+        routes.use(adminGuard({ credentials, standbySecrets: options.standbySecrets, open: OPEN, observer }));
         routes.use('/v1', addMemberIps(options.replica));
         routes.use(refuseWhileHalted(options.replica));
         addRoutes(routes, { ...options, logReaders: () => readers.recent() });
@@ -130,8 +134,7 @@ export class AdminServer {
         if (options.pacer !== undefined) addSplitPaceRoute(routes, options.replication, options.pacer);
         addUsersRoute(routes, options.console.replica, observer);
         // Without a secret, anybody could use this route to guess passwords.
-        if (secrets !== undefined)
-          addPasswordCheckRoute(routes, options.console.replica, options.passwords, observer);
+        if (hasSecret) addPasswordCheckRoute(routes, options.console.replica, options.passwords, observer);
         addSettingsRoutes(routes, options.console.replica, observer);
       }),
       {

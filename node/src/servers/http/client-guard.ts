@@ -10,10 +10,8 @@ import { catchUp } from '../replica-as-user.ts';
 import { DEFAULT_USER, usersOf } from '../../kv/acl/users.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
-import { bearerOf, type GuardOptions, refuseUnauthorized } from './transport/authorization.ts';
+import { credentialsOf, type GuardOptions, refuseUnauthorized } from './transport/authorization.ts';
 import { failed, type Problem, refused, sendProblem } from './transport/problem.ts';
-
-const BASIC = /^basic +([a-z0-9+/]+=*)$/i;
 
 const LOGINS = new WeakMap<IncomingMessage, ClientLogin>();
 
@@ -29,7 +27,7 @@ export function loginOf(request: IncomingMessage): ClientLogin {
  */
 export function clientGuard(replica: ReplicaApi, options: Omit<GuardOptions, 'open'>) {
   return (request: Request, response: Response, next: NextFunction): void => {
-    const [user, password] = credentialsOf(request);
+    const [user = DEFAULT_USER, password] = credentialsOf(request);
     const admit = (name: string): boolean => {
       const login = authenticate(usersOf(replica), options.secrets, name, password);
       if (login === undefined) return false;
@@ -59,11 +57,4 @@ export function clientGuard(replica: ReplicaApi, options: Omit<GuardOptions, 'op
 export function refuseRestricted(replica: ReplicaApi, request: IncomingMessage): Problem | undefined {
   if (usersOf(replica).of(loginOf(request))?.mayDoAll === true) return undefined;
   return refused(new ErrorReply('NOPERM this route requires a user with the ACL rules ~* &* +@all'));
-}
-
-function credentialsOf(request: IncomingMessage): [user: string, password: string | undefined] {
-  const encoded = BASIC.exec(request.headers.authorization ?? '')?.[1];
-  if (encoded === undefined) return [DEFAULT_USER, bearerOf(request)];
-  const [user = '', ...rest] = Buffer.from(encoded, 'base64').toString('latin1').split(':');
-  return [user, rest.join(':')];
 }

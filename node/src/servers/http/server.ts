@@ -1,5 +1,8 @@
 /** The HTTP server for clients: keys as resources, listings, and the routes that GoPaxos had. */
 import type { Request } from 'express';
+import { admitsAnonymous } from '../../auth/passwords.ts';
+import { usersOf } from '../../kv/acl/users.ts';
+import { refusedBrowser } from '../../../lib/net/browser-guard.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
 import { remoteHostOf } from '../../../lib/addresses.ts';
 import type { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
@@ -13,7 +16,7 @@ import { requestLimitsOf } from '../../replica/request-limits.ts';
 import { type BodyKind, BodyReader } from './transport/body.ts';
 import { RequestQueue } from './request-queue.ts';
 import { addGoPaxosRoutes, GOPAXOS_ROUTES_CHANGING } from './compat/gopaxos-routes.ts';
-import { crossSiteProblem, refuseWhere } from './transport/cross-origin.ts';
+import { refuseWhere } from './transport/refuse-where.ts';
 import { keyMissing } from './keys/key.ts';
 import { KvRoutes } from './keys/kv-routes.ts';
 import { HttpListener, type Listened } from './transport/listener.ts';
@@ -43,6 +46,8 @@ export interface HttpApiServerOptions {
   readonly onCrossSlot?: (user: string, host: string) => void;
   /** Receives the changes of the replica's store. */
   readonly hub: WatchHub;
+  /** The names under which clients know this replica. Addresses and private names need not be listed. */
+  readonly ownHosts?: readonly string[];
   readonly listenHost: string;
   /** With 0 the system picks a port, and `listen` reports it. */
   readonly listenPort: number;
@@ -95,9 +100,7 @@ export class HttpApiServer {
     if (options.replication !== undefined) this.#watch.serveOnlyAsPrimary(options.replication);
     this.#listener = new HttpListener(
       application((routes) => {
-        // With passwords, cross-site requests fail anyway: a page cannot add the header without a CORS
-        // preflight.
-        if (passwords === undefined) routes.use(refuseWhere(refusedPage));
+        routes.use(refuseWhere((request) => refusedPage(request, options)));
         routes.use(clientGuard(options.replica, { secrets: passwords, server: 'http', observer }));
         if (origins !== undefined) routes.use(origins.handle);
         routes.use('/v1/kv', kv.handle);
@@ -145,11 +148,12 @@ export class HttpApiServer {
   }
 }
 
-/**
- * Refuses the cross-site requests that can change state without a CORS preflight. PUT and DELETE need a
- * preflight, which this server never grants.
- */
-function refusedPage({ method, originalUrl, headers }: Request): Problem | undefined {
-  const mayChange = method === 'POST' || GOPAXOS_ROUTES_CHANGING.test(originalUrl);
-  return mayChange ? crossSiteProblem(headers) : undefined;
+function refusedPage(
+  request: Request,
+  { replica, passwords, ownHosts = [] }: HttpApiServerOptions,
+): Problem | undefined {
+  const isOpen = admitsAnonymous(usersOf(replica), passwords);
+  // A page can add a password only after a CORS preflight, which a proxy may grant. WebSockets have none.
+  if (!isOpen && request.headers.upgrade === undefined) return undefined;
+  return refusedBrowser(request, { ownHosts, isOpen, changingReads: GOPAXOS_ROUTES_CHANGING });
 }

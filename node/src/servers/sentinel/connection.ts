@@ -1,6 +1,7 @@
 /** One socket of the Sentinel port: it parses requests, and writes replies and events with backpressure. */
 import type { Socket } from 'node:net';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
+import { isHttp } from '../resp/commands/command-refusal.ts';
 import { CLOSE_TIMEOUT_MS, UNAUTHENTICATED_ARGUMENTS_MAX, UNAUTHENTICATED_MS_MAX } from '../resp/limits.ts';
 import type { ClientReply } from '../resp/wire/client-reply.ts';
 import { encodePush, encodeReply } from '../resp/wire/encoder.ts';
@@ -90,6 +91,7 @@ export class SentinelConnection {
     const bytes = parsed === 'more' ? parser.heldBytes : parser.bytes;
     if (parsed === 'error') this.#end(new ErrorReply(`ERR Protocol error: ${parser.error}`));
     else if (parser.excess !== '' || bytes > REQUEST_BYTES_MAX) this.#end(TOO_LARGE);
+    else if (parsed === 'request' && isHttp(parser.name)) this.destroy();
     else if (parsed === 'request') {
       this.#send(this.session.execute(parser.name, parser.args));
       if (!this.session.hasQuit) return true;

@@ -1,6 +1,6 @@
 /**
- * The console: a web page at the admin port. The page itself is public. Its data requires the cluster secret,
- * like the rest of this port, and access to keys requires the password of clients.
+ * The console: a web page at the admin port. The page itself is public. Its data requires the credentials
+ * of this port, and access to keys requires the password of clients.
  *
  *     /console/          the page and its files
  *     /console/live      the state of the cluster once a second, as server-sent events
@@ -10,7 +10,8 @@
  */
 import express, { type Express, type Request, type Response } from 'express';
 import { sendJson } from '../../http/transport/responses.ts';
-import { guard } from '../../http/transport/authorization.ts';
+import type { AdminCredentials } from '../../../auth/admin-credentials.ts';
+import { adminGuard } from '../admin-guard.ts';
 import { onlyMethods } from '../../http/transport/routes.ts';
 import type { LatencyCounts } from '../../../observe/histogram.ts';
 import type { ShardDirectory } from '../../../sharding/shard-directory.ts';
@@ -38,8 +39,8 @@ export interface ConsoleParts extends Pick<
   readonly directory?: Pick<ShardDirectory, 'shards'>;
 }
 
-export interface ConsoleOptions
-  extends ConsoleParts, ProcessFacts, Pick<KeyAccessOptions, 'secrets' | 'observer'> {
+export interface ConsoleOptions extends ConsoleParts, ProcessFacts, Pick<KeyAccessOptions, 'observer'> {
+  readonly credentials: AdminCredentials;
   readonly tls: Tls | undefined;
 }
 
@@ -52,13 +53,13 @@ export class Console {
 
   constructor(options: ConsoleOptions) {
     this.#options = options;
-    const { secrets, tls, latencies } = options;
+    const { credentials, tls, latencies } = options;
     this.#meter = new LatencyMeter(latencies, () => performance.now());
-    this.#keys = new KeyAccess(options);
+    this.#keys = new KeyAccess({ ...options, secrets: credentials.requiredSecrets });
     this.#live = new StatusFeed({
-      secrets,
+      credentials,
       tls,
-      keys: this.#keys.terms,
+      keys: () => this.#keys.terms,
       page: this.#files.name,
       clockMs: Date.now,
       shards: () => options.directory?.shards ?? [],
@@ -67,13 +68,13 @@ export class Console {
   }
 
   /**
-   * Must be called before the admin port installs its check of the cluster secret, because the console has
+   * Must be called before the admin port installs its check of credentials, because the console has
    * public files and routes that use the client password.
    */
   add(routes: Express): void {
-    const { secrets, observer, replica, shardingFindings } = this.#options;
+    const { credentials, observer, replica, shardingFindings } = this.#options;
     const own = express.Router({ caseSensitive: true });
-    const guarded = guard({ secrets, server: 'admin', open: new Set(), observer });
+    const guarded = adminGuard({ credentials, observer });
     const onlyReads = onlyMethods('GET', 'HEAD');
     own.use('/keys', this.#keys.handle);
     own.route('/live').get(guarded, this.#live.handle).all(onlyReads);

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { test } from 'node:test';
-import { Secret } from '../../../auth/secret.ts';
 import { FeedClients, STREAMS_MAX } from './feed-clients.ts';
 
 /** A fake response. The test controls how much it accepts and when it closes. */
@@ -36,9 +35,9 @@ class Answer extends EventEmitter {
 function setUp() {
   const world = { nowMs: 0, empties: 0 };
   const streams = new FeedClients({ onEmpty: () => (world.empties += 1), nowMs: () => world.nowMs });
-  const come = (secret?: Secret): Answer => {
+  const come = (isAllowed = true): Answer => {
     const answer = new Answer();
-    streams.add(answer as unknown as ServerResponse, secret);
+    streams.add(answer as unknown as ServerResponse, () => isAllowed);
     return answer;
   };
   return { world, streams, come };
@@ -47,9 +46,7 @@ function setUp() {
 test('who is ended gets no frame behind the end, and is disconnected when it does not go', (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const { world, streams, come } = setUp();
-  const [kept, gone] = [new Secret('kept'), new Secret('gone')];
-  const [stays, ends] = [come(kept), come(gone)];
-  streams.endAllBut([kept]);
+  const [stays, ends] = [come(true), come(false)];
   streams.send('frame');
   assert.deepEqual([stays.writes, ends.writes, ends.writableEnded], [1, 0, true]);
   t.mock.timers.tick(60_000);

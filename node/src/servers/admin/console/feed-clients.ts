@@ -1,6 +1,5 @@
 /** The open consoles. All get the same messages, as server-sent events; a slow one misses some. */
 import type { ServerResponse } from 'node:http';
-import type { Secret } from '../../../auth/secret.ts';
 
 /** Each stream receives one message per second, of up to 100 KB in a large cluster. */
 export const STREAMS_MAX = 16;
@@ -29,8 +28,8 @@ const HEADERS = {
 
 interface Stream {
   readonly response: ServerResponse;
-  /** The secret of the console; undefined when none is required. */
-  readonly secret: Secret | undefined;
+  /** Whether the credentials of the console are still valid. */
+  readonly isAllowed: () => boolean;
   readonly sinceMs: number;
   missed: number;
 }
@@ -70,8 +69,8 @@ export class FeedClients {
   }
 
   /** Starts the response. */
-  add(response: ServerResponse, secret: Secret | undefined): void {
-    const stream = { response, secret, sinceMs: this.#options.nowMs(), missed: 0 };
+  add(response: ServerResponse, isAllowed: () => boolean): void {
+    const stream = { response, isAllowed, sinceMs: this.#options.nowMs(), missed: 0 };
     response.writeHead(200, HEADERS);
     response.flushHeaders();
     this.#streams.add(stream);
@@ -84,20 +83,14 @@ export class FeedClients {
     for (const stream of this.#streams) {
       const { response } = stream;
       if (response.writableEnded || response.destroyed) continue;
-      if (response.writableLength < UNSENT_BYTES_MAX) {
+      if (!stream.isAllowed()) this.#end(stream);
+      else if (response.writableLength < UNSENT_BYTES_MAX) {
         stream.missed = 0;
         response.write(text);
       } else {
         stream.missed += 1;
         if (stream.missed > MISSED_FRAMES_MAX) response.destroy();
       }
-    }
-  }
-
-  /** Closes the streams whose secret is no longer valid. */
-  endAllBut(current: readonly Secret[]): void {
-    for (const stream of this.#streams) {
-      if (stream.secret === undefined || !current.includes(stream.secret)) this.#end(stream);
     }
   }
 

@@ -35,11 +35,11 @@ export async function collectFindings(
 async function ask(
   http: HttpClient,
   { host, adminPort: port }: PeerStatus['addresses'],
-  { tls, secrets }: PeerStatusPollerOptions,
+  { tls, credentials }: PeerStatusPollerOptions,
 ): Promise<ReplicaFindings | { readonly problem: string }> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   try {
-    const target = { host, port, tls, secrets: secrets?.linking };
+    const target = { host, port, tls, secrets: credentials.linking };
     const response = (await sendToPeer(http, target, { path: FINDINGS_ROUTE, signal }))?.response;
     if (response?.status === 200) return parseReplicaFindings(JSON.parse(response.body.toString('utf8')));
     const status = response?.status ?? 401;

@@ -1,9 +1,9 @@
-/** Polls the other members for their status, using the cluster secret and the TLS files of this replica. */
+/** Polls the other members for their status, using the credentials and the TLS files of this replica. */
 import { HttpClient } from '../../../../lib/admin-api/http-client.ts';
 import { sendToPeer } from '../../../../lib/admin-api/peer-request.ts';
 import type { MemberStatus } from '../../../../lib/admin-api/replica-status.ts';
 import type { Secret } from '../../../auth/secret.ts';
-import type { SecretFile } from '../../../auth/secret-file.ts';
+import type { AdminCredentials } from '../../../auth/admin-credentials.ts';
 import type { Tls } from '../../../../lib/tls/tls.ts';
 import type { Asked } from './cluster-view.ts';
 import { parseConsoleStatus } from './console-status.ts';
@@ -19,8 +19,7 @@ const BODY_BYTES_MAX = 1024 * 1024;
 const PATH = '/console/self';
 
 export interface PeerStatusPollerOptions {
-  /** While the secret is being replaced, a member may accept only one of them. */
-  readonly secrets: SecretFile | undefined;
+  readonly credentials: AdminCredentials;
   readonly tls: Tls | undefined;
 }
 
@@ -68,7 +67,7 @@ export class PeerStatusPoller {
 
   async #fetchStatus(member: MemberStatus, polled: PolledMember): Promise<Asked> {
     const { host, adminPort: port } = member.addresses;
-    const secrets = this.#options.secrets?.linking.toSorted(
+    const secrets = this.#options.credentials.linking.toSorted(
       (a, b) => Number(b === polled.secret) - Number(a === polled.secret),
     );
     const target = { host, port, tls: this.#options.tls, secrets };

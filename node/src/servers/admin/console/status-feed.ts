@@ -5,8 +5,7 @@
 import type { Request, Response } from 'express';
 import type { MemberStatus } from '../../../../lib/admin-api/replica-status.ts';
 import type { ShardView } from '../../../../lib/admin-api/shards.ts';
-import type { SecretFile } from '../../../auth/secret-file.ts';
-import { secretOf } from '../../http/transport/authorization.ts';
+import { credentialsOf } from '../../http/transport/authorization.ts';
 import { sendProblem } from '../../http/transport/problem.ts';
 import { type Asked, memberStatuses, newestMembers, viewOf } from './cluster-view.ts';
 import { type FeedMessage, feedMessageOf } from './feed-message.ts';
@@ -28,7 +27,7 @@ export interface StatusFeedOptions extends PeerStatusPollerOptions {
   readonly shards: () => readonly ShardView[];
   /** Milliseconds since 1970. */
   readonly clockMs: () => number;
-  readonly keys: KeyTerms;
+  readonly keys: () => KeyTerms;
   /** The version of the page that understands these messages. */
   readonly page: string;
 }
@@ -48,7 +47,6 @@ export class StatusFeed {
     this.#options = options;
     this.#poller = new PeerStatusPoller(options);
     this.#clients = new FeedClients({ onEmpty: () => this.#pause(), nowMs: () => performance.now() });
-    options.secrets?.onChange((current) => this.#clients.endAllBut(current));
   }
 
   readonly handle = (request: Request, response: Response): void => {
@@ -66,7 +64,8 @@ export class StatusFeed {
       });
       return;
     }
-    this.#clients.add(response, this.#secretOf(request, this.#options.secrets));
+    const shown = credentialsOf(request);
+    this.#clients.add(response, () => this.#options.credentials.accepts(...shown));
     response.write(`retry: ${RETRY_MS}\n\n`);
     if (this.#timer === undefined) this.#begin();
     else response.write(this.#latest);
@@ -75,10 +74,6 @@ export class StatusFeed {
   close(): void {
     this.#clients.close();
     this.#pause();
-  }
-
-  #secretOf(request: Request, secrets: SecretFile | undefined) {
-    return secrets === undefined ? undefined : secretOf(request, secrets);
   }
 
   #begin(): void {
@@ -125,6 +120,6 @@ export class StatusFeed {
     const outages = this.#outageTimers.note(statuses, view.leader !== undefined, performance.now());
     const hasJoined = here.replication?.ownership?.needsJoin !== true;
     const shards = this.#shardMeter.note(this.#options.shards(), hasJoined, performance.now());
-    return feedMessageOf({ ...view, ...outages, shards }, keys, clockMs());
+    return feedMessageOf({ ...view, ...outages, shards }, keys(), clockMs());
   }
 }

@@ -37,7 +37,7 @@ export async function runningAdmin(
     disconnectClients: () => Promise.resolve(0),
     release: '0.1.0',
     capacityOf: () => ({}),
-    host: HOST,
+    ownHosts: [HOST],
     listenHost: HOST,
     listenPort: 0,
     secrets: undefined,

@@ -8,9 +8,20 @@ import { sendProblem } from './problem.ts';
 import { remoteHostOf } from '../../../../lib/addresses.ts';
 
 const BEARER = /^bearer +(.+)$/i;
+const BASIC = /^basic +([a-z0-9+/]+=*)$/i;
 
-export function bearerOf(request: IncomingMessage): string | undefined {
+function bearerOf(request: IncomingMessage): string | undefined {
   return BEARER.exec(request.headers.authorization ?? '')?.[1];
+}
+
+/** Only `Basic` credentials name a user (RFC 7617). */
+export function credentialsOf(
+  request: IncomingMessage,
+): [user: string | undefined, secret: string | undefined] {
+  const encoded = BASIC.exec(request.headers.authorization ?? '')?.[1];
+  if (encoded === undefined) return [undefined, bearerOf(request)];
+  const [user = '', ...rest] = Buffer.from(encoded, 'base64').toString('latin1').split(':');
+  return [user, rest.join(':')];
 }
 
 /** Whether the request presents one of the secrets. If `secrets` is undefined, none is required. */
@@ -45,6 +56,8 @@ export function refuseUnauthorized(
   request: Request,
   response: Response,
   { server, observer }: Pick<GuardOptions, 'server' | 'observer'>,
+  /** Set if the port takes the password of a user that may do everything, instead of a secret. */
+  wantsPassword = false,
 ): void {
   observer?.({
     kind: 'refusedAccess',
@@ -54,13 +67,22 @@ export function refuseUnauthorized(
   // Drain the body, so that the client can read the response.
   request.resume();
   const tried = request.headers.authorization !== undefined;
+  const [value, rule] = wantsPassword
+    ? [
+        'Bearer PASSWORD',
+        'the password of a user that may run ACL SETUSER, because no cluster secret is required',
+      ]
+    : ['Bearer SECRET', 'a valid secret'];
   sendProblem(response, {
     status: 401,
     name: 'unauthorized',
     title: 'Unauthorized',
     detail: tried
-      ? 'the Authorization header must be "Bearer SECRET" with a valid secret'
-      : 'this request needs the header "Authorization: Bearer SECRET" with a valid secret',
-    headers: { 'WWW-Authenticate': `Bearer realm="paxoskv"${tried ? ', error="invalid_token"' : ''}` },
+      ? `the Authorization header must be "${value}" with ${rule}`
+      : `this request needs the header "Authorization: ${value}" with ${rule}`,
+    headers: {
+      'WWW-Authenticate': `Bearer realm="paxoskv"${tried ? ', error="invalid_token"' : ''}`,
+      ...(wantsPassword && { 'PaxosKV-Credential': 'password' }),
+    },
   });
 }

@@ -21,7 +21,6 @@ import { type Subscriber, Watch, type WatchEnd, type WatchRequest } from '../../
 import { loginOf } from '../client-guard.ts';
 import type { RequestQueue } from '../request-queue.ts';
 import { parseScope, type Scope } from '../sharding/scope.ts';
-import { isOfHost } from '../transport/cross-origin.ts';
 import { keyProblem } from '../keys/key.ts';
 import { isWebSocketUpgrade } from '../transport/listener.ts';
 import { failed, type Problem, refused, sendProblem } from '../transport/problem.ts';
@@ -163,13 +162,6 @@ export class WatchRoute {
 
   #upgrade(query: string, request: Request, response: Response): void {
     parseQuery(query, []);
-    const { origin, host } = request.headers;
-    // The same-origin policy does not cover WebSockets, so the server must check the origin itself.
-    if (origin !== undefined && !isOfHost(origin, host)) {
-      const detail = `a page from ${origin} is not allowed to watch ${host ?? 'this replica'}`;
-      sendProblem(response, { status: 403, name: 'forbidden', title: 'Forbidden', detail });
-      return;
-    }
     const { socket } = request;
     response.detachSocket(socket);
     this.#webSockets.handleUpgrade(request, socket, NO_BYTES, (webSocket) => {

@@ -1,53 +1,9 @@
 import assert from 'node:assert/strict';
 import { request } from 'node:http';
 import { test } from 'node:test';
-import { crossSiteProblem } from './cross-origin.ts';
-import { secretsOf } from '../../../auth/testing/secret-files.ts';
-import { httpServerFor, listeningDuring, runHttpServer } from '../testing/running-server.ts';
-import { StoreReplica } from '../../../replica/testing/store-replica.ts';
-
-const HOST = 'db.example:8379';
-
-test('programs and pages of the port itself may change things, pages of other sites may not', () => {
-  const own = [
-    {},
-    { origin: 'http://db.example:8379' },
-    { origin: 'http://DB.example:8379' },
-    { 'sec-fetch-site': 'same-origin', origin: 'https://db.example:8379' },
-    { 'sec-fetch-site': 'none' },
-    { host: 'db.example:80', origin: 'http://db.example' },
-    { host: 'db.example', origin: 'https://db.example:443' },
-    { host: '[::1]:8379', origin: 'http://[::1]:8379' },
-  ];
-  for (const headers of own) assert.equal(crossSiteProblem({ host: HOST, ...headers }), undefined);
-  const others = [
-    { 'sec-fetch-site': 'cross-site' },
-    { 'sec-fetch-site': 'same-site', origin: 'http://db.example:8379' },
-    { 'sec-fetch-site': 'same-origin, cross-site' },
-    { 'sec-fetch-site': '' },
-    { origin: 'http://evil.example' },
-    { origin: 'http://db.example' },
-    { origin: 'http://db.example:8379.evil.example' },
-    { origin: 'null' },
-    { origin: '' },
-    { host: 'localhost', origin: 'file://' },
-    { 'sec-fetch-site': 'none', origin: 'http://evil.example' },
-  ];
-  for (const headers of others) {
-    assert.equal(crossSiteProblem({ host: HOST, ...headers })?.status, 403, JSON.stringify(headers));
-  }
-});
-
-test('a refusal names the header, the value and the rule', () => {
-  assert.match(
-    crossSiteProblem({ host: HOST, 'sec-fetch-site': 'cross-site' })?.detail ?? '',
-    /Sec-Fetch-Site must be same-origin or none: it is "cross-site"$/,
-  );
-  assert.match(
-    crossSiteProblem({ host: HOST, origin: 'http://evil.example' })?.detail ?? '',
-    /Origin must match the Host header, "db\.example:8379": it is "http:\/\/evil\.example"$/,
-  );
-});
+import { secretsOf } from '../../auth/testing/secret-files.ts';
+import { httpServerFor, listeningDuring, runHttpServer } from './testing/running-server.ts';
+import { StoreReplica } from '../../replica/testing/store-replica.ts';
 
 /** Sends a request like a form on another site. `fetch` cannot be used, because it may not set `Origin`. */
 function post(port: number, method: string, path: string, headers: Record<string, string>): Promise<number> {
