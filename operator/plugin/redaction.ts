@@ -6,6 +6,7 @@
 import type { PodAdditions } from '../src/resource/spec/pod-template.ts';
 import { type LogLine, recordOf } from './log-line.ts';
 import { REPLICA_CONTAINER } from './pods.ts';
+import { QUOTING_EVENTS, REPORTED_EVENTS, REPORTED_FIELDS } from './reported-events.ts';
 
 const REDACTED = '[redacted]';
 /**
@@ -92,16 +93,19 @@ function mayShow(field: string, key: string, fields: Fields, ownContainers: Read
   return fieldPath === '' || ownContainers.has(/\{(.*)\}/.exec(fieldPath)?.[1]);
 }
 
-/**
- * The first step, for logs. Only scripts can log user data, and their lines can be identified only in JSON
- * logs.
- */
+/** The first step, for logs. A line that is not a listed event keeps only its time, its level and its name. */
 export function redactedLine(line: LogLine): Fields {
   const record = recordOf(line);
-  const { time, pod, container, level, event } = record;
-  const isSafe =
-    event === undefined
-      ? container !== REPLICA_CONTAINER || FATAL_ERROR.test(line.text)
-      : event !== 'script-log';
-  return isSafe ? record : { level, event, message: REDACTED, time, pod, container };
+  const { time, pod, container, level, event, message, namespace, name } = record;
+  if (FATAL_ERROR.test(line.text)) return record;
+  if (typeof event !== 'string' || !REPORTED_EVENTS.has(event)) {
+    // The report selects the operator's lines by the cluster that they name.
+    const about = container === 'operator' && { namespace, name };
+    return { level, event, message: REDACTED, time, pod, container, ...about };
+  }
+  const listed = Object.entries(record).filter(([field]) => REPORTED_FIELDS.has(field));
+  return {
+    ...Object.fromEntries(listed),
+    ...(QUOTING_EVENTS.has(event) && { message: String(message).replace(/".*"/s, REDACTED) }),
+  };
 }

@@ -24,7 +24,9 @@ export function processLogger({ format, level }: LoggingOptions): Logger {
   process.on('warning', (warning) => logger.log('warn', 'runtime-warning', stackText(warning)));
   // The handler only adds a log message. The process still exits.
   process.on('uncaughtException', (error) => {
-    logger.log('error', 'crashed', `stopping after an unexpected error: ${stackText(error)}`);
+    // Messages of the runtime often quote their input, which may be a key or a value.
+    const text = stackText(error).replace(/".*"/, '"***"');
+    logger.log('error', 'crashed', `stopping after an unexpected error: ${text}`);
     process.exit(EXIT_BUG);
   });
   process.on('SIGUSR2', () => logger.setLevel(logger.level === 'debug' ? level : 'debug', 'SIGUSR2'));

@@ -1,12 +1,12 @@
 /** Logs the popped elements that may have been lost or repeated, with one line per second for each list. */
 import { counted } from '../../../lib/counted.ts';
+import { keyDigest } from '../../../lib/logging/key-digest.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { Delivery } from '../../kv/state/deliveries.ts';
 
 const INTERVAL_MS = 1_000;
 /** Further lists share one line for each reason. */
 const LINES_MAX = 100;
-const SHOWN_KEY_BYTES_MAX = 100;
 
 type DoubtfulFate = 'dropped' | 'requeued';
 
@@ -27,7 +27,7 @@ export class DoubtfulPops {
 
   add({ database, key, elements }: Delivery, fate: DoubtfulFate, reason: string): void {
     const outcome = `${CONSEQUENCES[fate]}, because ${reason}`;
-    const own = `from ${JSON.stringify(key.slice(0, SHOWN_KEY_BYTES_MAX))} in database ${database} ${outcome}`;
+    const own = `from the list ${keyDigest(key)} in database ${database} ${outcome}`;
     const text = this.#lines.size < LINES_MAX || this.#lines.has(own) ? own : `from other lists ${outcome}`;
     this.#lines.set(text, { fate, elements: elements.length + (this.#lines.get(text)?.elements ?? 0) });
   }

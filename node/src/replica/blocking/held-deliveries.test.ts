@@ -70,7 +70,8 @@ describe('the verdict on a direct pop', () => {
     replica.apply();
     assert.equal(undecided(replica), 0);
     assert.deepEqual(replica.notices, [
-      '1 element popped from "jobs" in database 0 may have been lost, because the client gave up during a switchover',
+      // The digest is that of `printf %s jobs | sha256sum`.
+      '1 element popped from the list sha256:5d9a17cb70b9733a in database 0 may have been lost, because the client gave up during a switchover',
     ]);
   });
 });
