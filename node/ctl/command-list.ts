@@ -24,6 +24,7 @@ import { PREPARE } from './commands/prepare.ts';
 import { RECOVER } from './commands/recover.ts';
 import { RESTORE } from './commands/restore.ts';
 import { RESTORE_KEYS } from './commands/restore-keys.ts';
+import { RESUME_WRITES } from './commands/resume-writes.ts';
 import { SEED } from './commands/seed.ts';
 import { SHARDS_JOIN } from './commands/shards-join.ts';
 import { SHARDS_ABORT } from './commands/shards-abort.ts';
@@ -70,6 +71,7 @@ export const COMMANDS: readonly Command[] = [
   FOLLOW,
   SWITCHOVER,
   PROMOTE,
+  RESUME_WRITES,
   SHARDS_STATUS,
   SHARDS_CHECK,
   SHARDS_ENABLE,

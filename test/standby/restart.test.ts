@@ -1,14 +1,18 @@
 /** After a restart of all its replicas, and only then, a primary waits for news of its standby. */
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
+import { scratchDirectory } from '../testing/scratch-directory.ts';
 import { type Site, StandbyPair } from '../testing/standby.ts';
 import { replyOf } from './testing/single-requests.ts';
 
-async function startPair(t: TestContext): Promise<StandbyPair> {
-  const pair = await StandbyPair.start(t, { replicas: 3, standbyReplicas: 1, replicators: false });
-  pair.second.startReplicator();
+async function startPair(t: TestContext, replicas = 3, sources: string[] = []): Promise<StandbyPair> {
+  const pair = await StandbyPair.start(t, { replicas, standbyReplicas: 1, replicators: false });
+  pair.second.startReplicator([...pair.second.peerArguments, ...sources]);
   const { cluster } = await pair.second.replication();
   await pair.first.until(
     'it has recorded its standby',
@@ -35,7 +39,7 @@ async function acceptsWrites(site: Site): Promise<void> {
   );
 }
 
-function hasGivenUp({ cluster }: Site): boolean {
+function hasRefusedWrites({ cluster }: Site): boolean {
   return cluster.indexes.some((index) =>
     cluster.lines(index).some((line) => line.includes('without news of standby')),
   );
@@ -63,7 +67,7 @@ test('a primary with a standby that was not promoted', async (t) => {
   await t.test('resumes when the standby follows again', async () => {
     await restartAll(first);
     await acceptsWrites(first);
-    assert.ok(!hasGivenUp(first));
+    assert.ok(!hasRefusedWrites(first));
   });
 
   await t.test('resumes when its own replicator finds the standby', async () => {
@@ -71,7 +75,7 @@ test('a primary with a standby that was not promoted', async (t) => {
     first.startReplicator();
     await restartAll(first);
     await acceptsWrites(first);
-    assert.ok(!hasGivenUp(first));
+    assert.ok(!hasRefusedWrites(first));
   });
 
   await t.test(
@@ -84,14 +88,58 @@ test('a primary with a standby that was not promoted', async (t) => {
         await cluster.allReady();
         await acceptsWrites(first);
       }
-      assert.ok(!hasGivenUp(first));
+      assert.ok(!hasRefusedWrites(first));
     },
   );
 
-  await t.test('executes the held writes when it has waited in vain', async () => {
+  await t.test('refuses writes after a full restart, and says why', async () => {
+    assert.equal(await replyOf(cluster, ['SET', 'key', 'old']), 'OK');
     await restartAll(first);
+    for (const reply of await writeEverywhere(first))
+      assert.match(String(reply), /standby.*paxosctl resume-writes/, 'RestartAwaitsStandby');
+    assert.equal(await replyOf(cluster, ['GET', 'key']), 'old');
+    assert.ok(hasRefusedWrites(first));
+    const { out, error } = await first.paxosctl(['status']);
+    assert.match(out + error, /accepts no writes.*paxosctl resume-writes/);
+  });
+
+  await t.test('resumes only when a person confirms that the standby was not promoted', async () => {
+    const { code, error } = await first.paxosctl(['resume-writes']);
+    assert.equal(code, EXIT.usage, error);
     assert.equal((await first.replication()).awaitedStandbys?.length, 1);
+    succeeded(await first.paxosctl(['resume-writes', '--standby-is-not-promoted']));
+    await acceptsWrites(first);
+    assert.equal((await first.replication()).standbys?.length, 1);
+  });
+
+  await t.test('no longer waits for a standby that it has been told to forget', async () => {
+    succeeded(await first.paxosctl(['resume-writes', '--standby-is-not-promoted', '--forget']));
+    await restartAll(first);
     assert.deepEqual(await writeEverywhere(first), ['OK', 'OK', 'OK']);
-    await poll('it warns', () => Promise.resolve(hasGivenUp(first)));
+  });
+});
+
+test('a restarted primary that reaches its archive, but not its standby', async (t) => {
+  const archive = scratchDirectory();
+  const { first, second } = await startPair(t, 1, ['--archive', archive]);
+  const archiver = await RunningArchiver.start(t, first.cluster, ['--to', archive]);
+  await archiver.caughtUp();
+  await poll('the standby has announced itself', () => Promise.resolve(existsSync(`${archive}/standbys`)));
+  await second.killReplicator();
+
+  await t.test('resumes if the standby was not promoted', async () => {
+    await restartAll(first);
+    await acceptsWrites(first);
+  });
+
+  await t.test('refuses writes if it was', async () => {
+    await first.cluster.kill(0);
+    const options = ['--primary-is-stopped', '--archive', archive, '--archive-quiet=0s'];
+    succeeded(await second.paxosctl(['promote', ...options]));
+    await second.cluster.kill(0);
+    first.cluster.restart(0);
+    await first.cluster.allReady();
+    assert.match(String(await writeEverywhere(first)), /paxosctl resume-writes/, 'RestartAwaitsStandby');
+    assert.match(archiver.printed, /was promoted/);
   });
 });

@@ -10,6 +10,7 @@ import { Connections } from '../client/connections.ts';
 import { renewed } from '../client/renewed-connections.ts';
 import { Archiver } from './archiver.ts';
 import { destinationOf } from './destination-options.ts';
+import { StandbyNews } from './standby-news.ts';
 import { statusServer } from './status-server.ts';
 import { listeningAt } from '../../lib/net/listen.ts';
 
@@ -29,8 +30,9 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
   signal.addEventListener('abort', () => setTimeout(() => late.abort(), STOP_MS).unref());
   const warn = (message: string): void => logger.log('warn', 'archive-credentials', message);
   let current = connections;
+  const destination = destinationOf(line, 'to', late.signal);
   const archiver = new Archiver({
-    destination: destinationOf(line, 'to', late.signal),
+    destination,
     schedule: scheduleOf(line.text('schedule') ?? ''),
     retention: {
       backups: line.integer('keep', 1, KEEP_MAX),
@@ -47,7 +49,8 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
   const server = statusServer(archiver, host, tokens);
   try {
     if (line.has('port')) await listeningAt(server, { host, port: line.integer('port', 1, 65_535) });
-    await archiver.run();
+    const news = new StandbyNews({ destination, connections: () => current, logger, stop: signal });
+    await Promise.all([archiver.run(), news.run()]);
   } finally {
     server.close().closeAllConnections();
     tokens?.close();

@@ -1,4 +1,5 @@
 /** Describes the role of a cluster in a pair of a primary and a standby. */
+import { AWAITED_REMEDY, awaitedText } from '../../lib/admin-api/awaited-standbys.ts';
 import { type Handover, type ReplicationStatus, switchoverOf } from '../../lib/admin-api/replication.ts';
 import { timeText } from '../../lib/cli/output.ts';
 import { shardNotes } from './shard-notes.ts';
@@ -8,7 +9,8 @@ export function replicationNotes(status: ReplicationStatus | undefined): string[
   if (status === undefined) return [];
   if (status.ownership !== null)
     return [...shardNotes(status), problemText(status)].filter((note) => note !== null);
-  const { role, following, promotion, problem } = status;
+  const { role, following, promotion, problem, awaitedStandbys } = status;
+  if (awaitedStandbys !== undefined) return [`${awaitedText(awaitedStandbys)} ${AWAITED_REMEDY}.`];
   const handover = switchoverOf(status);
   if (role === 'primary' && handover === null && promotion === null && problem === null) return [];
   const lag =

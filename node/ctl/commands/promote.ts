@@ -7,6 +7,8 @@ import { InvalidInput } from '../../lib/errors.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
 import { isNotable } from '../archive/archiver-clock.ts';
+import type { Destination } from '../archive/destination.ts';
+import { markPromotion } from '../archive/promotion-markers.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { isRefusal } from '../client/problem.ts';
 import { ArchivedLog } from '../replication/archived-log.ts';
@@ -91,6 +93,7 @@ export const PROMOTE: Command = {
         output.warn(`the data may differ from that of the old primary: ${problem?.detail}`);
       if (status.role === 'fenced')
         output.warn('this cluster is fenced, so it lacks all writes of the cluster that has replaced it');
+      if (destination !== undefined) await markArchive(destination, status);
       return report(output, await promote(standby, status, signal), true);
     } finally {
       peer.close();
@@ -123,6 +126,15 @@ function unusableArchive(cause: unknown): never {
     'correct this, or omit --archive to give up the writes that only the archive has',
     { cause },
   );
+}
+
+async function markArchive(destination: Destination, { cluster, term }: ReplicationStatus): Promise<void> {
+  const failure = await attempt(markPromotion(destination, { cluster, promotions: term.promotions }));
+  if (failure instanceof Error)
+    throw refused(
+      `the standby was not promoted, because the promotion cannot be marked in ${destination.url}: ${failureText(failure)}`,
+      'correct this, or omit --archive. Without the marker, the old primary accepts writes if it starts again and cannot reach this cluster',
+    );
 }
 
 async function promote(

@@ -12,6 +12,7 @@ const TASKS = {
   peer: 'reaching the other cluster',
   fallback: 'falling back to the archive',
   promotions: 'looking for a promoted cluster',
+  marker: 'telling the primary through its archive whether this standby was promoted',
   discovery: 'finding the replicas',
   audit: 'comparing content checks',
   target: 'reaching the new shard',

@@ -9,7 +9,9 @@ import type { Logger } from '../../lib/logging/logger.ts';
 import { enlistingStep } from '../../src/replication/plan/enlisting-step.ts';
 import { nextStep, type Observation, OPEN_MS_MAX } from '../../src/replication/plan/next-step.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
+import { clustersAt } from '../archive/cluster-archive.ts';
 import type { Destination } from '../archive/destination.ts';
+import { announceStandby, markPromotion } from '../archive/promotion-markers.ts';
 import type { Reached } from '../client/cluster-status.ts';
 import { SplitReplicator } from './split-replicator.ts';
 import { attempt } from './attempt.ts';
@@ -49,6 +51,8 @@ export class Replicator {
   #following: Following | undefined;
   #logged: ReplicationStatus | undefined;
   #observeAtMs = 0;
+  /** The cluster, the role and the promotions that the archive is known to show. */
+  #marked = '';
   #peerReplicas: readonly Reached[] = [];
   /** A peer that had more promotions than this cluster. A promotion is never undone. */
   #promoted: ReplicationStatus | undefined;
@@ -77,6 +81,7 @@ export class Replicator {
       this.#repeat('report', OBSERVE_MS, async () => (await this.#currentFollowing()?.follow()) ?? TICK_MS),
       this.#repeat('fallback', OBSERVE_MS, () => this.#followArchive()),
       this.#repeat('promotions', OBSERVE_MS, () => this.#surveyPeers()),
+      this.#repeat('marker', MAINTAIN_MS, () => this.#markArchive()),
       this.#repeat('discovery', MAINTAIN_MS, () => this.#maintain()),
       this.#repeat('audit', MAINTAIN_MS, () => this.#audit()),
       this.#repeat('pace', OBSERVE_MS, () => this.#split.pace()),
@@ -150,6 +155,23 @@ export class Replicator {
       this.#observeAtMs = 0;
     });
     for (const step of steps.values()) await logStep(this.#own, own.cluster, step, this.#options.logger);
+    return OBSERVE_MS;
+  }
+
+  /** `paxosctl promote` marks the promotion itself, unless it had to do without the archive. */
+  async #markArchive(): Promise<number> {
+    const { destination } = this.#options;
+    const own = this.#own.latest;
+    if (destination === undefined || own === undefined || own.ownership !== null) return OBSERVE_MS;
+    const { cluster, role, following, promotion } = own;
+    const { promotions } = own.term;
+    const state = [cluster, role, promotions].join();
+    if (state === this.#marked) return OBSERVE_MS;
+    if (following !== null) {
+      if (!(await clustersAt(destination)).includes(following.primary)) return MAINTAIN_MS;
+      await announceStandby(destination, { cluster, promotions });
+    } else if (promotion !== null) await markPromotion(destination, { cluster, promotions: promotions - 1 });
+    this.#marked = state;
     return OBSERVE_MS;
   }
 

@@ -156,7 +156,7 @@ export const REPLICATION_STATUS = object({
   target: nullable(SPLIT_TARGET),
   /** The cluster IDs of the standbys that this primary has recorded. It is absent until the first one. */
   standbys: optional(textsMatching(CLUSTER_ID)),
-  /** Present while this replica holds writes after a restart, with the standbys of which it has no news. */
+  /** Present while this replica holds or refuses writes after a restart, with the standbys of which it has no news. */
   awaitedStandbys: optional(textsMatching(CLUSTER_ID)),
   /** Present while this replica refuses its clients, because another group serves the shard's hash slots. */
   isSuspended: flag,

@@ -20,7 +20,7 @@ const QUICK_TIMING: Timing = {
 /** Covers the longest timeout that recovery may wait for, which is that of a stalled snapshot transfer. */
 const RECOVERY_MS_MAX = 12_000;
 
-/** How long a restarted primary waits for news of its standbys. A replicator needs a few rounds for that. */
+/** How long a restarted primary holds writes for news of its standbys. A replicator needs a few rounds for that. */
 export const STANDBY_NEWS_MS = 150;
 
 export interface RunOptions {

@@ -276,6 +276,13 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
     why: 'an old primary acknowledges writes until it is fenced',
   },
   {
+    name: 'restart waits only for a time',
+    file: 'src/replica/standby/restart-guard.ts',
+    replace: 'this.#isOverdue = true;',
+    by: 'this.#hasResumed = true;',
+    why: 'an old primary that cannot reach its promoted standby acknowledges writes',
+  },
+  {
     name: 'restart misses a standby at the end of the log',
     file: 'src/replica/writes/held-writes.ts',
     replace: 'pendingWrites.refuseUnsubmitted(NO_LEADER);',

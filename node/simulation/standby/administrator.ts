@@ -1,4 +1,4 @@
-/** The person who seeds standbys, requests and cancels switchovers, and forces a promotion. */
+/** The person who seeds standbys, requests and cancels switchovers, forces a promotion, and resumes writes. */
 import { isInProgress, type ReplicationStep } from '../../lib/admin-api/replication.ts';
 import { nextStep, openingStep } from '../../src/replication/plan/next-step.ts';
 import type { AdminLink } from '../groups/admin-link.ts';
@@ -12,6 +12,8 @@ import type { StandbyWorld } from './world.ts';
 const REVIEW_MEAN_MS = 20;
 const BACKUP_MEAN_MS = 10;
 const CANCEL_SHARE = 0.06;
+/** A standby that runs normally ends the wait of its primary before a person does. */
+const RESUME_SHARE = 0.03;
 /** Up to this difference of the clocks, a `give` is correct at any time. */
 const HARMLESS_SKEW_MS = 100;
 
@@ -81,6 +83,7 @@ export class Administrator {
     if (this.isPromoting && this.#promote()) return;
     if (!this.#world.isCalm && this.#random.chance(CANCEL_SHARE)) this.#cancel(this.#random.pick(running));
     if (primary?.status === undefined) return this.#rescueGiver();
+    this.#resumeWrites(primary);
     const { handover } = primary.status;
     if (isInProgress(handover)) {
       // The plan would abort it too, but only after a deadline that is much longer than a run.
@@ -94,6 +97,17 @@ export class Administrator {
       .find(({ status }) => status?.following?.primary === primary.id);
     if (target !== undefined && this.#groups.handovers < this.handoversWanted)
       this.#link.submit(primary, openingStep(primary.status, target.id, []));
+  }
+
+  /** Vouches for the standbys that a restarted primary awaits in vain. It is the newest primary. */
+  #resumeWrites({ id, machines }: Group): void {
+    if (this.isPromoting) return;
+    for (const { replica } of machines)
+      for (const standby of replica?.replication.status()?.awaitedStandbys ?? []) {
+        if (!this.#groups.byId(standby).isDestroyed && !this.#random.chance(RESUME_SHARE)) continue;
+        this.#world.count('writes resumed by a person');
+        replica?.replication.submit(id, { step: 'enlist', standby }, () => undefined);
+      }
   }
 
   #cancel(group: Group): void {

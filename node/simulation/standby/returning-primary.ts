@@ -7,12 +7,14 @@ import type { Group } from '../groups/group.ts';
 import { STANDBY_NEWS_MS, type World } from '../groups/world.ts';
 
 const WRITE_GAP_MS = 3;
+/** The check goes on after the primary has stopped holding writes. */
+const CHECKED_MS = 2 * STANDBY_NEWS_MS;
 
 /** Restarts the group, and checks that it acknowledges no write while it has to wait for `promoted`. */
 export function restartOldPrimary(world: World, group: Group, promoted: Group): void {
   const { time, trace, count } = world;
   const knowsStandby = group.status?.standbys?.includes(promoted.id) === true;
-  const untilMs = time.now + STANDBY_NEWS_MS;
+  const untilMs = time.now + CHECKED_MS;
   const write = (): void => {
     if (time.now >= untilMs) return;
     time.schedule(WRITE_GAP_MS, write);
@@ -21,7 +23,7 @@ export function restartOldPrimary(world: World, group: Group, promoted: Group): 
       if (replica === undefined) continue;
       count('write to a restarted old primary');
       new Connection(group, machine, replica).send('write', call('DEL', 'absent'), (outcome) => {
-        if (!(outcome instanceof Failure) && time.now < untilMs)
+        if (!(outcome instanceof Failure))
           throw new Violation(
             `RestartAwaitsStandby: ${group.name} acknowledges a write, although ${promoted.name} was promoted`,
           );

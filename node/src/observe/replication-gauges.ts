@@ -29,6 +29,11 @@ const PLAIN: readonly (readonly [name: string, help: string, NumberOf])[] = [
     ({ following }) => following?.verifiedSlot,
   ],
   [
+    'paxoskv_standbys_awaited',
+    'Standbys of which this restarted primary needs news before it accepts writes',
+    ({ awaitedStandbys }) => awaitedStandbys?.length,
+  ],
+  [
     'paxoskv_switchover_in_progress_seconds',
     'Time since the unfinished switchover was requested; 0 if there is none',
     (status) => (status.handover?.split === null ? handoverSeconds(status) : 0),

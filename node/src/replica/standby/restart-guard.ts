@@ -1,24 +1,30 @@
 /**
  * Keeps a primary from acknowledging writes after a restart in which its standby may have been promoted
- * (invariant RestartAwaitsStandby). Every replica starts by holding its clients' writes. It resumes when a
- * peer has resumed, when it has news of every recorded standby, or after `NEWS_MS_MAX`. A peer that has kept
- * running has resumed long ago, so only a restart of the whole cluster has to wait.
+ * (invariant RestartAwaitsStandby). Every replica starts by holding its clients' writes, and refuses them after
+ * `HOLD_MS_MAX`. It resumes when a peer has resumed, or when it has news of every recorded standby. A peer that
+ * has kept running has resumed long ago, so only a restart of the whole cluster has to wait.
  */
+import { AWAITED_REMEDY } from '../../../lib/admin-api/awaited-standbys.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { sameBallot, type Slot } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { rosterOf } from '../../replication/roster.ts';
 import type { Applier } from '../apply/applier.ts';
-import type { PeerQueryApi } from '../replica-api.ts';
+import { Failure, type PeerQueryApi } from '../replica-api.ts';
 import type { Clock } from '../clock.ts';
 
-/** Enough for a replicator that starts with the replicas. A lost standby must not stop its primary. */
-const NEWS_MS_MAX = 10_000;
+/** Enough for a replicator that starts with the replicas. After that, clients must learn why they wait. */
+const HOLD_MS_MAX = 10_000;
 /** The interval at which a replica asks its peers what they know. */
 const ASK_MS = 50;
 const QUERY = 'standby-news';
 /** The answer of a peer that has resumed. Any other lists the standbys of which it has news. */
 const RESUMED = 'resumed';
+
+const NO_NEWS = new Failure(
+  'notDone',
+  `this primary has restarted, and its standby may have been promoted meanwhile. ${AWAITED_REMEDY}`,
+);
 
 export interface RestartGuardOptions {
   readonly core: Pick<Paxos, 'leader' | 'promised'>;
@@ -26,7 +32,7 @@ export interface RestartGuardOptions {
   readonly peerQueries: PeerQueryApi;
   readonly clock: Clock;
   readonly observe: Observer;
-  /** Defaults to `NEWS_MS_MAX`. */
+  /** How long writes are held. Defaults to `HOLD_MS_MAX`. */
   readonly standbyNewsMs?: number | undefined;
 }
 
@@ -34,6 +40,7 @@ export class RestartGuard {
   readonly #options: RestartGuardOptions;
   readonly #heard = new Set<string>();
   #hasResumed = false;
+  #isOverdue = false;
   #deadlineMs: number | undefined;
   /** A slot that was chosen after the restart. It is set once the state here includes every earlier one. */
   #freshSlot: Slot | undefined;
@@ -51,6 +58,14 @@ export class RestartGuard {
   }
 
   get holdsWrites(): boolean {
+    return !this.#isOverdue && this.#isWaiting;
+  }
+
+  get refusal(): Failure | undefined {
+    return this.#isOverdue && this.#isWaiting ? NO_NEWS : undefined;
+  }
+
+  get #isWaiting(): boolean {
     return !this.#hasResumed && this.awaited.length > 0;
   }
 
@@ -69,10 +84,10 @@ export class RestartGuard {
 
   tick(): void {
     if (this.#hasResumed) return;
-    const { core, applier, clock, observe, standbyNewsMs = NEWS_MS_MAX } = this.#options;
+    const { core, applier, clock, observe, standbyNewsMs = HOLD_MS_MAX } = this.#options;
     const nowMs = clock.nowMs();
-    if (this.holdsWrites && nowMs >= this.#askAtMs) this.#askPeers(nowMs);
-    if (core.leader !== undefined) this.#deadlineMs ??= nowMs + standbyNewsMs;
+    if (this.#isWaiting && nowMs >= this.#askAtMs) this.#askPeers(nowMs);
+    if (this.#isWaiting && core.leader !== undefined) this.#deadlineMs ??= nowMs + standbyNewsMs;
     const names = this.awaited.join(', ');
     if (
       this.#freshSlot === undefined &&
@@ -80,13 +95,13 @@ export class RestartGuard {
       sameBallot(applier.epoch, core.promised)
     ) {
       this.#freshSlot = applier.applied;
-      const text = `holding writes for up to ${standbyNewsMs / 1_000} s, because standby ${names} may have been promoted while this cluster was down`;
-      if (this.holdsWrites) observe({ kind: 'notice', name: 'standby-awaited', text });
+      const text = `holding writes, because standby ${names} may have been promoted while this cluster was down`;
+      if (this.#isWaiting) observe({ kind: 'notice', name: 'standby-awaited', text });
     }
-    if (!this.holdsWrites) this.#hasResumed ||= this.#freshSlot !== undefined;
-    else if (nowMs >= (this.#deadlineMs ?? Infinity)) {
-      this.#hasResumed = true;
-      const text = `accepting writes without news of standby ${names}. If it was promoted, stop this cluster, because these writes will be lost`;
+    if (!this.#isWaiting) this.#hasResumed ||= this.#freshSlot !== undefined;
+    else if (!this.#isOverdue && nowMs >= (this.#deadlineMs ?? Infinity)) {
+      this.#isOverdue = true;
+      const text = `refusing writes without news of standby ${names}, which may have been promoted. ${AWAITED_REMEDY}`;
       observe({ kind: 'notice', name: 'standby-silent', text });
     }
   }

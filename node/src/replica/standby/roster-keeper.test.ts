@@ -11,14 +11,16 @@ function keeperAt(version: number) {
   const clock = { nowMs: () => primary.nowMs };
   const retention = new LogRetention(clock, () => undefined);
   const configurations = new ConfigurationHistory([{ from: 1, configuration: configurationOf(version) }]);
+  const restartGuard = { awaited: [] as string[] };
   const keeper = new RosterKeeper({
     core: { role: 'leader', configurations },
     applier: primary.applier,
     retention,
+    restartGuard,
     clock,
     submit: (step) => primary.accepts(step),
   });
-  return { primary, standby, retention, keeper };
+  return { primary, standby, retention, restartGuard, keeper };
 }
 
 test('a standby is recorded while it reads, and forgotten a day after it has stopped', () => {
@@ -35,6 +37,17 @@ test('a standby is recorded while it reads, and forgotten a day after it has sto
   primary.nowMs += FORGET_MS;
   keeper.tick();
   assert.deepEqual(primary.state.standbys, []);
+});
+
+test('a standby is not forgotten while a restarted primary waits for it', () => {
+  const { primary, standby, restartGuard, keeper } = keeperAt(VERSION);
+  keeper.noteReader(standby.id);
+  restartGuard.awaited.push(standby.id);
+  for (let day = 0; day < 3; day += 1) {
+    keeper.tick();
+    primary.nowMs += FORGET_MS;
+  }
+  assert.deepEqual(primary.state.standbys, [standby.id], 'RestartAwaitsStandby');
 });
 
 test('a switchover records the former primary', () => {

@@ -7,8 +7,9 @@ import { initialState } from '../../replication/state.ts';
 import type { LogRetention } from '../../storage/snapshot/log-retention.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { Clock } from '../clock.ts';
+import type { RestartGuard } from './restart-guard.ts';
 
-/** It outlasts most outages of a region. Until then, a deleted standby delays each restart of its primary. */
+/** It outlasts most outages of a region. Until then, each full restart waits for a deleted standby. */
 export const FORGET_MS = 24 * 3_600_000;
 /** The delay before a step that has had no effect is logged again. */
 const RETRY_MS = 1_000;
@@ -18,6 +19,8 @@ export interface RosterKeeperOptions {
   readonly applier: Pick<Applier, 'replication'>;
   /** The replicas share the requests to retain the log, so the leader knows of every reader. */
   readonly retention: Pick<LogRetention, 'isHeldFor'>;
+  /** A standby for which writes wait is never forgotten, because that would end the wait by a timeout. */
+  readonly restartGuard: Pick<RestartGuard, 'awaited'>;
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly submit: (step: RosterStep) => void;
 }
@@ -42,12 +45,14 @@ export class RosterKeeper {
   }
 
   tick(): void {
-    const { core, applier, retention, clock } = this.#options;
+    const { core, applier, retention, restartGuard, clock } = this.#options;
     const nowMs = clock.nowMs();
     if (nowMs < this.#reviewAtMs) return;
     this.#reviewAtMs = nowMs + RETRY_MS;
     const seenAtMs = (standby: string): number =>
-      retention.isHeldFor(standby) ? nowMs : (this.#seenAtMs.get(standby) ?? nowMs);
+      retention.isHeldFor(standby) || restartGuard.awaited.includes(standby)
+        ? nowMs
+        : (this.#seenAtMs.get(standby) ?? nowMs);
     this.#seenAtMs = new Map(rosterOf(applier.replication).map((standby) => [standby, seenAtMs(standby)]));
     if (core.role !== 'leader') return;
     for (const [standby, atMs] of this.#seenAtMs)

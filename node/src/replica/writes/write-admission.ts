@@ -50,7 +50,7 @@ export interface WriteAdmissionOptions {
   readonly availability: Pick<Availability, 'isCutOff'>;
   readonly lifecycle: ReadonlyLifecycle;
   readonly memoryPressure: MemoryPressure;
-  readonly restartGuard: HeldWritesOptions['restartGuard'];
+  readonly restartGuard: HeldWritesOptions['restartGuard'] & { readonly refusal: Failure | undefined };
   readonly servingGate: ServingGate;
   readonly queue: FairQueue;
   readonly wake: Turn['wake'];
@@ -153,10 +153,12 @@ export class WriteAdmission {
   };
 
   #refusalOf(code: number, args: readonly string[]): ErrorReply | Failure | undefined {
-    const { lifecycle, core, applier, pendingWrites, memoryPressure, servingGate } = this.#options;
+    const { lifecycle, core, applier, pendingWrites, memoryPressure, servingGate, restartGuard } =
+      this.#options;
     if (lifecycle.isClosed) return new Failure('notDone', lifecycle.refusalReason);
     if (!applier.isPrimary) return this.#refuseForRole(code);
-    if (servingGate.refusal !== undefined && !runsInEveryRole(code)) return servingGate.refusal;
+    const doubt = servingGate.refusal ?? restartGuard.refusal;
+    if (doubt !== undefined && !runsInEveryRole(code)) return doubt;
     const isCaughtUp = applier.applied === core.leadership?.readIndex;
     const isSizeCurrent = isCaughtUp && !pendingWrites.mayShrink;
     const refusal = growthRefusal(applier.store, isSizeCurrent, code, args);

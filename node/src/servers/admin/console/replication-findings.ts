@@ -1,4 +1,5 @@
 /** Findings about the role of the cluster, and about how well a standby follows its primary. */
+import { AWAITED_REMEDY, awaitedText } from '../../../../lib/admin-api/awaited-standbys.ts';
 import { handoverAgeMsOf } from '../../../../lib/admin-api/handover-age.ts';
 import {
   type FollowingStatus,
@@ -18,8 +19,9 @@ const SWITCHOVER_MS_NOTABLE = 40_000;
 export function replicationFindings({ leader, here }: ClusterView): Finding[] {
   const { replication } = leader?.status ?? here;
   if (replication === undefined || isSharded(replication)) return [];
-  const { role, following, handover } = replication;
+  const { role, following, handover, awaitedStandbys } = replication;
   if (role === 'fenced') return [FENCED];
+  if (awaitedStandbys !== undefined) return [awaited(awaitedStandbys)];
   const isSwitching = isInProgress(handover);
   return [
     ...(following === null ? [] : [standby(replication, following)]),
@@ -35,6 +37,16 @@ const FENCED: Finding = {
     'Connect clients to the primary. Back up this cluster if you need the writes that the primary lacks, and then seed it again as a standby.',
   document: 'runbooks/PaxosKVTwoPrimaries.md',
 };
+
+function awaited(standbys: readonly string[]): Finding {
+  return {
+    code: 'standby-awaited',
+    level: 'critical',
+    sentence: awaitedText(standbys),
+    advice: `${AWAITED_REMEDY}.`,
+    document: 'operate/standby.md',
+  };
+}
 
 function standby({ problem }: ReplicationStatus, { primary, lagMs }: FollowingStatus): Finding {
   const lag = `${seconds(lagMs)} behind its primary, cluster ${primary.slice(0, 8)}`;
