@@ -78,7 +78,11 @@ test('paxosctl treats two shards as one cluster', async (t) => {
     succeeded(await second.paxosctl(['config', 'set', name, '7']));
     for (const site of cluster.shards)
       assert.deepEqual(await askShard(context, site, 'CONFIG', 'GET', name), [name, '7']);
-    await askShard(context, second, 'CONFIG', 'SET', name, '9');
+    await fetch(`http://127.0.0.1:${cluster.address(1).adminPort}/v1/settings`, {
+      method: 'POST',
+      headers: { 'Content-Type': 'application/json', 'PaxosKV-Scope': 'shard' },
+      body: JSON.stringify({ settings: { [name]: '9' } }),
+    });
     assert.match((await first.paxosctl(['config', 'get'])).error, /is 9 on shard 1, but 7 on shard 0/);
   });
 

@@ -1,6 +1,7 @@
 /** `paxosctl config get`, `set` and `unset`: the settings of the cluster. */
 import type { HttpRequest } from '../../lib/admin-api/http-client.ts';
 import { listOf, object, type Parsed, parseResponse, text } from '../../lib/admin-api/response-fields.ts';
+import { ONE_SHARD } from '../../lib/admin-api/shard-changes.ts';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import type { OptionSpec } from '../../lib/cli/command-line.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
@@ -86,7 +87,7 @@ async function change(
   const body = JSON.stringify({ settings: Object.fromEntries(changes), force: invocation.line.has('force') });
   const all = await ask(invocation, {
     method: 'POST',
-    headers: { 'Content-Type': 'application/json' },
+    headers: { 'Content-Type': 'application/json', ...ONE_SHARD },
     body,
   });
   const rows = changes.map(([given]) => {

@@ -1,5 +1,7 @@
 /** The directory of a running replica. It has no timer and no connection unless the cluster is sharded. */
+import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
+import type { HttpRequest } from '../../lib/admin-api/http-client.ts';
 import { callerHeaders } from '../../lib/admin-api/shard-callers.ts';
 import type { ShardReport, ShardView } from '../../lib/admin-api/shards.ts';
 import { containsSlot, type KnownShard } from '../../lib/sharding/ownership.ts';
@@ -11,6 +13,7 @@ import {
   type RoutingApi,
   type ServingGateApi,
 } from '../replica/replica-api.ts';
+import { type Spread, spreadChange } from './change-spreading.ts';
 import { DisplacementGuard, type LowerShard } from './displacement-guard.ts';
 import { ShardClient, type ShardCredentials } from './shard-client.ts';
 import type { ShardDirectory } from './shard-directory.ts';
@@ -94,6 +97,12 @@ export class PollingDirectory implements ShardDirectory {
         this.#search(name).finally(() => this.#searches.delete(name)),
       );
     void Promise.resolve(this.#searches.get(name)).then(done);
+  }
+
+  async spread(request: HttpRequest): Promise<Spread> {
+    this.review();
+    assert(this.own !== undefined, 'a replica that has applied a change has joined a cluster');
+    return await spreadChange(this.own.replication, (shard) => this.linkTo(shard), request);
   }
 
   /** Brings `own` and `shards` up to date. */

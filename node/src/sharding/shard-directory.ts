@@ -1,5 +1,7 @@
 /** What a replica knows about the other shards. It may be outdated, and gives no right to serve. */
+import type { HttpRequest } from '../../lib/admin-api/http-client.ts';
 import type { ShardView } from '../../lib/admin-api/shards.ts';
+import type { Spread } from './change-spreading.ts';
 
 export interface ShardDirectory {
   /**
@@ -12,4 +14,6 @@ export interface ShardDirectory {
   onChange(listener: () => void): void;
   /** Asks the other shards for a script. `done` gets undefined if none of them provides it in time. */
   findScript(sha1: string, done: (source: string | undefined) => void): void;
+  /** Passes on a change that this shard has made. Simulated clients change no users, so theirs lack it. */
+  spread?(request: HttpRequest): Promise<Spread>;
 }

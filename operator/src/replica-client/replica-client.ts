@@ -27,6 +27,7 @@ import {
   parseReplicaStatus,
   type ReplicaStatus,
 } from '../../../node/lib/admin-api/replica-status.ts';
+import { ONE_SHARD } from '../../../node/lib/admin-api/shard-changes.ts';
 import { parseJsonBody } from '../../../node/lib/admin-api/response-body.ts';
 import { trustAnchors } from '../../../node/lib/trust-anchors.ts';
 import type { ArchiverReport, ObservedShard, ReplicaReport } from '../plan/observed.ts';
@@ -414,10 +415,11 @@ export class ReplicaClient {
     content: unknown,
     limit: Limit,
   ): Promise<JsonResponse> {
+    // Each shard is reconciled by itself, so one that is down does not hold up the others.
     const json =
       content === undefined
         ? {}
-        : { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(content) };
+        : { headers: { 'Content-Type': 'application/json', ...ONE_SHARD }, body: JSON.stringify(content) };
     const { status, body } = await this.#request(endpoint, { method, path, ...limit, ...json });
     return { status, body: parseJsonBody(body) };
   }

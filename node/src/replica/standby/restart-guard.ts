@@ -58,14 +58,14 @@ export class RestartGuard {
   }
 
   get holdsWrites(): boolean {
-    return !this.#isOverdue && this.#isWaiting;
+    return !this.#isOverdue && this.#isWaiting();
   }
 
   get refusal(): Failure | undefined {
-    return this.#isOverdue && this.#isWaiting ? NO_NEWS : undefined;
+    return this.#isOverdue && this.#isWaiting() ? NO_NEWS : undefined;
   }
 
-  get #isWaiting(): boolean {
+  #isWaiting(): boolean {
     return !this.#hasResumed && this.awaited.length > 0;
   }
 
@@ -86,8 +86,8 @@ export class RestartGuard {
     if (this.#hasResumed) return;
     const { core, applier, clock, observe, standbyNewsMs = HOLD_MS_MAX } = this.#options;
     const nowMs = clock.nowMs();
-    if (this.#isWaiting && nowMs >= this.#askAtMs) this.#askPeers(nowMs);
-    if (this.#isWaiting && core.leader !== undefined) this.#deadlineMs ??= nowMs + standbyNewsMs;
+    if (this.#isWaiting() && nowMs >= this.#askAtMs) this.#askPeers(nowMs);
+    if (this.#isWaiting() && core.leader !== undefined) this.#deadlineMs ??= nowMs + standbyNewsMs;
     const names = this.awaited.join(', ');
     if (
       this.#freshSlot === undefined &&
@@ -96,9 +96,9 @@ export class RestartGuard {
     ) {
       this.#freshSlot = applier.applied;
       const text = `holding writes, because standby ${names} may have been promoted while this cluster was down`;
-      if (this.#isWaiting) observe({ kind: 'notice', name: 'standby-awaited', text });
+      if (this.#isWaiting()) observe({ kind: 'notice', name: 'standby-awaited', text });
     }
-    if (!this.#isWaiting) this.#hasResumed ||= this.#freshSlot !== undefined;
+    if (!this.#isWaiting()) this.#hasResumed ||= this.#freshSlot !== undefined;
     else if (!this.#isOverdue && nowMs >= (this.#deadlineMs ?? Infinity)) {
       this.#isOverdue = true;
       const text = `refusing writes without news of standby ${names}, which may have been promoted. ${AWAITED_REMEDY}`;

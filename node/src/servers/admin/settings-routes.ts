@@ -2,12 +2,10 @@
  * `/v1/settings` reads and changes the settings of `CONFIG SET`. `PUT /v1/settings/managed` replaces those
  * that are managed from outside, as by the operator.
  */
-import type { Express, Response } from 'express';
+import type { Express } from 'express';
 import { catchUp } from '../replica-as-user.ts';
 import type { Observer } from '../../events/replica-events.ts';
-import { BodyReader } from '../http/transport/body.ts';
-import { failed, refused, sendProblem } from '../http/transport/problem.ts';
-import { sendJson } from '../http/transport/responses.ts';
+import { failed, refused } from '../http/transport/problem.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
 import type { SettingsMode } from '../../kv/commands/internal/settings.ts';
 import { QUOTA_SETTING } from '../../kv/state/eviction-settings.ts';
@@ -16,62 +14,62 @@ import { findSetting, settingNamesOf, settingOf } from '../../kv/state/settings.
 import { agreedRules } from '../../kv/rules/selection.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
-import { Failure, type Outcome, type ReplicaApi } from '../../replica/replica-api.ts';
-import { withBody } from './body-handler.ts';
+import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
+import {
+  addChangeRoute,
+  type ChangeAnswer,
+  type ChangeRoute,
+  logChange,
+  sendAnswer,
+} from './change-route.ts';
 import { parseManagedSettings, parseSettingChanges } from './request-body.ts';
+
+export const SETTING_ROUTES: readonly ChangeRoute[] = [
+  {
+    method: 'post',
+    path: '/v1/settings',
+    async apply(replica, body) {
+      const { settings, force } = parseSettingChanges(body);
+      return await change(replica, force ? 'force' : 'set', settings);
+    },
+  },
+  {
+    method: 'put',
+    path: '/v1/settings/managed',
+    apply: async (replica, body) => await change(replica, 'manage', parseManagedSettings(body)),
+  },
+];
 
 export function addSettingsRoutes(
   routes: Express,
   replica: ReplicaApi,
   observer: Observer | undefined,
 ): void {
-  const bodies = new BodyReader(observer);
+  for (const route of SETTING_ROUTES) addChangeRoute(routes, route, replica, observer);
   routes
     .route('/v1/settings')
     .get((_request, response) => {
-      catchUp(replica, 'read', (failure) => {
-        if (failure === undefined) sendSettings(replica, response);
-        else sendProblem(response, failed(failure));
-      });
+      catchUp(replica, 'read', (failure) =>
+        sendAnswer(response, failure === undefined ? allSettings(replica) : failed(failure)),
+      );
     })
-    .post(
-      withBody(bodies, async (body, response) => {
-        const { settings, force } = parseSettingChanges(body);
-        await change(replica, force ? 'force' : 'set', settings, response);
-      }),
-    )
     .all(onlyMethods('GET', 'HEAD', 'POST'));
-  routes
-    .route('/v1/settings/managed')
-    .put(
-      withBody(
-        bodies,
-        async (body, response) => await change(replica, 'manage', parseManagedSettings(body), response),
-      ),
-    )
-    .all(onlyMethods('PUT'));
+  routes.all('/v1/settings/managed', onlyMethods('PUT'));
 }
 
 async function change(
   replica: ReplicaApi,
   mode: SettingsMode,
   settings: ReadonlyMap<string, string>,
-  response: Response,
-): Promise<void> {
-  const args = [mode, ...[...settings].flat()];
-  const outcome = await new Promise<Outcome>((resolve) => {
-    replica.write(INTERNAL.settings, args, { settle: (_, settled) => resolve(settled) }, 0);
-  });
-  if (outcome instanceof Failure) sendProblem(response, failed(outcome));
-  else if (outcome instanceof ErrorReply) sendProblem(response, refused(outcome));
-  else sendSettings(replica, response);
+): Promise<ChangeAnswer> {
+  const outcome = await logChange(replica, INTERNAL.settings, [mode, ...[...settings].flat()]);
+  if (outcome instanceof Failure) return failed(outcome);
+  return outcome instanceof ErrorReply ? refused(outcome) : allSettings(replica);
 }
 
-function sendSettings(replica: ReplicaApi, response: Response): void {
-  const settings = settingNamesOf(replica.definitions)
-    .toSorted()
-    .map((name) => describe(replica, name));
-  sendJson(response, 200, { settings });
+function allSettings(replica: ReplicaApi): ChangeAnswer {
+  const names = settingNamesOf(replica.definitions).toSorted();
+  return { json: { settings: names.map((name) => describe(replica, name)) } };
 }
 
 function describe(replica: ReplicaApi, name: string): Record<string, string> {

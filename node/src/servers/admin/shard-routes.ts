@@ -14,6 +14,7 @@ import { HEARTBEAT_MS } from '../../sharding/shard-poller.ts';
 import { identityMismatch, routingTag } from '../../sharding/shard-report.ts';
 import type { Measure } from '../../sharding/survey/shard-survey.ts';
 import { figuresHandler, subscribersHandler } from './survey-handlers.ts';
+import { addShardChangeRoutes } from './shard-change-routes.ts';
 import { addShardDefinitionsRoute } from './shard-definitions-route.ts';
 
 /** Twice the longest wait that a replica asks for. */
@@ -71,8 +72,9 @@ export class ShardRoutes {
       .get(this.#requireIdentity(MESSAGE_PARAMETERS))
       .get((request, response) => this.#pollMessages(request, response))
       .all(onlyReads);
-    if (measure === undefined) return;
     const identified = this.#requireIdentity(IDENTITY_PARAMETERS);
+    addShardChangeRoutes(routes, this.#parts, identified);
+    if (measure === undefined) return;
     routes.route('/v1/shard/figures').get(identified, figuresHandler(measure)).all(onlyReads);
     routes
       .route('/v1/shard/subscribers')

@@ -2,20 +2,20 @@
  * `PUT /v1/users` sets all externally managed users, such as those of the operator, and
  * `PUT /v1/users/default` the permissions of the user `default`. Only the differences are written to the log.
  */
-import type { Express, Response } from 'express';
+import type { Express } from 'express';
+import { parseJsonBody } from '../../../lib/admin-api/response-body.ts';
+import { listOf, object, parseResponse, text, texts } from '../../../lib/admin-api/response-fields.ts';
 import { hashedRule } from '../../auth/passwords.ts';
 import { catchUp } from '../replica-as-user.ts';
 import type { Observer } from '../../events/replica-events.ts';
-import { BodyReader } from '../http/transport/body.ts';
-import { failed, sendProblem } from '../http/transport/problem.ts';
-import { sendJson } from '../http/transport/responses.ts';
+import { failed } from '../http/transport/problem.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
 import { newUser, type UserRecord, withRules } from '../../kv/acl/rules.ts';
 import { DEFAULT_USER, usersOf } from '../../kv/acl/users.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
-import { Failure, type Outcome, type ReplicaApi } from '../../replica/replica-api.ts';
-import { withBody } from './body-handler.ts';
+import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
+import { addChangeRoute, type ChangeAnswer, type ChangeRoute, logChange } from './change-route.ts';
 import { parseDefaultRules, parseUsers } from './request-body.ts';
 
 /** The new record of each changed user by name ('' for a deleted user), or why its rules are invalid. */
@@ -28,40 +28,53 @@ const NOT_A_PERMISSION = new ErrorReply(
   'ERR the rules of the user default may only change permissions: remove on, off, reset and all password rules',
 );
 
+const ANSWER = object({ changed: texts, refused: listOf(object({ name: text, detail: text })) });
+
+export const USER_ROUTES: readonly ChangeRoute[] = [
+  userRoute('/v1/users', parseUsers, changesOfManagedUsers),
+  userRoute('/v1/users/default', parseDefaultRules, changesOfDefault),
+];
+
 export function addUsersRoute(routes: Express, replica: ReplicaApi, observer: Observer | undefined): void {
-  const bodies = new BodyReader(observer);
-  const add = <Wanted>(
-    path: string,
-    parse: (body: Uint8Array) => Wanted,
-    changesFor: (replica: ReplicaApi, wanted: Wanted) => Changes,
-  ): void => {
-    const put = withBody(bodies, async (body, response) => {
-      const wanted = parse(body);
-      await applyChanges(replica, () => changesFor(replica, wanted), response);
-    });
-    routes.route(path).put(put).all(onlyMethods('PUT'));
-  };
-  add('/v1/users', parseUsers, changesOfManagedUsers);
-  add('/v1/users/default', parseDefaultRules, changesOfDefault);
+  for (const route of USER_ROUTES) {
+    addChangeRoute(routes, route, replica, observer);
+    routes.all(route.path, onlyMethods('PUT'));
+  }
 }
 
-async function applyChanges(replica: ReplicaApi, changes: () => Changes, response: Response): Promise<void> {
+function userRoute<Wanted>(
+  path: string,
+  parse: (body: Uint8Array) => Wanted,
+  changesFor: (replica: ReplicaApi, wanted: Wanted) => Changes,
+): ChangeRoute {
+  const apply: ChangeRoute['apply'] = async (replica, body) => {
+    const wanted = parse(body);
+    return await applyChanges(replica, () => changesFor(replica, wanted));
+  };
+  return { method: 'put', path, apply, merge };
+}
+
+/** A user counts as changed or as refused if it is on any shard. */
+function merge(own: object, others: ReadonlyMap<number, Buffer>): object {
+  const answers = [own, ...others.values().map(parseJsonBody)].map((each) => parseResponse(ANSWER, each));
+  const refused = new Map(answers.flatMap((each) => each.refused).map((each) => [each.name, each]));
+  return { changed: [...new Set(answers.flatMap(({ changed }) => changed))], refused: [...refused.values()] };
+}
+
+async function applyChanges(replica: ReplicaApi, changes: () => Changes): Promise<ChangeAnswer> {
   const failure = await new Promise<Failure | undefined>((resolve) => catchUp(replica, 'read', resolve));
-  if (failure !== undefined) return sendProblem(response, failed(failure));
+  if (failure !== undefined) return failed(failure);
   const changed: string[] = [];
   const refused: { name: string; detail: string }[] = [];
   for (const [name, change] of changes()) {
-    const outcome = change instanceof ErrorReply ? change : await write(replica, name, change);
-    if (outcome instanceof Failure) {
-      return sendProblem(
-        response,
-        failed(changed.length === 0 ? outcome : new Failure('unknown', outcome.reason)),
-      );
-    }
+    const outcome =
+      change instanceof ErrorReply ? change : await logChange(replica, INTERNAL.manageUser, [name, change]);
+    if (outcome instanceof Failure)
+      return failed(changed.length === 0 ? outcome : new Failure('unknown', outcome.reason));
     if (outcome instanceof ErrorReply) refused.push({ name, detail: outcome.message.replace(/^ERR /, '') });
     else changed.push(name);
   }
-  sendJson(response, 200, { changed, refused });
+  return { json: { changed, refused } };
 }
 
 function changesOfManagedUsers(replica: ReplicaApi, wanted: ReadonlyMap<string, string>): Changes {
@@ -97,10 +110,4 @@ function wordsOf(rules: string): string[] {
   return Buffer.from(rules)
     .toString('latin1')
     .split(/[\t-\r ]+/);
-}
-
-function write(replica: ReplicaApi, name: string, text: string): Promise<Outcome> {
-  return new Promise((resolve) => {
-    replica.write(INTERNAL.manageUser, [name, text], { settle: (_, outcome) => resolve(outcome) }, 0);
-  });
 }

@@ -18,6 +18,7 @@ import {
   type SlotCheck,
 } from '../resp/dispatch/request-hooks.ts';
 import type { PendingRequest } from '../resp/output/reply-queue.ts';
+import type { ClientReply, CommandResult } from '../resp/wire/client-reply.ts';
 import { AllKeysRequests } from './all-keys-requests.ts';
 import { emptyDatabaseReply } from './empty-databases.ts';
 import { OvertakenRequests } from './overtaken-requests.ts';
@@ -25,6 +26,7 @@ import { OwnershipCheck } from './ownership-check.ts';
 import type { RefusalCounts } from './refusal-counts.ts';
 import { isScriptForReplicas } from './replica-scripts.ts';
 import { ShardReadinessCounter } from './shard-readiness-counter.ts';
+import { onAllShards } from './shared-changes.ts';
 
 export class DirectSlotCheck implements SlotCheck {
   mayResend = false;
@@ -63,6 +65,10 @@ export class DirectSlotCheck implements SlotCheck {
     if (empty !== undefined) return empty;
     this.#overtaken ??= new OvertakenRequests(this.#parts, this.#parts.server.sharding as PortShards);
     return this.#overtaken.holds(request, outcome, sink) ? OUTCOME_FOLLOWS : outcome;
+  }
+
+  completeChange(args: readonly string[], reply: ClientReply): CommandResult {
+    return onAllShards(this.#caller, args, reply);
   }
 
   #checkWithoutShards(entry: CommandEntry, args: readonly string[], arrivedMs: number): CheckedArguments {

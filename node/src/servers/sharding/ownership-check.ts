@@ -14,6 +14,8 @@ import { mistakesSelfRedirection } from '../resp/client/quirks/redis-py.ts';
 import type { Caller } from '../resp/client/caller.ts';
 import type { CommandEntry } from '../resp/commands/command-entry.ts';
 import type { ConnectionParts } from '../resp/dispatch/connection-parts.ts';
+import { fullName } from '../resp/commands/connection-command.ts';
+import { SHARED_COMMANDS } from '../../sharding/shared-commands.ts';
 import { innerRequestOf } from './inner-request.ts';
 import {
   EVENTS_OF_ONE_SHARD,
@@ -30,6 +32,10 @@ type Verdict = ErrorReply | 'later' | undefined;
 
 /** How often a held request looks for a new leader. This is a fraction of the time that an election takes. */
 const ELECTION_POLL_MS = 50;
+
+const SHARED_IN_TRANSACTION = new ErrorReply(
+  'CROSSSLOT a change of users or settings goes to all shards: send it outside of MULTI',
+);
 
 export class OwnershipCheck {
   readonly #caller: Caller;
@@ -68,6 +74,8 @@ export class OwnershipCheck {
   }
 
   #judge(entry: CommandEntry, args: readonly string[], place: Place): Verdict {
+    if (this.#parts.transaction.open && SHARED_COMMANDS.has(fullName(entry, args)))
+      return SHARED_IN_TRANSACTION;
     if (this.#caller.server.mode === 'plain')
       return subscribesToShardedEvents(entry, args) ? EVENTS_OF_ONE_SHARD : this.#onRedisPort(entry, place);
     if (place instanceof ErrorReply) return place;

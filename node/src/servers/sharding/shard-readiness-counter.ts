@@ -14,6 +14,7 @@ import { DIVIDED_COMMANDS, mergeOf } from '../../../lib/gateway-protocol/shard-r
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { Failure, type Outcome } from '../../replica/replica-api.ts';
+import { SHARED_COMMANDS } from '../../sharding/shared-commands.ts';
 import type { Client } from '../resp/client/client.ts';
 import type { CommandEntry } from '../resp/commands/command-entry.ts';
 import type { ConnectionParts } from '../resp/dispatch/connection-parts.ts';
@@ -122,6 +123,7 @@ export class ShardReadinessCounter {
       (place !== undefined && place !== 'otherDatabase') || subscribesToShardedEvents(entry, args);
     if (usesShards && this.#mustMove) this.#findings.addUseOfRedisPort();
     if (typeof place === 'number') this.#noteSlot(entry, place);
+    else if (open && SHARED_COMMANDS.has(this.#client.lastCommand)) this.#add('allKeys', entry, args);
     else if (this.#isRedisPort) this.#noteKeyless(entry, args, usesShards);
     if (MAY_CHANGE_SENDER.has(this.#client.lastCommand)) this.#findings.forgetSender();
   }

@@ -15,6 +15,7 @@ import { NO_CHANNELS } from '../../resp/commands/pubsub-commands.ts';
 import { fullName } from '../../resp/commands/connection-command.ts';
 import type { ConnectionParts } from '../../resp/dispatch/connection-parts.ts';
 import type { CheckedArguments, SlotCheck } from '../../resp/dispatch/request-hooks.ts';
+import type { ClientReply } from '../../resp/wire/client-reply.ts';
 import type { RefusalCounts } from '../../sharding/refusal-counts.ts';
 import { ShardReadinessCounter } from '../../sharding/shard-readiness-counter.ts';
 import type { GatewayStream } from '../link/gateway-stream.ts';
@@ -107,6 +108,11 @@ export class GatewaySlotCheck implements SlotCheck {
       return this.#awaitsSplit() ? undefined : withClusterCursor(outcome as readonly Reply[], ownership);
     else return outcome;
     return undefined;
+  }
+
+  /** The gateway takes the change to the other shards itself. */
+  completeChange(_args: readonly string[], reply: ClientReply): ClientReply {
+    return reply;
   }
 
   /**

@@ -6,7 +6,7 @@ import type { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Outcome, ReplySink } from '../../../replica/replica-api.ts';
 import type { CommandEntry } from '../commands/command-entry.ts';
 import type { PendingRequest } from '../output/reply-queue.ts';
-import type { ClientReply } from '../wire/client-reply.ts';
+import type { ClientReply, CommandResult } from '../wire/client-reply.ts';
 
 export interface RequestHooks {
   readonly slots: SlotCheck;
@@ -36,6 +36,8 @@ export interface SlotCheck {
    * ends without a reply.
    */
   review(request: PendingRequest, outcome: Outcome, sink: ReplySink): ReviewedOutcome;
+  /** Called when a change of users or settings has been applied with these arguments. Returns the reply. */
+  completeChange(args: readonly string[], reply: ClientReply): CommandResult;
 }
 
 /** What became of a request. One that is `skipped` has no reply, like an empty line or `CLIENT REPLY OFF`. */

@@ -8,6 +8,7 @@ import type { QueuedCommand } from '../../../kv/wrappers/multi-exec.ts';
 import { SESSION_PATTERN } from '../../../kv/wrappers/session-command.ts';
 import { encodedBytes, mayBeUploaded } from '../../../kv/wrappers/uploaded-request.ts';
 import { ErrorReply, NULL_ARRAY, OK } from '../../../../lib/redis/reply.ts';
+import { Failure } from '../../../replica/replica-api.ts';
 import type { ClientAccess } from './client-access.ts';
 import { withHashes } from '../commands/acl-command.ts';
 import { withoutShownPolicy } from '../commands/config-command.ts';
@@ -25,6 +26,9 @@ import type { ConnectionParts } from './connection-parts.ts';
 import { OUTCOME_FOLLOWS, type RequestHooks, type Resumption, type SlotCheck } from './request-hooks.ts';
 import type { Responder } from './responder.ts';
 import { queuedSelect, selectAtOnce } from '../commands/select-command.ts';
+
+/** What these commands send to the log changes users or settings. */
+const CHANGE_DEFINITIONS: ReadonlySet<string> = new Set(['acl', 'config', 'ft.config']);
 
 export class RequestRouter {
   readonly #caller: Caller;
@@ -197,14 +201,17 @@ export class RequestRouter {
     if (this.#parts.transaction.open) return this.#queue({ ...entry, data }, args);
     // Later requests that the connection answers itself may depend on this command.
     this.#awaitOutcome();
-    if (data.code === INTERNAL.setUser) {
-      const request = this.#responder.open(entry.name, 'write');
-      const finish = this.#access.beginChange(isConfig ? asSetUser(given) : given);
-      request.finish = isConfig
-        ? (outcome) => requirepassReply(this.#parts.server, given, finish(outcome))
-        : finish;
-      this.#write(data.code, args, request);
-    } else this.#execute(entry.name, data, args, 0);
+    if (!CHANGE_DEFINITIONS.has(entry.name)) return this.#execute(entry.name, data, args, 0);
+    const request = this.#responder.open(entry.name, 'write');
+    const setsUser = data.code === INTERNAL.setUser;
+    const endChange = setsUser ? this.#access.beginChange(isConfig ? asSetUser(given) : given) : undefined;
+    request.finish = (outcome) => {
+      endChange?.(outcome);
+      if (!(outcome instanceof ErrorReply || outcome instanceof Failure))
+        return this.#slots.completeChange(args, outcome);
+      return isConfig && setsUser ? requirepassReply(this.#parts.server, given, outcome) : outcome;
+    };
+    this.#write(data.code, args, request);
   }
 
   /** The connection answers the command itself. */
