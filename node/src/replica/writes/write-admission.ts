@@ -31,6 +31,7 @@ import type { ServingGate } from '../sharding/serving-gate.ts';
 import type { Clock } from '../clock.ts';
 import type { Turn } from '../turn.ts';
 import { HeldWrites, type HeldWritesOptions } from './held-writes.ts';
+import { importRefusal } from './import-gate.ts';
 import type { PendingWrites, WriteSink } from '../bundles/pending-writes.ts';
 import { pressureRefusal } from './pressure-refusal.ts';
 import { growthRefusal } from '../proposals/space-limit-proposer.ts';
@@ -161,7 +162,8 @@ export class WriteAdmission {
     if (doubt !== undefined && !runsInEveryRole(code)) return doubt;
     const isCaughtUp = applier.applied === core.leadership?.readIndex;
     const isSizeCurrent = isCaughtUp && !pendingWrites.mayShrink;
-    const refusal = growthRefusal(applier.store, isSizeCurrent, code, args);
+    const refusal =
+      importRefusal(applier.store, code, args) ?? growthRefusal(applier.store, isSizeCurrent, code, args);
     return refusal ?? (memoryPressure.isCritical ? pressureRefusal(applier.store, code, args) : undefined);
   }
 
