@@ -1,5 +1,6 @@
 /** Downloads and verifies a backup from one of the replicas of a PaxosCluster. */
 import { BackupInterrupted, openBackup } from '../../node/lib/admin-api/backup-download.ts';
+import { refused } from '../../node/lib/cli/failure.ts';
 import { checkOutputFile, openOutputFile, type OutputFile } from '../../node/lib/cli/output-file.ts';
 import type { SnapshotSummary } from '../../node/src/storage/snapshot/format/snapshot.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
@@ -19,7 +20,7 @@ export interface Download extends Pick<SnapshotSummary, 'header' | 'bytes'> {
 }
 
 export async function downloadBackup(
-  { kubectl, output }: Invocation,
+  { kubectl, line, output }: Invocation,
   cluster: PaxosCluster,
   file: string,
 ): Promise<Download> {
@@ -27,7 +28,12 @@ export async function downloadBackup(
   checkOutputFile(file);
   const admin = new AdminPorts(kubectl, cluster);
   const { pod, upToDate } = await sourceOf(kubectl, admin, name);
-  if (!upToDate) output.note(`${name} has no leader: ${pod} may lack the last acknowledged writes`);
+  if (!upToDate) {
+    const doubt = `${name} has no leader, so ${pod} may lack the last acknowledged writes`;
+    if (!line.has('allow-stale'))
+      throw refused(doubt, 'wait for a leader, or add --allow-stale to save what that replica has');
+    output.warn(doubt);
+  }
   const target = await openOutputFile(file);
   try {
     const { chunks } = await openBackup(({ path }) => admin.open(pod, path));

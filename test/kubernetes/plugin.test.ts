@@ -247,12 +247,16 @@ test('without an operator', async (t) => {
     assert.equal(code, 1);
   });
 
-  await t.test('backup saves what the last replica has, and restore refuses half of that file', async () => {
-    const { out, error } = succeeded(await kubectl.run('backup demo --file last'));
-    assert.match(error + out, /may lack.*last: 1 key\b/s);
-    truncateSync(kubectl.file('last'), statSync(kubectl.file('last')).size >> 1);
-    assertFails(await kubectl.run('restore copy --file last'), 1, /last is damaged/);
-  });
+  await t.test(
+    'backup saves the last replica only on request, and restore refuses half of that file',
+    async () => {
+      assertFails(await kubectl.run('backup demo --file last'), 4, /may lack.*--allow-stale/s);
+      const { out, error } = succeeded(await kubectl.run('backup demo --file last --allow-stale'));
+      assert.match(error + out, /may lack.*last: 1 key\b/s);
+      truncateSync(kubectl.file('last'), statSync(kubectl.file('last')).size >> 1);
+      assertFails(await kubectl.run('restore copy --file last'), 1, /last is damaged/);
+    },
+  );
 });
 
 test('logs prints each line once and in order, across time zones, restarts and new pods', async (t) => {

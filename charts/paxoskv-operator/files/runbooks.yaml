@@ -1811,12 +1811,14 @@ PaxosKVClusterNotWritable: |
 
   The operator reports the condition `Writable` as False, and neither
   [PaxosKVQuotaReached](docs/runbooks/PaxosKVQuotaReached.md) nor [PaxosKVWritesStoppedByDisk](docs/runbooks/PaxosKVWritesStoppedByDisk.md)
-  is active. There are three possible causes:
+  is active. There are four possible causes:
 
   - One database has reached [its own quota](docs/develop/eviction.md).
   - A replica is [low on memory](docs/operate/memory.md#near-the-limit).
   - The whole cluster has reached its data quota or run out of disk space. The two alerts above normally report
     this, but they cannot fire if Prometheus does not scrape the replicas.
+  - A primary [has restarted](docs/operate/standby.md#restarts-of-the-primary), and has no news of its standby. It
+    then refuses deletes too.
 
   ## Impact
 
@@ -1837,6 +1839,8 @@ PaxosKVClusterNotWritable: |
   - If a database is full, delete keys in it, raise its setting `db<N>-maxmemory`, or give it an [eviction
     policy](docs/develop/eviction.md).
   - If a replica is low on memory, give it [more memory](docs/runbooks/PaxosKVMemoryNearlyFull.md#more-memory).
+  - If the reason is `AwaitingStandby`, let the two clusters reach each other. Otherwise, make sure that the
+    standby was not promoted, and run the command in the condition's message.
   - If the whole cluster is full, [raise the quota](docs/runbooks/PaxosKVQuotaReached.md#mitigation) or [enlarge the
     volumes](docs/runbooks/PaxosKVDiskNearlyFull.md#mitigation).
 PaxosKVClusterDegraded: |

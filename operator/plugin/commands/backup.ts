@@ -29,11 +29,12 @@ export const BACKUP: Command = {
   operands: [CLUSTER_NAME],
   summary: 'Take a backup now',
   notes:
-    'Writes the backup to spec.backup.destination. With --file, writes it to a local file instead, which needs neither the operator nor a quorum. The file appears only when it is complete and verified. A sharded cluster is written to FILE.shard-0, FILE.shard-1 and so on.',
+    'Writes the backup to spec.backup.destination. With --file, writes it to a local file instead, which does not need the operator. The file appears only when it is complete and verified. A sharded cluster is written to FILE.shard-0, FILE.shard-1 and so on.',
   examples: ['demo', 'demo --file monday.backup'],
   options: [
     { name: 'file', value: 'FILE', help: 'write to this new file, or to standard output with -' },
     { ...SHARD_OPTION, help: 'write only this shard to --file' },
+    { name: 'allow-stale', help: 'write --file even without a quorum, although it may lack the last writes' },
     ...WAIT_OPTIONS,
   ],
   run(invocation) {
@@ -50,6 +51,7 @@ async function toArchive(invocation: Invocation): Promise<ExitCode> {
       EXIT.usage,
       '--shard needs --file, because the archivers back up all shards together',
     );
+  line.refuseOptions([{ name: 'allow-stale' }], 'must be given only with --file');
   const before = await readAwakeCluster(kubectl, name);
   requireWholeCluster(kubectl, before, 'backup');
   if (before.spec.backup === undefined)

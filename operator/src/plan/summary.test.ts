@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ReplicationStatus } from '../../../node/lib/admin-api/replication.ts';
 import {
   answering,
   healthy,
@@ -73,6 +74,16 @@ const scalingDown = withPods(
 /** An observation, the column REASON, and its message. */
 const cases: [string, Observed, string, RegExp?][] = [
   ['the cluster is healthy', healthy(), 'Serving'],
+  [
+    'a restarted primary has no news of its standby',
+    answering(healthy(), {
+      0: {
+        replication: { role: 'primary', awaitedStandbys: ['b'.repeat(32)] } as unknown as ReplicationStatus,
+      },
+    }),
+    'AwaitingStandby',
+    /standby b{32}.*"kubectl exec demo-0 --namespace=shop -- paxosctl resume-writes --standby-is-not-promoted"/,
+  ],
   ['the quota is reached', refusing('quota'), 'QuotaReached', /^It has 37 MiB\. .*spec\.engine\.dataQuota/],
   ['the disks are full', refusing('disk'), 'DiskFull', /spec\.storage\.size/],
   ['a follower is low on memory', refusing('memory', 2), 'MemoryLow'],

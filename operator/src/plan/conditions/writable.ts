@@ -2,7 +2,10 @@ import type { RefusalCause } from '../../../../node/lib/admin-api/capacity.ts';
 import { NOT_PRIMARY, withoutOtherShards } from '../../resource/status/conditions.ts';
 import { steadyMessage } from '../backup-status.ts';
 import type { ClusterState } from '../cluster-state.ts';
+import type { ClusterView } from '../cluster-view.ts';
 import type { Condition } from '../decision.ts';
+import type { Observed } from '../observed.ts';
+import { kubectlCommand } from '../../resource/kubectl-command.ts';
 import type { Reason } from '../../resource/status/reasons.ts';
 
 /** A queue at its quota accepts and refuses writes many times a second. The status changes less often. */
@@ -18,9 +21,27 @@ const REFUSALS = {
   memory: { reason: 'MemoryLow', advice: 'If this recurs, raise spec.resources.limits.memory' },
 } satisfies Record<RefusalCause, { reason: Reason; advice: string }>;
 
-/** Whether the cluster serves clients, and refuses writes for lack of room. */
+const AWAITING_STANDBY = 'AwaitingStandby';
+
+/** Whether a primary serves clients, and refuses writes. */
 export function refusesWrites({ type, reason }: Pick<Condition, 'type' | 'reason'>): boolean {
-  return type === 'Writable' && Object.values(REFUSALS).some((refusal) => refusal.reason === reason);
+  return type === 'Writable' && (reason === AWAITING_STANDBY || lacksRoom(reason));
+}
+
+function lacksRoom(reason: string): boolean {
+  return Object.values(REFUSALS).some((refusal) => refusal.reason === reason);
+}
+
+function awaitedStandby(observed: Observed, { leader, leaderPod }: ClusterView): Condition | undefined {
+  const awaited = leader.report?.replication?.awaitedStandbys ?? [];
+  if (awaited.length === 0) return undefined;
+  const resume = ['paxosctl', 'resume-writes', '--standby-is-not-promoted'];
+  return {
+    type: 'Writable',
+    status: 'False',
+    reason: AWAITING_STANDBY,
+    message: `this primary has restarted, and accepts no writes until it has news of standby ${awaited.join(', ')}, which may have been promoted. Let the two clusters reach each other, or make sure that it was not promoted and run "${kubectlCommand(observed, 'exec', leaderPod, '--', ...resume)}"`,
+  };
 }
 
 /**
@@ -45,6 +66,8 @@ export function writable({ observed, view }: ClusterState, available: Condition)
       reason: NOT_PRIMARY,
       message: `only a primary accepts writes, and this cluster has the role ${role}`,
     };
+  const awaiting = awaitedStandby(observed, view);
+  if (awaiting !== undefined) return awaiting;
   // A replica that is low on memory refuses only its own clients, and one that is not ready has none.
   const serving = [view.leader, ...view.members.filter(({ caughtUp }) => caughtUp)];
   const [refused] = serving.flatMap(({ report }) => report?.writesRefused ?? []);
@@ -55,7 +78,7 @@ export function writable({ observed, view }: ClusterState, available: Condition)
   if (
     refused === undefined &&
     before !== undefined &&
-    refusesWrites(before) &&
+    lacksRoom(before.reason) &&
     observed.nowMs - before.sinceMs < REFUSAL_MS_MIN
   )
     return { type, status: 'False', reason: before.reason, message: lastMessage };

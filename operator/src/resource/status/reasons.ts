@@ -18,6 +18,7 @@ export const REASONS = [
   'AuthorityRenewed',
   'AuthorityReplaced',
   'Available',
+  'AwaitingStandby',
   'BackupCompleted',
   'BackupFailed',
   'BackupRequestRefused',
