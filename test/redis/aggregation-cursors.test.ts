@@ -1,8 +1,10 @@
 /** What aggregations need from a cluster: routing through the log, permissions and failovers. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { PushClient } from '../testing/push-client.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
+import { RealGateway } from '../testing/real-gateway.ts';
+import { RespConnection } from '../testing/resp-connection.ts';
 
 const DOCUMENTS = 3_000;
 const PAGE_ROWS = 500;
@@ -72,4 +74,72 @@ test('aggregations on three replicas', async (suite) => {
       assert.deepEqual(numbers, NUMBERS);
     }
   });
+});
+
+const LONG_BODY = 'b'.repeat(700_000);
+
+/** Documents with the numbers of `NUMBERS`. Some are longer than an entry with staged rows. */
+async function startWithDocuments(t: TestContext, replicas: number): Promise<RealCluster> {
+  const cluster = await RealCluster.start(t, replicas, { memoryLimit: '512MiB' });
+  const { connection } = await PushClient.open(t, cluster.address(0).redisPort);
+  const bodyOf = (n: number): string => (n % 1_000 === 7 ? LONG_BODY : `body ${n}`);
+  await connection.pipeline(NUMBERS.map((n) => ['HSET', `doc:${n}`, 'n', String(n), 'body', bodyOf(n)]));
+  await connection.ask(...'FT.CREATE idx PREFIX 1 doc: SCHEMA n NUMERIC'.split(' '));
+  return cluster;
+}
+
+async function askerAt(t: TestContext, port: number): Promise<(line: string) => Promise<string>> {
+  const connection = await RespConnection.open(port);
+  t.after(() => connection.close());
+  return async (line) => (await connection.ask(...line.split(' '))) ?? '';
+}
+
+const SORTED = `FT.AGGREGATE idx * LOAD 2 n body SORTBY 1 @n MAX ${DOCUMENTS} WITHCURSOR COUNT ${PAGE_ROWS}`;
+
+test('the cursors of a reader neither evict keys nor make writes fail', async (t) => {
+  const cluster = await startWithDocuments(t, 1);
+  const { redisPort } = cluster.address(0);
+  const [owner, reader] = [await askerAt(t, redisPort), await askerAt(t, redisPort)];
+  await owner('ACL SETUSER reader on nopass ~* +@read');
+  await reader('AUTH reader any');
+  await reader('FT.SEARCH idx * LIMIT 0 0');
+  for (const policy of ['noeviction', 'allkeys-random', 'allkeys-lru']) {
+    const usedBytes = Number(/used_memory:(\d+)/.exec(await owner('INFO memory'))?.[1]);
+    assert.equal(
+      await owner(`CONFIG SET maxmemory ${usedBytes + 2_000} maxmemory-policy ${policy}`),
+      '+OK\r\n',
+    );
+    const ids: string[] = [];
+    let reply = await reader(SORTED);
+    for (; !reply.startsWith('-'); reply = await reader(SORTED)) ids.push(idIn(reply));
+    assert.match(reply, /that all cursors share/);
+    assert.ok(ids.length >= 3, `only ${ids.length} cursors fit`);
+    assert.equal(await owner('SET written yes'), '+OK\r\n');
+    assert.equal(await owner('DBSIZE'), `:${DOCUMENTS + 1}\r\n`);
+    for (const id of ids) await reader(`FT.CURSOR DEL idx ${id}`);
+    assert.match(await owner('INFO memory'), /mem_cursors:0\r/);
+  }
+});
+
+test('writes continue while the rows of cursors are computed, directly and through a gateway', async (t) => {
+  const cluster = await startWithDocuments(t, 3);
+  const gateway = await RealGateway.start(cluster, { t });
+  const { redisPort } = cluster.address(await cluster.leader());
+  const writer = await askerAt(t, redisPort);
+  await writer('FT.SEARCH idx * LIMIT 0 0');
+  const slow = SORTED.replace('SORTBY', `APPLY ${'0+'.repeat(10_000)}@n AS sum SORTBY`);
+  const drain = async (port: number): Promise<void> => {
+    const ask = await askerAt(t, port);
+    let isOpen = false;
+    const opened = ask(slow).finally(() => (isOpen = true));
+    for (let writes = 0; writes < 3; writes += 1) await writer('INCR writes');
+    assert.equal(isOpen, false, 'the writes have waited for the cursor');
+    let page = await opened;
+    let text = page;
+    while (idIn(page) !== '0') text += page = await ask(`FT.CURSOR READ idx ${idIn(page)}`);
+    assert.deepEqual(numbersIn(text), NUMBERS);
+    assert.equal(text.split(`\r\n${LONG_BODY}\r\n`).length - 1, 3);
+  };
+  await Promise.all([redisPort, redisPort, gateway.port].map(drain));
+  await cluster.assertSameState();
 });

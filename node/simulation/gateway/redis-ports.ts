@@ -82,7 +82,7 @@ export class RedisPorts {
   }
 }
 
-function loopOf({ clock }: Machine, process: Process): EventLoop {
+export function loopOf({ clock }: Machine, process: Process): EventLoop {
   return {
     nowMs: () => clock.monotonicMs(),
     // As in Node.js, a timer takes at least a millisecond.

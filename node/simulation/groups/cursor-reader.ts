@@ -8,8 +8,10 @@ import { inDatabase } from '../../src/kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
+import { CursorOpener } from '../../src/servers/resp/cursor-opener.ts';
 import { call } from '../clients/collection-calls.ts';
 import type { Call } from '../clients/session-client.ts';
+import { loopOf } from '../gateway/redis-ports.ts';
 import type { Random } from '../random.ts';
 import { Violation } from '../violation.ts';
 import type { Group } from './group.ts';
@@ -103,15 +105,29 @@ export class CursorReader {
       if (outcome !== undefined && this.#era() === era) onOutcome(outcome);
       time.schedule(this.#random.exponential(GAP_MEAN_MS), () => this.#takeTurn());
     };
-    const { process, replica } = primary === undefined ? {} : this.#random.pick(primary.machines);
+    const machine = primary && this.#random.pick(primary.machines);
+    const { process, replica } = machine ?? {};
     if (
+      machine === undefined ||
+      process === undefined ||
       replica?.peerRegistry.cluster === undefined ||
       replica.applier.store.state.agreedVersion < SINCE.extendedSearch
     )
       return end();
     const { code, args } = inDatabase(this.#database, 'write', request.code, request.args);
     time.schedule(TIMEOUT_MS, () => end());
-    process?.run(() => replica.clients.write(code, args, { settle: (_token, outcome) => end(outcome) }, 0));
+    const { clients } = replica;
+    process.run(() => {
+      if (request.code !== INTERNAL.aggregateInLog)
+        return clients.write(code, args, { settle: (_token, outcome) => end(outcome) }, 0);
+      new CursorOpener(clients, loopOf(machine, process)).open({
+        database: this.#database,
+        args: request.args,
+        replica: clients,
+        isAbandoned: () => isOver,
+        settle: end,
+      });
+    });
   }
 
   #takePage(outcome: Outcome, before: Progress | undefined): void {

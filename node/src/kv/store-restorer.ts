@@ -126,17 +126,19 @@ export class StoreRestorer {
       identity: {},
       roots: Array.from({ length: INDEX_SEQUENCES }, () => storage.sequence().root),
       bytes: 0,
+      cursorBytes: 0,
     };
     const root =
       index.roots[sequence] ?? (sequence === CURSOR_SEQUENCE ? storage.sequence().root : undefined);
     assert(root !== undefined, 'snapshot-is-whole: the entries of an index belong to one of its sequences');
     const restored = storage.sequence(root);
     append(restored);
-    const bytes = index.bytes + restored.bytesBetween(root.length, restored.length);
+    const addedBytes = restored.bytesBetween(root.length, restored.length);
     storage.records.putSearchIndex({
       ...index,
       roots: index.roots.toSpliced(sequence, 1, restored.root),
-      bytes,
+      bytes: index.bytes + addedBytes,
+      cursorBytes: index.cursorBytes + (sequence === CURSOR_SEQUENCE ? addedBytes : 0),
     });
   }
 

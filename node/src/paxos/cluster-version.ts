@@ -124,6 +124,8 @@ export const SINCE = {
 
   /** The log refuses writes that disturb a live import. Replicas that support this refuse them earlier too. */
   importGuards: 8,
+  /** Cursors have a share of their own, and their rows are computed outside the log. */
+  cursorShare: 8,
 } as const;
 
 /**

@@ -355,7 +355,7 @@ export interface DataStatus {
   /** The estimated part of `bytes` that eviction could free. */
   readonly evictableBytes: number;
   /** The replicated state that does not count as data. */
-  readonly stateBytes: Readonly<Record<'waits' | 'sessions' | 'uploads', number>>;
+  readonly stateBytes: Readonly<Record<'waits' | 'sessions' | 'uploads' | 'cursors', number>>;
   /** The quota for `bytes` that is in effect, or 0 if there is none. */
   readonly quotaBytes: number;
   /** The quota of `maxmemory` or `--data-quota`, or 0 if there is none. */

@@ -79,7 +79,13 @@ export class Databases implements DatabaseDirectory {
 
   /** The sum of `DatabaseStorage.usedBytes`. */
   get usedBytes(): number {
-    return dataBytes(this.#totals.keys, this.#totals.contentBytes, this.#owner.state.rules);
+    const { keys, contentBytes, cursorBytes } = this.#totals;
+    return dataBytes(keys, contentBytes, cursorBytes, this.#owner.state.rules);
+  }
+
+  /** The memory of the cursors of all search indexes. */
+  get cursorBytes(): number {
+    return this.#totals.cursorBytes;
   }
 
   /** Defined while a transaction or a script runs. */

@@ -9,5 +9,19 @@ const INDEX_OVERHEAD_BYTES = 4096;
  * the entries for vectors, 1.3 for text, and 1.45 for tags and numbers, as the search benchmark shows.
  */
 export function indexMemory({ name, bytes }: StoredIndex): number {
-  return INDEX_OVERHEAD_BYTES + name.length + bytes + Math.floor(bytes / 2);
+  return INDEX_OVERHEAD_BYTES + name.length + entriesMemory(bytes);
+}
+
+/** The part of `indexMemory` that the index would not take without its cursors. */
+export function cursorMemory({ bytes, cursorBytes }: StoredIndex): number {
+  return entriesMemory(bytes) - entriesMemory(bytes - cursorBytes);
+}
+
+function entriesMemory(bytes: number): number {
+  return bytes + Math.floor(bytes / 2);
+}
+
+/** The size of the entries that take this much memory. */
+export function entriesIn(memoryBytes: number): number {
+  return Math.ceil((memoryBytes * 2) / 3);
 }

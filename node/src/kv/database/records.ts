@@ -30,7 +30,7 @@ import { type PiecesPlace, StringPieces } from './strings/string-pieces.ts';
 import { StringVersions } from './strings/string-versions.ts';
 import { PREFETCH_KEYS_MIN, RECORD_BYTES } from '../limits.ts';
 import type { StoredIndex } from '../keyspace/index-storage.ts';
-import { indexMemory } from './index-memory.ts';
+import { cursorMemory, indexMemory } from './index-memory.ts';
 
 /** Each change frees this many ids that were kept for closed readers, which takes a few microseconds. */
 const RECLAIMED_PER_CHANGE = 4;
@@ -39,6 +39,7 @@ const RECLAIMED_PER_CHANGE = 4;
 export class RecordTotals {
   keys = 0;
   contentBytes = 0;
+  cursorBytes = 0;
   searchIndexes = 0;
 }
 
@@ -76,6 +77,7 @@ export class Records {
   #slotCounts: SlotCounts | undefined;
   #searchIndexes: readonly StoredIndex[] = [];
   #contentBytes = 0;
+  #cursorBytes = 0;
   #totals = new RecordTotals();
   /** The highest creation sequence number so far, and its value when the newest reader was opened. */
   #newestSequence = 0;
@@ -115,6 +117,9 @@ export class Records {
   setSearchIndexes(indexes: readonly StoredIndex[]): void {
     this.#totals.searchIndexes += indexes.length - this.#searchIndexes.length;
     this.#searchIndexes = indexes;
+    this.#totals.cursorBytes -= this.#cursorBytes;
+    this.#cursorBytes = indexes.reduce((sum, index) => sum + cursorMemory(index), 0);
+    this.#totals.cursorBytes += this.#cursorBytes;
   }
 
   /** Adds a search index, or replaces and returns the one with the same name. */
@@ -161,6 +166,11 @@ export class Records {
     return this.#contentBytes;
   }
 
+  /** The part of `contentBytes` that the cursors of search indexes take. */
+  get cursorBytes(): number {
+    return this.#cursorBytes;
+  }
+
   /** The memory that the indexes take. */
   get indexBytes(): number {
     const orderBytes = this.byKey.bytes + this.byCreation.bytes;
@@ -193,11 +203,13 @@ export class Records {
   countIn(totals: RecordTotals): void {
     this.#totals.keys -= this.size;
     this.#totals.contentBytes -= this.#contentBytes;
+    this.#totals.cursorBytes -= this.#cursorBytes;
     this.#totals.searchIndexes -= this.#searchIndexes.length;
     this.#totals = totals;
     totals.searchIndexes += this.#searchIndexes.length;
     totals.keys += this.size;
     totals.contentBytes += this.#contentBytes;
+    totals.cursorBytes += this.#cursorBytes;
   }
 
   #grow(bytes: number): void {

@@ -9,6 +9,8 @@ import type { IndexUpdater } from '../keyspace/index-storage.ts';
 export interface SharedParts {
   readonly state: ClusterState;
   readonly work: WorkMeter;
+  /** See `Databases`. */
+  readonly databases: { readonly cursorBytes: number };
   readonly effects: Effects;
   readonly changes: ChangeFeed;
   readonly deletions: DeletionHistory;

@@ -26,8 +26,8 @@ import type { UndoJournal } from './rollback/undo-journal.ts';
 import { RECORD_BYTES } from '../limits.ts';
 
 /** Estimates the memory of keys whose names and values have this size. It is the same on every replica. */
-export function dataBytes(keys: number, contentBytes: number, rules: Rules): number {
-  return contentBytes + keys * rules.recordBytes;
+export function dataBytes(keys: number, contentBytes: number, cursorBytes: number, rules: Rules): number {
+  return contentBytes + keys * rules.recordBytes - (rules.hasCursorShare ? cursorBytes : 0);
 }
 
 export class DatabaseStorage {
@@ -71,7 +71,8 @@ export class DatabaseStorage {
 
   /** An estimate of the memory that the keys take. It is the same on every replica. */
   get usedBytes(): number {
-    return dataBytes(this.#records.size, this.#records.contentBytes, this.#state.rules);
+    const { size, contentBytes, cursorBytes } = this.#records;
+    return dataBytes(size, contentBytes, cursorBytes, this.#state.rules);
   }
 
   /** Defined while a transaction or a script uses this database. */

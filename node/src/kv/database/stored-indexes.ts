@@ -9,10 +9,13 @@ import { contentsOfValue } from '../pages/collection-value.ts';
 import type { Sequence, SequenceRoot } from '../pages/sequence.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import { settingOf } from '../state/settings.ts';
-import { indexMemory } from './index-memory.ts';
+import { entriesIn, indexMemory } from './index-memory.ts';
 import type { AtomicUnits } from './rollback/atomic-units.ts';
 import type { SharedParts } from './shared-parts.ts';
 import type { DatabaseStorage } from './storage.ts';
+
+/** The cursors of all indexes may store this share of the memory budget. */
+const CURSORS_BUDGET_SHARE = 1 / 3;
 
 export class StoredIndexes implements IndexStorage {
   readonly #shared: SharedParts;
@@ -33,8 +36,17 @@ export class StoredIndexes implements IndexStorage {
     return this.#shared.state.shard !== undefined && this.#storage.index === 0;
   }
 
+  get isOutsideLog(): boolean {
+    return this.#shared.scripts.isReading;
+  }
+
   get growthRefusal(): ErrorReply | undefined {
     return this.#units.growthRefusals?.(this.#storage.index);
+  }
+
+  get cursorShare(): IndexStorage['cursorShare'] {
+    const bytes = Math.floor(this.#units.memoryBudgetBytes * CURSORS_BUDGET_SHARE);
+    return { bytes, freeBytes: Math.max(0, bytes - entriesIn(this.#shared.databases.cursorBytes)) };
   }
 
   get isReversible(): boolean {

@@ -27,7 +27,7 @@ import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 import { clientArgumentsStart, isWrapper, wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { COMMANDS } from '../commands/client-commands.ts';
-import { AGGREGATE_IN_LOG, EXPIRE_CURSOR } from '../commands/search/aggregates.ts';
+import { CURSOR_STEPS } from '../commands/search/aggregates.ts';
 import { BUILD_INDEX, PURGE_INDEX } from '../commands/internal/index-steps.ts';
 
 /** The two bytes of a command code could hold higher values. */
@@ -46,8 +46,7 @@ const BY_CODE = indexByCode([
   MEMORY_USAGE,
   BUILD_INDEX,
   PURGE_INDEX,
-  AGGREGATE_IN_LOG,
-  EXPIRE_CURSOR,
+  ...CURSOR_STEPS,
   ...Object.values(SCRIPT_SUBCOMMANDS),
   ...Object.values(FUNCTION_SUBCOMMANDS),
   ...SUBSCRIBER_COMMANDS,

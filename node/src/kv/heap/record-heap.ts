@@ -292,11 +292,11 @@ export class RecordHeap {
 
   /**
    * Reads the addresses of records, then their first bytes: see `KeyIndex.prefetch`. Negative ids are
-   * skipped.
+   * skipped, and so are those after the first `PREFETCHED_RECORDS_MAX`.
    */
   prefetch(ids: Int32Array, count: number): void {
     const addresses = PREFETCHED_ADDRESSES;
-    const end = this.#addresses.resolveAll(ids, count, addresses);
+    const end = this.#addresses.resolveAll(ids, Math.min(count, PREFETCHED_RECORDS_MAX), addresses);
     const slabs = this.#slabs;
     const typicalWords = Math.min(PREFETCHED_WORDS, Math.ceil((2 * this.#live) / (this.#count + 1))) | 0;
     const step = (typicalWords / PREFETCHED_LINES) | 0;

@@ -41,6 +41,8 @@ export interface DataRules<Keyspace> {
   readonly sessionsBudgetShare: number;
   /** The share that all deliveries may take. With 0, blocking pops leave none. */
   readonly deliveriesBudgetShare: number;
+  /** Whether cursors are limited by a share of the memory budget. Otherwise they count as data. */
+  readonly hasCursorShare: boolean;
   /** See `GATEWAY_FAIR_SHARE`. */
   readonly gatewayFairShare: number;
   /** Whether a gateway's session counts a command such as `MGET` as executed after `CROSSSLOT`. */
@@ -152,6 +154,8 @@ export interface DataRules<Keyspace> {
    * A condition that the schema cannot test is then an error in dialect 2, and a typed word outranks its stem.
    */
   readonly extendsSearch: boolean;
+  /** Whether the negation of a condition that the index cannot test is an error. Otherwise it matches all. */
+  readonly checksNegations: boolean;
 
   // DUMP and RESTORE.
 

@@ -19,6 +19,8 @@ export interface StoredIndex {
   readonly roots: readonly SequenceRoot[];
   /** The size of all entries with their length prefixes. */
   readonly bytes: number;
+  /** The part of `bytes` that is in the sequence of the cursors. */
+  readonly cursorBytes: number;
 }
 
 export interface IndexStorage {
@@ -26,8 +28,12 @@ export interface IndexStorage {
   readonly all: readonly StoredIndex[];
   /** Whether the keys of the database may be spread over shards. */
   readonly isSharded: boolean;
+  /** Whether the current request is a read that only this replica executes. */
+  readonly isOutsideLog: boolean;
   /** The error for writes that enlarge the database, or undefined if it has space. */
   readonly growthRefusal: ErrorReply | undefined;
+  /** How many bytes the cursors of all indexes may store together, and how many of them are free. */
+  readonly cursorShare: { readonly bytes: number; readonly freeBytes: number };
   /** Whether an `IndexingRefusal` rolls back the current command. */
   readonly isReversible: boolean;
   /** The number of entries that the current request has changed in all indexes. */

@@ -77,6 +77,7 @@ export const CURRENT_RULES: StoreRules = {
   waitsBudgetShare: 1 / 2,
   sessionsBudgetShare: 1 / 4,
   deliveriesBudgetShare: 1 / 3,
+  hasCursorShare: true,
   gatewayFairShare: GATEWAY_FAIR_SHARE,
   keepsUndividedRefusals: false,
 
@@ -136,6 +137,7 @@ export const CURRENT_RULES: StoreRules = {
   indexesOnlyChanges: true,
   scansVectors: true,
   extendsSearch: true,
+  checksNegations: true,
 
   // DUMP and RESTORE. Only the size of a payload is limited, and a row takes at least one byte.
   dumpRowsMax: LONG_STRING_BYTES_MAX,

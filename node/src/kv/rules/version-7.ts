@@ -6,4 +6,6 @@ import type { StoreRules } from '../scope/store-scope.ts';
 
 export const VERSION_7: Partial<StoreRules> = {
   guardsImports: false,
+  hasCursorShare: false,
+  checksNegations: false,
 };

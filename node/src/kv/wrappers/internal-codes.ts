@@ -36,6 +36,10 @@ export const INTERNAL = {
   /** `FT.AGGREGATE` with `WITHCURSOR`, and the step that the leader proposes while a cursor has expired. */
   aggregateInLog: 747,
   expireCursor: 749,
+  /** The steps that open a cursor with stored rows: see `search/aggregation/cursors/staged-rows.ts`. */
+  prepareCursor: 750,
+  stageRows: 751,
+  openCursor: 752,
   /** Large requests, which travel in pieces: see `state/uploads.ts`. */
   beginUpload: 230,
   uploadPiece: 231,

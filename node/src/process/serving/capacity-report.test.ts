@@ -13,7 +13,7 @@ const MACHINE = {
 const DATA = {
   bytes: 37 * MIB,
   evictableBytes: 0,
-  stateBytes: { waits: 0, sessions: 0, uploads: 0 },
+  stateBytes: { waits: 0, sessions: 0, uploads: 0, cursors: 0 },
   quotaBytes: 36 * MIB,
   configuredQuotaBytes: 0,
   safeQuotaBytes: 36 * MIB,

@@ -1,5 +1,6 @@
 /** Reports the size of the data and the limits on its growth. */
 import { LiveImports } from '../../kv/execution/live-imports.ts';
+import { entriesIn } from '../../kv/database/index-memory.ts';
 import { keptReplyBytesMax } from '../../kv/state/gateway-limits.ts';
 import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
 import { DIALECT_SETTING } from '../../kv/limits.ts';
@@ -21,6 +22,7 @@ export function dataStatus({ state, quota, databases }: Store): DataStatus {
       waits: state.waits.bytes + state.deliveries.bytes,
       sessions: state.sessions.bytes,
       uploads: state.uploads.receivedBytes(),
+      cursors: entriesIn(databases.cursorBytes),
     },
     quotaBytes: effectiveQuotaBytes(state),
     configuredQuotaBytes: configuredQuotaBytes(state),

@@ -15,6 +15,7 @@ import { StartingSubscriptions } from '../resp/client/starting-subscriptions.ts'
 import { ClusterClients } from '../resp/client/cluster-clients.ts';
 import { ClientMemory } from '../../flow/memory/client-memory.ts';
 import type { Connection } from '../resp/connection/connection.ts';
+import { CursorOpener } from '../resp/cursor-opener.ts';
 import { Diagnostics } from '../resp/diagnostics/diagnostics.ts';
 import { TOO_MANY_CLIENTS } from '../resp/limits.ts';
 import { SERVER_SLICE_MS_MIN } from '../../flow/limits.ts';
@@ -92,6 +93,7 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
   readonly rdbTransfers: RdbTransfers;
   readonly pause: ClientPause;
   readonly startingSubscriptions = new StartingSubscriptions();
+  readonly cursorOpener: CursorOpener;
   readonly clusterClients: ClusterClients;
   readonly statistics: Statistics = {
     connectionsReceived: 0,
@@ -122,6 +124,7 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
     this.clock = options.clock;
     this.memory = options.memory ?? new ClientMemory(CLIENTS_BYTES_DEFAULT, this.loop);
     this.diagnostics = options.diagnostics ?? new Diagnostics(options.replica, options.clock);
+    this.cursorOpener = new CursorOpener(this.replica, this.loop);
     this.saves = options.saves;
     this.rdbTransfers = options.rdbTransfers;
     this.pause = options.pause ?? new ClientPause(this.loop);

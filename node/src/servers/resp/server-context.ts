@@ -10,6 +10,7 @@ import type { ClientHandle } from './client/client.ts';
 import type { ClientPause } from './client/client-pause.ts';
 import type { ClusterClients } from './client/cluster-clients.ts';
 import type { ClientMemory } from '../../flow/memory/client-memory.ts';
+import type { CursorOpener } from './cursor-opener.ts';
 import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { RdbTransfers } from './rdb-transfers.ts';
 import type { Saves } from './saves.ts';
@@ -50,6 +51,7 @@ export interface ServerContext {
   readonly rdbTransfers: RdbTransfers;
   readonly pause: ClientPause;
   readonly startingSubscriptions: StartingSubscriptions;
+  readonly cursorOpener: CursorOpener;
   readonly memory: ClientMemory;
   /** The clients of this port. */
   readonly clients: ReadonlyMap<number, ClientHandle>;

@@ -28,6 +28,7 @@ export const ADDED_FIELDS = [
   'db_used_memory',
   'mem_blocked_clients',
   'mem_sessions',
+  'mem_cursors',
   'mem_gateways',
   'mem_large_requests',
   'mem_subscriptions',

@@ -11,6 +11,7 @@ import {
   aggregate,
   aggregateInLog,
   type IndexUse,
+  prepareCursor,
   readCursor,
 } from '../../search/aggregation/aggregation.ts';
 import { removeExpiredCursor } from '../../search/aggregation/cursors/cursor-table.ts';
@@ -42,8 +43,8 @@ const AGGREGATE = {
   difference: 'From Redis 8.0; see [aggregations](aggregations.md)',
 } as const;
 
-/** Cursors are replicated state, so a request with `WITHCURSOR` is this write. */
-export const AGGREGATE_IN_LOG: Command = command({
+/** Cursors are replicated state, so a request with `WITHCURSOR` is a write. */
+const AGGREGATE_IN_LOG: Command = command({
   ...AGGREGATE,
   code: INTERNAL.aggregateInLog,
   isLogged: true,
@@ -52,18 +53,56 @@ export const AGGREGATE_IN_LOG: Command = command({
     aggregateInLog(useIndex(keyspace, name, context, 'ft.aggregate'), args),
 });
 
-export const EXPIRE_CURSOR: Command = command({
-  syntax: 'kv.expirecursor',
-  summary: 'Remove a cursor that has been idle for too long',
-  group: 'internal',
-  code: INTERNAL.expireCursor,
-  since: SINCE.extendedSearch,
-  flags: ['write'],
-  run(keyspace, _args, { nowMs }) {
-    removeExpiredCursor(keyspace.indexes, nowMs);
-    return OK;
-  },
-});
+/** Those that are named `FT.AGGREGATE` are checked against the permissions for that command. */
+export const CURSOR_STEPS: readonly Command[] = [
+  AGGREGATE_IN_LOG,
+  command({
+    ...AGGREGATE,
+    code: INTERNAL.prepareCursor,
+    since: SINCE.cursorShare,
+    mayTakeLong: true,
+    run: (keyspace, [name, ...args], context) =>
+      prepareCursor(useIndex(keyspace, name, context, 'ft.aggregate'), args),
+  }),
+  command({
+    syntax: 'kv.stagerows name cursor rest [chunk ...]',
+    summary: 'Store some rows of a cursor that is being opened',
+    group: 'internal',
+    code: INTERNAL.stageRows,
+    since: SINCE.cursorShare,
+    flags: ['write'],
+    run: (keyspace, [name, id, rest, ...chunks], context) =>
+      cursorsOf(keyspace, name, context, 'ft.aggregate').stage(Number(id), rest, chunks),
+  }),
+  command({
+    ...AGGREGATE,
+    syntax: 'FT.AGGREGATE name cursor count idle-ms total',
+    code: INTERNAL.openCursor,
+    since: SINCE.cursorShare,
+    isLogged: true,
+    returnsValues: true,
+    run(keyspace, [name, id, count, idleMs, total], context) {
+      const options = { count: Number(count), idleMs: Number(idleMs) };
+      return cursorsOf(keyspace, name, context, 'ft.aggregate').openStaged(
+        Number(id),
+        options,
+        Number(total),
+      );
+    },
+  }),
+  command({
+    syntax: 'kv.expirecursor',
+    summary: 'Remove a cursor that has been idle for too long',
+    group: 'internal',
+    code: INTERNAL.expireCursor,
+    since: SINCE.extendedSearch,
+    flags: ['write'],
+    run(keyspace, _args, { nowMs }) {
+      removeExpiredCursor(keyspace.indexes, nowMs);
+      return OK;
+    },
+  }),
+];
 
 export const AGGREGATE_COMMANDS: readonly Command[] = [
   command({
@@ -132,15 +171,15 @@ function read(keyspace: Keyspace, args: readonly string[], context: Context): Re
 }
 
 function remove(keyspace: Keyspace, name: string, id: string, context: Context): Reply {
-  const request = new CursorRequest(
-    keyspace,
-    useIndex(keyspace, name, context, 'ft.cursor|del').stored,
-    context,
-  );
+  const request = cursorsOf(keyspace, name, context, 'ft.cursor|del');
   const cursor = request.find(cursorIdIn(id));
   if (cursor === undefined) return new ErrorReply(`Cursor does not exist: ${WHY_MISSING}`);
   request.delete(cursor);
   return OK;
+}
+
+function cursorsOf(keyspace: Keyspace, name: string, context: Context, commandName: string): CursorRequest {
+  return new CursorRequest(keyspace, useIndex(keyspace, name, context, commandName).stored, context);
 }
 
 function cursorIdIn(text: string): number {

@@ -7,6 +7,7 @@ import { COST_OF_WORK } from '../../work/long-work.ts';
 export function queryEnvironmentOf(keyspace: Keyspace): QueryEnvironment {
   return {
     isExtended: keyspace.rules.extendsSearch,
+    checksNegations: keyspace.rules.checksNegations || keyspace.indexes.isOutsideLog,
     defaultDialect: Number(keyspace.setting(DIALECT_SETTING)),
     spend: (cost) => spend(keyspace, cost),
   };

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { ErrorReply, ProtocolReply } from '../../../../lib/redis/reply.ts';
 import * as fc from '../../../../lib/testing/fast-check.ts';
 import { THOROUGH } from '../../../../lib/testing/thorough.ts';
+import { errorText } from '../../testing/aggregations.ts';
 import { Caller } from '../../testing/caller.ts';
 import { foundKeys } from '../../testing/searches.ts';
 
@@ -69,6 +70,31 @@ test('from dialect 2 on, a condition that the schema cannot test is an error', (
     assertFails('ismissing(@g)', /'g' to have INDEXMISSING/, dialect);
     assertFails('*', /^Unknown field in FILTER near absent/, `FILTER absent 1 2 ${dialect}`);
   }
+});
+
+test('in dialect 1, the negation of a condition that the schema cannot test is an error', () => {
+  const negations = [
+    '-@absent:{x}',
+    '-@absent:[1 2]',
+    'fox -(red | @absent:x)',
+    '@absent:(-fox)',
+    '-(-@absent:x)',
+  ];
+  for (const query of negations) assertFails(query, /^Unknown field at offset \d+ near absent/, 'DIALECT 1');
+  assertFails('-@t:{fox}', /^Expected a TAG field/, 'DIALECT 1');
+  assertFinds({ '(-@g:{x}) | @absent:fox': 'bc', '@t:(-blue)': 'ab' }, 'DIALECT 1');
+});
+
+test('the negation of a condition on a field with NOINDEX is an error', () => {
+  const own = new Caller();
+  own.call('FT.CREATE idx SCHEMA n NUMERIC SORTABLE NOINDEX');
+  own.call('HSET a n 1');
+  for (const dialect of ['1', '2'])
+    assert.match(
+      errorText(own.words('FT.SEARCH', 'idx', '-@n:[1 1]', 'DIALECT', dialect)),
+      /near n has NOINDEX/,
+    );
+  assert.match(errorText(own.words('FT.SEARCH', 'idx', '@n!=1', 'DIALECT', '2')), /near n has NOINDEX/);
 });
 
 test('words and tags match with typing errors or wildcards', () => {
@@ -154,7 +180,8 @@ test('cluster version 6 keeps its queries', (context) => {
   context.after(() => (state.agreedVersion = agreedVersion));
   state.agreedVersion = 6;
   state.definitions.set('setting', 'json-and-search', 'yes');
-  assertFinds({ '-@absent:{x}': 'abc', '@t:{fox}': '', '@g:{""}': '', '@t:""': '' });
+  assertFails('-@absent:{x}', /^Unknown field/);
+  assertFinds({ '@absent:{x}': '', '@t:{fox}': '', '@g:{""}': '', '@t:""': '' });
   assertFails('*', /not support DISMAX as SCORER/, 'SCORER DISMAX');
   assertFails('%red%', /not support fuzzy words/);
   assertFails("w'r?d'", /not support wildcard patterns/);

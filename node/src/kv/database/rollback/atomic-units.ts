@@ -32,7 +32,7 @@ interface Uncommitted {
 
 interface UnitOwner extends SharedParts {
   /** See `Databases`. */
-  readonly databases: {
+  readonly databases: SharedParts['databases'] & {
     readonly journal: UndoJournal | undefined;
     readonly usedBytes: number;
     readonly selected: { readonly storage: { readonly index: number } };

@@ -10,8 +10,10 @@ import { refuseUnfinished } from '../execution/readiness.ts';
 import { SearchContext } from '../execution/search-context.ts';
 import type { QueryEnvironment } from '../language/query-options.ts';
 import { schemaOfIndex } from '../storage/search-index.ts';
-import type { Cursor } from './cursors/cursor-table.ts';
-import { CursorRequest } from './cursors/cursors.ts';
+import { refuseCursorBytes } from './cursors/computed-rows.ts';
+import { CursorRequest, type PositionCursor, type RowsCursor } from './cursors/cursors.ts';
+import { prepareRows } from './cursors/staged-rows.ts';
+import { encodeValue } from './cursors/stored-values.ts';
 import { aggregateReply, heldReply } from './pipeline/aggregate-reply.ts';
 import { Pipeline } from './pipeline/pipeline.ts';
 import { isRowByRow, type Plan } from './planning/plan.ts';
@@ -55,10 +57,21 @@ function* loggedSteps(use: IndexUse, args: readonly string[], plan: Plan, pipeli
     : request.openWithRows(pipeline, plan.cursor);
 }
 
+/** The read that precedes a request with `WITHCURSOR`. See `cursors/staged-rows.ts` for its reply. */
+export function prepareCursor(use: IndexUse, args: readonly string[]): Reply | LongWork {
+  const { keyspace } = use;
+  const plan = planOf(use, args);
+  if (plan.cursor === undefined) return null;
+  if (isRowByRow(plan)) return refuseCursorBytes(keyspace, encodeValue(args).length) ?? null;
+  const pipeline = pipelineOf(use, plan);
+  const { context } = pipeline;
+  return beginMetered(context, prepareRows(keyspace, pipeline, plan.cursor), () => context.view.pin());
+}
+
 export function readCursor(
   use: IndexUse,
   request: CursorRequest,
-  cursor: Cursor,
+  cursor: PositionCursor | RowsCursor,
   options: CursorOptions,
 ): Reply | LongWork {
   if (cursor.kind === 'rows') return request.readRows(cursor, options);

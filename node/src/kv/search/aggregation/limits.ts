@@ -21,7 +21,7 @@ export const SAMPLE_SIZE_MAX = 1000;
 export const CURSORS_MAX = 128;
 export const CURSOR_IDLE_MS_MAX = 300_000;
 
-/** The rows of a cursor are stored without a pause. */
+/** In a transaction, the rows of a cursor are stored without a pause. */
 export const CURSOR_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Every replica builds a page as a whole, and keeps it for a gateway. The page ends once it is this long. */

@@ -10,7 +10,7 @@ import { refuseArgument, requireAtMost } from './refusals.ts';
 import type { SearchRequest } from './request.ts';
 
 /** What parsing needs to know of the cluster. */
-export interface QueryEnvironment extends Pick<QuerySettings, 'isExtended' | 'spend'> {
+export interface QueryEnvironment extends Pick<QuerySettings, 'isExtended' | 'checksNegations' | 'spend'> {
   readonly defaultDialect: number;
 }
 
@@ -65,12 +65,14 @@ export function parseQueryWith(
   { fields, ignoredWords }: QuerySchema,
   query: string,
   options: QueryOptions,
-  { isExtended, defaultDialect, spend }: QueryEnvironment,
+  { isExtended, checksNegations, defaultDialect, spend }: QueryEnvironment,
 ): ParsedQuery {
   const { DIALECT: dialect = defaultDialect } = options;
   const settings: QuerySettings = {
     fields,
     isExtended,
+    checksNegations,
+    isNegated: false,
     dialect: dialect === 1 ? 1 : 2,
     parameters: options.PARAMS ?? new Map(),
     stopWords: options.NOSTOPWORDS ? new Set() : ignoredWords,

@@ -57,6 +57,8 @@ function withoutStemming(condition: Condition, settings: QuerySettings): Conditi
 class ConditionParser {
   readonly #reader: QueryReader;
   readonly #isDialect1: boolean;
+  /** A field of an enclosing `@field:` in which the index cannot search for words. */
+  #unsearchable: Token | undefined;
   #depth = 0;
 
   constructor(reader: QueryReader) {
@@ -104,13 +106,24 @@ class ConditionParser {
     }
     reader.countConditions(1, token);
     if (kind === '-' || kind === '~') {
-      const part = this.#isDialect1 ? this.#intersection(scope, OPERAND_ENDS[kind]) : this.#operand(scope);
+      const parse = (): Part =>
+        this.#isDialect1 ? this.#intersection(scope, OPERAND_ENDS[kind]) : this.#operand(scope);
+      const part = kind === '-' ? this.#negated(parse) : parse();
       return part && { kind: kind === '-' ? 'not' : 'optional', part };
     }
     if (kind === 'field' && (scope === undefined || this.#isDialect1)) return this.#field(token, scope);
     if (kind === '*' && scope === undefined) return { kind: 'all' };
     if (kind === '%') return this.#fuzzyWord(token, scope ?? reader.settings.textFields);
     return reader.refuse(scope === undefined ? 'a condition' : 'a word or a phrase', token);
+  }
+
+  /** As in `@field:(-word)`, a field may be named outside of its negation. */
+  #negated(parse: () => Part): Part {
+    const reader = this.#reader;
+    return reader.negated(() => {
+      if (this.#unsearchable !== undefined) reader.fieldOf(this.#unsearchable, 'TEXT');
+      return parse();
+    });
   }
 
   #field(name: Token, scope: Scope): Part {
@@ -124,7 +137,14 @@ class ConditionParser {
       return reader.acceptKeyword('VECTOR_RANGE') ? readRadius(reader, name) : readRange(reader, name);
     const allowed = scope ?? reader.settings.textFields;
     const named = new Set(names.flatMap((each) => reader.fieldOf(each, 'TEXT') ?? []));
-    return this.#factor([...named].filter((field) => allowed.includes(field)));
+    const outer = this.#unsearchable;
+    this.#unsearchable ??= names.find((each) => {
+      const field = reader.settings.fields[reader.fieldOf(each, 'TEXT') ?? -1];
+      return field === undefined || field.isUnindexed === true;
+    });
+    const part = this.#factor([...named].filter((field) => allowed.includes(field)));
+    this.#unsearchable = outer;
+    return part;
   }
 
   #terms(scope: Scope): Part {

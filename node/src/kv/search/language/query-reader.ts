@@ -16,6 +16,10 @@ export interface QuerySettings {
   readonly fields: readonly Field[];
   /** The rule `extendsSearch`. */
   readonly isExtended: boolean;
+  /** See the rule of this name. */
+  readonly checksNegations: boolean;
+  /** Whether a negation that is checked encloses the current condition. */
+  readonly isNegated: boolean;
   /** Dialects 3 and 4 have the grammar of dialect 2. */
   readonly dialect: Dialect;
   readonly parameters: ReadonlyMap<string, string>;
@@ -48,8 +52,8 @@ export function positionOf(fields: IndexDefinition['fields'], name: string): num
 }
 
 /** Whether a condition that the index cannot test is an error. Otherwise it matches nothing. */
-export function isStrict({ isExtended, dialect }: QuerySettings): boolean {
-  return isExtended && dialect === 2;
+export function isStrict({ isExtended, dialect, isNegated }: QuerySettings): boolean {
+  return isNegated || (isExtended && dialect === 2);
 }
 
 /**
@@ -63,7 +67,14 @@ export function fieldOfType(
   place: string,
 ): number | undefined {
   const position = positionOf(settings.fields, name);
-  const actual = settings.fields[position ?? -1]?.type;
+  const field = settings.fields[position ?? -1];
+  const actual = field?.type;
+  if (settings.isNegated && field?.isUnindexed === true)
+    refuse(
+      new ErrorReply(
+        `Negated field ${place} near ${quotable(name)} has NOINDEX, so the negation would match every document: create the index without NOINDEX`,
+      ),
+    );
   if (actual !== undefined && actual === (type ?? actual)) return position;
   if (!isStrict(settings)) return undefined;
   const where = `${place} near ${quotable(name)}`;
@@ -82,7 +93,7 @@ export function canMatch({ text, place }: Pattern): boolean {
 }
 
 export class QueryReader extends QueryTokens {
-  readonly settings: QuerySettings;
+  settings: QuerySettings;
   readonly distanceNames = new Set<string>();
   #bytes: number;
   #conditions = 0;
@@ -93,6 +104,15 @@ export class QueryReader extends QueryTokens {
     super(query, settings);
     this.settings = settings;
     this.#bytes = query.length;
+  }
+
+  /** Runs `parse` for the operand of a negation. */
+  negated<Result>(parse: () => Result): Result {
+    const { settings } = this;
+    this.settings = { ...settings, isNegated: settings.checksNegations };
+    const result = parse();
+    this.settings = settings;
+    return result;
   }
 
   countConditions(count: number, { offset }: Token): void {

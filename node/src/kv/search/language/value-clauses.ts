@@ -74,8 +74,9 @@ export function readComparison(reader: QueryReader, name: Token): Condition {
   reader.requireDialect2('a comparison', reader.peek());
   const { text: operator } = reader.take();
   const bound = { value: reader.number(), isExcluded: !operator.endsWith('=') };
+  const field = (): number | undefined => reader.fieldOf(name, 'NUMERIC');
   const range = rangeOf(
-    reader.fieldOf(name, 'NUMERIC'),
+    operator === '!=' ? reader.negated(field) : field(),
     operator.startsWith('<') ? { value: -Infinity, isExcluded: false } : bound,
     operator.startsWith('>') ? { value: Infinity, isExcluded: false } : bound,
   );

@@ -76,7 +76,7 @@ export class SearchIndex {
 
   /** Returns an empty index whose build has not begun. The caller must save it. */
   static create(source: SequenceSource, name: string, definition: IndexDefinition): SearchIndex {
-    const index = SearchIndex.redefine(source, { name, roots: [], bytes: 0 }, definition);
+    const index = SearchIndex.redefine(source, { name, roots: [], bytes: 0, cursorBytes: 0 }, definition);
     index.statistics = { words: 0, failedRows: 0, failures: 0, lastFailure: null };
     index.progress = { nextKey: '', visitedKeys: 0 };
     return index;
@@ -151,7 +151,8 @@ export class SearchIndex {
     const parts = this.#parts();
     const roots = [...parts.map(({ sequence }) => sequence.root), ...stored.roots.slice(parts.length)];
     const bytes = parts.reduce((sum, part) => sum + part.grownBytes, stored.bytes);
-    storage.save({ name: stored.name, identity: stored.identity, roots, bytes }, changes);
+    const { name, identity, cursorBytes } = stored;
+    storage.save({ name, identity, roots, bytes, cursorBytes }, changes);
   }
 
   #parts(): SortedEntries[] {

@@ -237,6 +237,7 @@ function memoryFields(
     mem_blocked_clients: status.data.stateBytes.waits,
     mem_sessions: status.data.stateBytes.sessions,
     mem_gateways: status.gateways.sessionsBytes + status.gateways.keptBytes,
+    mem_cursors: status.data.stateBytes.cursors,
     mem_large_requests: status.data.stateBytes.uploads,
     mem_subscriptions: server.replica.broker.subscriptions.bytes,
     mem_total_replication_buffers: details.peerQueueBytes,

@@ -3,6 +3,7 @@
  * replica, so a connection never has both in flight. A read that follows a pending write also goes through
  * the log, and a write waits for earlier reads.
  */
+import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import { mayBeUploaded } from '../../../kv/wrappers/uploaded-request.ts';
 import type { CommandEntry } from '../commands/command-entry.ts';
 import type { ConnectionParts } from './connection-parts.ts';
@@ -30,6 +31,8 @@ export function mustWaitForEarlier(
   }
   if (entry.data !== undefined) {
     if (transaction.open) return false;
+    // It begins with a read.
+    if (entry.data.code === INTERNAL.aggregateInLog) return reads + writes > 0;
     if (entry.data.access === 'write') return reads > 0;
     // A session cannot keep the reply to a read that blocks outside the log.
     if (isResumable && writes > 0 && entry.data.blockingRead?.(parser.args) !== undefined) return true;

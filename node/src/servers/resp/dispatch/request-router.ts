@@ -53,6 +53,8 @@ export class RequestRouter {
       case 'data':
         if (isQueued) return this.#queue(entry, args);
         if (entry.isPubSub) return this.#publish(entry.name, entry.data, args);
+        if (entry.data.code === INTERNAL.aggregateInLog && !this.#resumption.isKept)
+          return this.#openCursor(entry.name, args);
         return this.#execute(entry.name, entry.data, args, this.#caller.client.database);
       case 'local': {
         const data = entry.delegate?.(this.#caller, args);
@@ -159,6 +161,23 @@ export class RequestRouter {
   #allowResend(way: 'read' | 'write', code: number, args: readonly string[], request: PendingRequest): void {
     request.resend = () => this.#access.replica[way](code, args, this.#responder, request.token);
     this.#awaitOutcome();
+  }
+
+  #openCursor(name: string, args: readonly string[]): void {
+    const { server, replies } = this.#parts;
+    const { database } = this.#caller.client;
+    this.#awaitOutcome();
+    const request = this.#responder.open(name, 'write');
+    const open = (): void =>
+      server.cursorOpener.open({
+        database,
+        args,
+        replica: this.#access.replica,
+        isAbandoned: () => replies.isClosed,
+        settle: (outcome) => this.#responder.settle(request.token, outcome),
+      });
+    if (this.#slots.mayResend) request.resend = open;
+    open();
   }
 
   #publish(name: string, { code }: Command, args: readonly string[]): void {

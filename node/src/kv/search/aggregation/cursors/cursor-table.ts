@@ -25,7 +25,9 @@ export type Progress =
   /** The only chunk holds the request, which each page runs on the documents in (after, last]. */
   | { readonly kind: 'position'; readonly after: string; readonly last: string; readonly dialect: number }
   /** The chunks hold the rows, of which those before `offset` in the first chunk have been returned. */
-  | { readonly kind: 'rows'; readonly offset: number; readonly total: number };
+  | { readonly kind: 'rows'; readonly offset: number; readonly total: number }
+  /** The chunks hold the rows that have arrived so far, and clients cannot use the cursor yet. */
+  | { readonly kind: 'staged' };
 
 const DEADLINE = 'a';
 const CURSOR = 'c';
@@ -84,21 +86,23 @@ export class CursorTable {
     );
   }
 
+  /** `chunks` are the last ones of the cursor. */
   add(cursor: Cursor, chunks: readonly string[]): void {
     const entries = (this.#entries ??= new SortedEntries(this.#storage.sequence()));
     entries.set(deadlineHead(cursor));
     entries.set(cursorHead(cursor.id), JSON.stringify(cursor));
-    for (const [number, chunk] of chunks.entries()) entries.set(chunkHead(cursor.id, number), chunk);
+    const first = cursor.chunksEnd - chunks.length;
+    for (const [index, chunk] of chunks.entries()) entries.set(chunkHead(cursor.id, first + index), chunk);
   }
 
-  /** Removes a cursor, or replaces it with its next state. */
-  remove(cursor: Cursor, next?: Cursor): void {
+  /** Removes a cursor, or replaces it with its next state, which may have other last `chunks`. */
+  remove(cursor: Cursor, next?: Cursor, chunks: readonly string[] = []): void {
     const entries = this.#entries as SortedEntries;
     entries.remove(deadlineHead(cursor));
     for (let number = cursor.firstChunk; number < (next?.firstChunk ?? cursor.chunksEnd); number += 1)
       entries.remove(chunkHead(cursor.id, number));
     if (next === undefined) entries.remove(cursorHead(cursor.id));
-    else this.add(next, []);
+    else this.add(next, chunks);
   }
 
   /** Stores the changes. This is the last call on the table. */
@@ -107,7 +111,9 @@ export class CursorTable {
     if (entries === undefined || entries.changes === 0) return;
     const stored = this.#stored;
     const roots = stored.roots.toSpliced(CURSOR_SEQUENCE, 1, entries.sequence.root);
-    this.#storage.save({ ...stored, roots, bytes: stored.bytes + entries.grownBytes }, entries.changes);
+    const bytes = stored.bytes + entries.grownBytes;
+    const cursorBytes = stored.cursorBytes + entries.grownBytes;
+    this.#storage.save({ ...stored, roots, bytes, cursorBytes }, entries.changes);
   }
 
   #get(id: number): Cursor | undefined {

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { OK } from '../../../../../lib/redis/reply.ts';
 import { restored, snapshotOf } from '../../../../storage/snapshot/format/testing/store-snapshots.ts';
 import { commandByName } from '../../../execution/registry.ts';
+import { setScriptMemory } from '../../../state/script-memory.ts';
 import { type AggregatedRow, cursorPage, errorText } from '../../../testing/aggregations.ts';
 import { Caller } from '../../../testing/caller.ts';
 import { INTERNAL } from '../../../wrappers/internal-codes.ts';
@@ -43,6 +44,11 @@ function open(caller: Caller, request: string, options = ''): number {
   return cursorPage(caller.call(`FT.AGGREGATE idx ${request} WITHCURSOR COUNT 1${options}`)).id;
 }
 
+function cursorBytes({ store }: Caller): number {
+  const { bytes, freeBytes } = store.keyspace.indexes.cursorShare;
+  return bytes - freeBytes;
+}
+
 const numbersIn = (rows: AggregatedRow[]): number[] => rows.map(({ n }) => Number(n));
 
 test('a cursor returns each row once, also from snapshots, and then frees its memory', () => {
@@ -54,10 +60,9 @@ test('a cursor returns each row once, also from snapshots, and then frees its me
     [SORTED]: NUMBERS.toReversed(),
   };
   const caller = filled();
-  const { usedBytes } = caller.store.quota;
   for (const [request, expected] of Object.entries(cases)) {
     assert.deepEqual(numbersIn(drain(caller, request)), expected, request);
-    assert.equal(caller.store.quota.usedBytes, usedBytes);
+    assert.equal(cursorBytes(caller), 0);
     let pages = 0;
     const moved = (each: Caller): Caller =>
       (pages += 1) % 10 === 1 ? restored(snapshotOf(each.store)) : each;
@@ -104,12 +109,11 @@ test('a cursor survives FT.ALTER, and keeps a new COUNT', () => {
   assert.deepEqual(numbersIn(cursorPage(caller.call(`FT.CURSOR READ idx ${id}`)).rows), [3, 4]);
 });
 
-test('an idle cursor expires, and counts towards the data size until the leader frees it', () => {
+test('an idle cursor expires, and takes room from other cursors until the leader frees it', () => {
   const caller = filled();
-  const { quota, keyspace, executor } = caller.store;
-  const { usedBytes } = quota;
+  const { keyspace, executor } = caller.store;
   const id = open(caller, SORTED, ' MAXIDLE 100');
-  assert(quota.usedBytes > usedBytes + 400 * DOCUMENTS);
+  assert(cursorBytes(caller) > 400 * DOCUMENTS);
   for (let reads = 0; reads < 2; reads += 1) {
     caller.nowMs += 99;
     assert(!hasExpiredCursors(keyspace.indexes, caller.nowMs));
@@ -119,7 +123,40 @@ test('an idle cursor expires, and counts towards the data size until the leader 
   assert.match(errorText(caller.call(`FT.CURSOR READ idx ${id}`)), /^Cursor not found/);
   assert(hasExpiredCursors(keyspace.indexes, caller.nowMs));
   executor.execute(INTERNAL.expireCursor, [], caller);
-  assert.equal(quota.usedBytes, usedBytes);
+  assert.equal(cursorBytes(caller), 0);
+});
+
+test('cursors leave the data size alone, also in a full store, and share a third of the memory budget', () => {
+  const caller = filled();
+  const { quota, state } = caller.store;
+  const { usedBytes } = quota;
+  setScriptMemory(state, 3_000_000);
+  state.definitions.set('setting', 'maxmemory', '1');
+  const settingsBytes = quota.usedBytes - usedBytes;
+  // Each of them stores about 126,000 bytes.
+  const ids = Array.from({ length: 7 }, () => open(caller, SORTED));
+  const refused = `FT.AGGREGATE idx ${SORTED} WITHCURSOR COUNT 1`;
+  for (const each of [caller, restored(snapshotOf(caller.store))]) {
+    assert.equal(each.store.quota.usedBytes, usedBytes + settingsBytes);
+    assert.match(errorText(each.call(refused)), /of the 1000000 that all cursors share/);
+    assert.equal(each.call(`FT.CURSOR DEL idx ${ids[0]}`), OK);
+    open(each, SORTED);
+    each.call('FLUSHALL');
+    assert.equal(cursorBytes(each), 0);
+  }
+});
+
+test('staged rows cannot be read before their cursor is open, and expire if it never is', () => {
+  const caller = filled();
+  const { executor, keyspace } = caller.store;
+  const id = executor.execute(INTERNAL.stageRows, ['idx', '0', '', '\x7fhalf a row'], caller) as number;
+  assert.match(errorText(caller.call(`FT.CURSOR READ idx ${id}`)), /^Cursor not found/);
+  caller.nowMs += 10_000;
+  assert(hasExpiredCursors(keyspace.indexes, caller.nowMs));
+  const late = executor.execute(INTERNAL.openCursor, ['idx', String(id), '1', '1000', '1'], caller);
+  assert.match(errorText(late), /repeat FT.AGGREGATE/);
+  executor.execute(INTERNAL.expireCursor, [], caller);
+  assert.equal(cursorBytes(caller), 0);
 });
 
 test('an index has at most 128 cursors, which end with it', () => {
@@ -137,9 +174,9 @@ test('an index has at most 128 cursors, which end with it', () => {
 
 test('a transaction that is rolled back leaves the cursors as they were', () => {
   const caller = filled();
-  const { quota, executor } = caller.store;
+  const { executor } = caller.store;
   const undone = (line: string): void => {
-    const { usedBytes } = quota;
+    const bytesBefore = cursorBytes(caller);
     const [name, ...args] = line.split(' ');
     const code = name === 'FT.AGGREGATE' ? INTERNAL.aggregateInLog : (commandByName('FT.CURSOR')?.code ?? 0);
     const commands = [
@@ -148,7 +185,7 @@ test('a transaction that is rolled back leaves the cursors as they were', () => 
     ];
     const reply = executor.execute(INTERNAL.exec, encodeTransaction([], 0, commands), caller);
     assert.match(errorText(reply), /WITHSCHEMA/);
-    assert.equal(quota.usedBytes, usedBytes);
+    assert.equal(cursorBytes(caller), bytesBefore);
   };
   undone(`FT.AGGREGATE idx ${SORTED} WITHCURSOR COUNT 1`);
   const id = open(caller, SORTED);

@@ -2,12 +2,12 @@
  * Opens and reads cursors. Both run on every replica, and change the table of cursors only after everything
  * that can fail or pause.
  */
-import { limitError, type Reply } from '../../../../../lib/redis/reply.ts';
+import { ErrorReply, limitError, type Reply } from '../../../../../lib/redis/reply.ts';
 import { orRefuse, refuse } from '../../../declaration/argument-reader.ts';
 import type { Context } from '../../../declaration/command.ts';
 import type { StoredIndex } from '../../../keyspace/index-storage.ts';
 import type { Keyspace } from '../../../keyspace/keyspace.ts';
-import { endIn, EntryReader, withLength } from '../../../pages/entry-text.ts';
+import { endIn, EntryReader } from '../../../pages/entry-text.ts';
 import { HEAP_BYTES } from '../../../work/budgets.ts';
 import { CommandAllowance, Effort } from '../../../work/effort.ts';
 import { COST, COST_OF_WORK, type Steps } from '../../../work/long-work.ts';
@@ -18,14 +18,11 @@ import { CURSOR_BYTES_MAX, CURSORS_MAX } from '../limits.ts';
 import type { Fields } from '../pipeline/document-reader.ts';
 import type { DocumentRange } from '../pipeline/matching-rows.ts';
 import type { Pipeline } from '../pipeline/pipeline.ts';
-import type { PipelineRow } from '../pipeline/rows.ts';
 import type { CursorOptions } from '../planning/request-parser.ts';
+import { computeRows, refuseCursorBytes } from './computed-rows.ts';
 import { type Cursor, CursorTable, type Progress } from './cursor-table.ts';
 import { Page } from './page.ts';
 import { decodeValue, encodeValue } from './stored-values.ts';
-
-/** A page reads whole chunks, and each chunk is one change of the index. */
-const CHUNK_BYTES = 32 * 1024;
 
 /** The cost of looking a cursor up, and of changing its entries apart from their bytes. */
 const TABLE_COST = 4 * COST_OF_WORK;
@@ -33,8 +30,11 @@ const TABLE_COST = 4 * COST_OF_WORK;
 /** Other writes wait for a page, so one that finds few rows ends early. */
 const PAGE_STEPS_MAX = 64;
 
-const TOO_LARGE = limitError(
-  `ERR the rows of the cursor exceed ${CURSOR_BYTES_MAX} bytes: load fewer fields, or leave out GROUPBY, SORTBY, LIMIT and KNN, without which a cursor stores no rows`,
+/** A sender that stays silent for this long has failed. Its rows take room from other cursors until then. */
+const STAGED_IDLE_MS = 10_000;
+
+const ROWS_LOST = new ErrorReply(
+  'ERR the cursor was not opened, because its index was dropped or the cluster has paused: repeat FT.AGGREGATE',
 );
 
 export type PositionCursor = Extract<Cursor, { kind: 'position' }>;
@@ -55,8 +55,9 @@ export class CursorRequest {
     keyspace.chargeWork(TABLE_COST / COST_OF_WORK);
   }
 
-  find(id: number): Cursor | undefined {
-    return this.#table.find(id, this.#nowMs);
+  find(id: number): PositionCursor | RowsCursor | undefined {
+    const cursor = this.#table.find(id, this.#nowMs);
+    return cursor?.kind === 'staged' ? undefined : cursor;
   }
 
   /** Returns the arguments of `FT.AGGREGATE` after the name of the index. */
@@ -98,35 +99,40 @@ export class CursorRequest {
   /** For any aggregation. It computes all rows, and stores those beyond the first page. */
   *openWithRows(pipeline: Pipeline, options: CursorOptions): Steps {
     const { context } = pipeline;
-    const page = new Page(options.count);
-    const chunks: string[] = [];
-    let [chunk, chunkBytes, storedBytes, count] = [[] as string[], 0, 0, 0];
-    for (const row of pipeline.rows()) {
-      if (row === undefined) {
-        yield;
-        continue;
-      }
-      count += 1;
-      if (!page.isFull) {
-        yield* addTo(page, pipeline, row);
-        continue;
-      }
-      const text = withLength(encodeValue((yield* pipeline.read(row)).fields));
-      context.spend(COST.lookup + text.length * COST.hashedByte);
-      context.hold(text.length);
-      storedBytes += text.length;
-      if (storedBytes > CURSOR_BYTES_MAX) refuse(TOO_LARGE);
-      chunk.push(text);
-      chunkBytes += text.length;
-      if (chunkBytes < CHUNK_BYTES) continue;
-      chunks.push(chunk.join(''));
-      [chunk, chunkBytes] = [[], 0];
-    }
-    if (chunk.length > 0) chunks.push(chunk.join(''));
-    const total = pipeline.rowsBeforeLimit ?? count;
+    const { page, chunks, total } = yield* computeRows(pipeline, options.count, (bytes) =>
+      this.#keyspace.rules.hasCursorShare ? refuseCursorBytes(this.#keyspace, bytes) : undefined,
+    );
     const id =
       chunks.length === 0 ? 0 : this.#add(context, options, { kind: 'rows', offset: 0, total }, chunks);
     return page.reply(id, total);
+  }
+
+  /**
+   * Adds chunks to a staged cursor, or to a new one if `id` is 0, and returns its id. `rest` belongs to the end
+   * of its last chunk. A cursor that outgrows the share is removed.
+   */
+  stage(id: number, rest: string, chunks: readonly string[]): Reply {
+    const effort = new Effort(new CommandAllowance(this.#keyspace));
+    if (id === 0) return this.#add(effort, { count: 0, idleMs: STAGED_IDLE_MS }, { kind: 'staged' }, chunks);
+    const cursor = this.#staged(id);
+    const refusal = this.#refuseGrowth([rest, ...chunks]);
+    if (refusal !== undefined) {
+      this.delete(cursor);
+      return refusal;
+    }
+    const written = rest === '' ? chunks : [this.#table.chunk(id, cursor.chunksEnd - 1) + rest, ...chunks];
+    chargeChunks(effort, written);
+    return this.#advance(cursor, { ...cursor, chunksEnd: cursor.chunksEnd + chunks.length }, written);
+  }
+
+  /** Returns the first page of a staged cursor, which clients can use from then on. */
+  openStaged(id: number, options: CursorOptions, total: number): Reply {
+    return this.readRows({ ...this.#staged(id), kind: 'rows', offset: 0, total }, options);
+  }
+
+  #staged(id: number): Cursor {
+    const cursor = this.#table.find(id, this.#nowMs);
+    return cursor?.kind === 'staged' ? cursor : refuse(ROWS_LOST);
   }
 
   readRows(cursor: RowsCursor, options: CursorOptions): Reply {
@@ -160,15 +166,14 @@ export class CursorRequest {
   /** Returns the id of the new cursor. */
   #add(effort: Effort, options: CursorOptions, progress: Progress, chunks: readonly string[]): number {
     const table = this.#table;
-    orRefuse(this.#keyspace.indexes.growthRefusal);
+    orRefuse(this.#refuseGrowth(chunks));
     if (table.countLive(this.#nowMs) >= CURSORS_MAX)
       refuse(
         limitError(
           `ERR the index already has ${CURSORS_MAX} cursors: read some to their end, delete them with FT.CURSOR DEL, or wait until they expire`,
         ),
       );
-    effort.spend(chunks.reduce((cost, chunk) => cost + COST.change + chunk.length * COST.byte, 0));
-    effort.settle();
+    chargeChunks(effort, chunks);
     const id = table.unusedId(this.#random);
     const expiresAtMs = this.#nowMs + options.idleMs;
     table.add({ id, expiresAtMs, ...options, firstChunk: 0, chunksEnd: chunks.length, ...progress }, chunks);
@@ -176,12 +181,25 @@ export class CursorRequest {
     return id;
   }
 
+  #refuseGrowth(chunks: readonly string[]): ErrorReply | undefined {
+    const { indexes, rules } = this.#keyspace;
+    const { growthRefusal } = indexes;
+    if (!rules.hasCursorShare || growthRefusal === rules.diskFull) return growthRefusal;
+    const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+    return refuseCursorBytes(this.#keyspace, bytes);
+  }
+
   /** Returns the id of the cursor, or 0 if it has no next state. */
-  #advance(cursor: Cursor, next: Cursor | undefined): number {
-    this.#table.remove(cursor, next && { ...next, expiresAtMs: this.#nowMs + next.idleMs });
+  #advance(cursor: Cursor, next: Cursor | undefined, chunks?: readonly string[]): number {
+    this.#table.remove(cursor, next && { ...next, expiresAtMs: this.#nowMs + next.idleMs }, chunks);
     this.#table.save();
     return next?.id ?? 0;
   }
+}
+
+function chargeChunks(effort: Effort, chunks: readonly string[]): void {
+  effort.spend(chunks.reduce((cost, chunk) => cost + COST.change + chunk.length * COST.byte, 0));
+  effort.settle();
 }
 
 /** Returns the last document of the page, or undefined if no rows remain. */
@@ -196,15 +214,9 @@ function* fill(page: Page, pipeline: Pipeline, range: DocumentRange): Steps<stri
       yield;
       continue;
     }
-    yield* addTo(page, pipeline, row);
+    yield* page.addFrom(pipeline, row);
     document = documentId(row.createSequence as number);
     if (page.isFull) return document === range.last ? undefined : document;
   }
   return undefined;
-}
-
-function* addTo(page: Page, pipeline: Pipeline, row: PipelineRow): Steps<void> {
-  const { fields, bytes } = yield* pipeline.read(row);
-  pipeline.context.hold(bytes);
-  page.add(fields, encodeValue(fields).length);
 }

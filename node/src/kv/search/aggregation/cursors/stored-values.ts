@@ -9,6 +9,11 @@ export function encodeValue(value: Shown): string {
     : `l${value.map((item) => withLength(encodeValue(item))).join('')}`;
 }
 
+/** The rows of a chunk follow each other in this form. */
+export function encodeRow(fields: Shown): string {
+  return withLength(encodeValue(fields));
+}
+
 export function decodeValue(text: string): Shown {
   if (text.startsWith('s')) return text.slice(1);
   return text.startsWith('l') ? textsIn(text, 1).map(decodeValue) : null;
