@@ -20,6 +20,7 @@ export const SLOW_FILES: readonly string[] = [
   // Cluster tests.
   'test/upgrade/same-rules-odd.test.ts',
   'test/upgrade/same-rules-even.test.ts',
+  'test/upgrade/large-stores.test.ts',
   'test/upgrade/held-version.test.ts',
   'test/durability/old-copies.test.ts',
   'test/monitoring/dashboards.test.ts',

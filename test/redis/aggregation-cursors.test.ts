@@ -78,11 +78,12 @@ test('aggregations on three replicas', async (suite) => {
 
 const LONG_BODY = 'b'.repeat(700_000);
 
+const bodyOf = (n: number): string => (n % 1_000 === 7 ? LONG_BODY : `body ${n}`);
+
 /** Documents with the numbers of `NUMBERS`. Some are longer than an entry with staged rows. */
 async function startWithDocuments(t: TestContext, replicas: number): Promise<RealCluster> {
   const cluster = await RealCluster.start(t, replicas, { memoryLimit: '512MiB' });
   const { connection } = await PushClient.open(t, cluster.address(0).redisPort);
-  const bodyOf = (n: number): string => (n % 1_000 === 7 ? LONG_BODY : `body ${n}`);
   await connection.pipeline(NUMBERS.map((n) => ['HSET', `doc:${n}`, 'n', String(n), 'body', bodyOf(n)]));
   await connection.ask(...'FT.CREATE idx PREFIX 1 doc: SCHEMA n NUMERIC'.split(' '));
   return cluster;

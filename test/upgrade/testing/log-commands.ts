@@ -17,7 +17,12 @@ const COMMANDS = new Map(
   }).toReversed(),
 );
 
-function commandOf([name = '']: Words): ReturnType<typeof COMMANDS.get> {
+/** With `WITHCURSOR`, an aggregation is a write with a code of its own. */
+const AGGREGATE_IN_LOG = { name: 'FT.AGGREGATE', code: 747, access: 'write', since: 7 };
+
+function commandOf(words: Words): ReturnType<typeof COMMANDS.get> {
+  const [name = ''] = words;
+  if (name === AGGREGATE_IN_LOG.name && words.includes('WITHCURSOR')) return AGGREGATE_IN_LOG;
   return COMMANDS.get(name) ?? COMMANDS.get(name.toUpperCase());
 }
 

@@ -43,6 +43,7 @@ import { STRING_CASES } from './rule-cases/strings.ts';
 import { VERSION_4_CASES } from './rule-cases/version-4.ts';
 import { VERSION_5_CASES } from './rule-cases/version-5.ts';
 import { VERSION_6_CASES } from './rule-cases/version-6.ts';
+import { VERSION_7_CASES } from './rule-cases/version-7.ts';
 import { loadSources, type Sources, StateMachines } from './state-machines.ts';
 
 /** The number of random logs for each family and version. */
@@ -188,6 +189,7 @@ function casesAt(version: number): RuleCase[] {
     ...VERSION_4_CASES,
     ...VERSION_5_CASES,
     ...VERSION_6_CASES,
+    ...VERSION_7_CASES,
     ...LONG_REPLY_CASES,
     { name: 'names that only later versions know', since: 3, run: newerNames },
   ];

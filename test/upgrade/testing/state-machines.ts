@@ -183,6 +183,10 @@ export class StateMachines {
     return this.#version;
   }
 
+  get usedBytes(): number {
+    return this.#present.unanswered.bytes;
+  }
+
   /** Logs a configuration with this version. Releases that do not support it leave the comparison. */
   agreeOn(version: number): void {
     this.#version = version;
@@ -269,6 +273,12 @@ export class StateMachines {
       machine.restartFrom(snapshot);
     }
     this.#present.restartFrom(snapshot);
+  }
+
+  /** Only the current state machine continues from a snapshot. A transaction then resets all work counters. */
+  restartPresent(): void {
+    this.#present.restartFrom(this.#present.snapshot(configurationAt(this.#version)));
+    this.apply(['DBSIZE']);
   }
 
   #nextEntry(value: Entry['value']): Entry {

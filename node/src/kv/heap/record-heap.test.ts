@@ -242,3 +242,10 @@ test('gaps stay within the slack, and are given back when it is withdrawn', () =
   while (heap.tidy());
   assert.ok(heap.capacityBytes < 1.25 * liveBytes);
 });
+
+test('any number of records can be prefetched', () => {
+  const heap = new RecordHeap();
+  const ids = Int32Array.from({ length: 5_000 }, (_, index) => heap.addPage(String(index), 1));
+  heap.prefetch(ids, ids.length);
+  assert.equal(heap.valueOf(ids[4_999] as number), '4999');
+});
