@@ -46,7 +46,7 @@ export class CursorOpener {
     let isLong = false;
     const takeSteps = (_token: number, read: PausedRead): true => {
       this.#long.add(opening);
-      if (this.#first === opening) this.#loop.defer(() => this.#compute(opening, read));
+      if (this.#first() === opening) this.#loop.defer(() => this.#compute(opening, read));
       else read.close();
       return (isLong = true);
     };
@@ -56,7 +56,7 @@ export class CursorOpener {
     opening.replica.read(code, args, { takeSteps, settle }, 0);
   }
 
-  get #first(): CursorOpening | undefined {
+  #first(): CursorOpening | undefined {
     return this.#long.values().next().value;
   }
 
@@ -111,9 +111,9 @@ export class CursorOpener {
   }
 
   #finish(opening: CursorOpening, outcome: Outcome): void {
-    const wasFirst = this.#first === opening;
+    const wasFirst = this.#first() === opening;
     this.#long.delete(opening);
-    const next = wasFirst ? this.#first : undefined;
+    const next = wasFirst ? this.#first() : undefined;
     if (next !== undefined) this.#loop.defer(() => this.open(next));
     opening.settle(outcome);
   }
