@@ -281,6 +281,11 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
     replace: 'this.#isOverdue = true;',
     by: 'this.#hasResumed = true;',
     why: 'an old primary that cannot reach its promoted standby acknowledges writes',
+    // A simulated replicator fences the old primary while it still holds writes.
+    seenBy: {
+      file: 'src/replica/standby/restart-guard.test.ts',
+      name: 'a restarted primary holds writes, and then refuses them until it has news, however late',
+    },
   },
   {
     name: 'restart misses a standby at the end of the log',
