@@ -68,7 +68,9 @@ test('a leader whose replies differ stops, also after a restart, while the other
   for (const route of ['/v1/backup', '/v1/log/entries'])
     assert.equal((await admin(cluster, odd, route)).status, 503);
   const file = path.join(scratchDirectory(), 'evidence');
-  const backup = succeeded(await paxosctlAt(cluster, [one], ['backup', file, '--replica', id]));
+  const backup = succeeded(
+    await paxosctlAt(cluster, [one], ['backup', file, '--replica', id, '--allow-stale']),
+  );
   assert.match(backup.error, /differs from that of a quorum/);
   assert.ok(readFileSync(file).includes('calance'), 'the backup has the flipped value');
 

@@ -125,7 +125,7 @@ async function podIds(cluster: Cluster): Promise<string[]> {
 async function write(cluster: Cluster, first: number, value: string): Promise<string[]> {
   await inPod(
     cluster,
-    `seq -f '{"key":"key:%g","value":"${value}"}' ${first} ${first + 999} | paxosctl import`,
+    `seq -f '{"key":"key:%g","value":"${value}"}' ${first} ${first + 999} | paxosctl import --existing replace`,
   );
   return await keysOf(cluster);
 }

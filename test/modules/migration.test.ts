@@ -58,7 +58,8 @@ async function start(t: TestContext) {
 test('documents and indexes make a round trip through files and single copies', { skip }, async (t) => {
   const { cwd, redis, ours, ctl, copy } = await start(t);
   await run(redis, 'SAVE');
-  assert.match((await ctl('import dump.rdb')).error, /search indexes \(2\), which are not imported/);
+  await assert.rejects(ctl('import dump.rdb'), /nothing is imported: .*search indexes \(2\)/);
+  assert.match((await ctl('import dump.rdb --allow-incomplete-search')).error, /search indexes \(2\)/);
   await assertDocuments(ours);
 
   for (const permission of ['+psync', '-psync']) {

@@ -37,7 +37,7 @@ test('paxosctl handles keys of every type', async (t) => {
     assert.deepEqual(await execute(cluster, ['GET cart']), ['taken']);
     const expired = '{"key":"late","type":"set","elements":[{"member":"m"}],"expiresAtMs":1}\n';
     assert.equal(
-      await out('import', exported + expired),
+      await out('import --existing replace', exported + expired),
       '0 keys created, 12 replaced, 0 skipped, 1 expired\n',
     );
     assert.deepEqual(await readAllTypes(cluster), written);
@@ -46,7 +46,10 @@ test('paxosctl handles keys of every type', async (t) => {
 
   await t.test('an import that fails within a collection leaves the key as it was', async () => {
     const elements = ['2-0', '1-0'].map((id) => ({ id, fields: [{ field: 'f', value: 'v' }] }));
-    const { code, error } = await run('import', JSON.stringify({ key: 'feed', type: 'stream', elements }));
+    const { code, error } = await run(
+      'import --existing replace',
+      JSON.stringify({ key: 'feed', type: 'stream', elements }),
+    );
     assert.equal(code, 4);
     assert.match(error, /line 1 cannot be imported: ERR The ID/);
     assert.deepEqual(await readAllTypes(cluster), written);

@@ -295,14 +295,22 @@ test('paxosctl backup leaves no file behind when what comes in is damaged, break
   t.after(() => server.close());
   const endpoints = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const file = path.join(directory, 'backup');
-  const damaged = await paxosctl(['backup', file, '--endpoints', endpoints]);
+  const damaged = await paxosctl(['backup', file, '--allow-stale', '--endpoints', endpoints]);
   assert.equal(damaged.code, 1, damaged.error);
   assert.match(damaged.error, /is damaged/);
   breaksOff = true;
-  const broken = await paxosctl(['backup', file, '--endpoints', endpoints]);
+  const broken = await paxosctl(['backup', file, '--allow-stale', '--endpoints', endpoints]);
   assert.ok(broken.code === 3 || broken.code === 1, broken.error);
   freezes = true;
-  const frozen = await paxosctl(['backup', file, '--endpoints', endpoints, '--timeout', '500ms']);
+  const frozen = await paxosctl([
+    'backup',
+    file,
+    '--allow-stale',
+    '--endpoints',
+    endpoints,
+    '--timeout',
+    '500ms',
+  ]);
   assert.equal(frozen.code, 3, frozen.error);
   assert.deepEqual(readdirSync(directory), []);
 });

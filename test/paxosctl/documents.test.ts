@@ -16,6 +16,7 @@ import {
   writeDocuments,
 } from '../testing/indexed-documents.ts';
 import { addressesFor, paxosctl, paxosctlAt, succeeded } from '../testing/paxosctl.ts';
+import { withoutMarks } from '../testing/exported-lines.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { connectTo } from '../testing/redis-contents.ts';
 
@@ -91,13 +92,9 @@ test('documents and indexes are exported and imported', async (t) => {
     await t.test(`with --format ${options}`, async () => {
       const { error } = await ctl(`export ${file} --format ${options}`);
       await run(client, 'FLUSHALL', 'FT.CONFIG SET DEFAULT_DIALECT 1');
-      const imported = await ctl(`import ${file}`);
+      await ctl(`import ${file}`);
       await assertDocuments(client);
-      if (options.startsWith('rdb')) {
-        assert.ok(error.includes(`run the commands in ${file}.indexes`), error);
-        assert.ok(imported.error.includes(`import ${file}.indexes next`), imported.error);
-        await ctl(`import ${file}.indexes`);
-      }
+      if (options.startsWith('rdb')) assert.ok(error.includes(`run the commands in ${file}.indexes`), error);
       assert.equal(await dialect(), '2');
       assert.deepEqual(await run(client, 'SELECT 3', 'FT._LIST'), ['keyless']);
       assert.deepEqual(await run(client, 'SELECT 0', 'FT._LIST'), ['notes']);
@@ -106,19 +103,22 @@ test('documents and indexes are exported and imported', async (t) => {
     });
   }
 
-  await t.test('an existing index is replaced, unless it is to be skipped', async () => {
-    await run(client, 'FT.DROPINDEX notes', 'FT.CREATE notes SCHEMA other TAG');
+  await t.test('an index with another definition is replaced or skipped only on request', async () => {
+    await run(client, 'FLUSHALL', 'FT.CREATE notes SCHEMA other TAG');
+    const { error } = await paxosctlAt(cluster, [0], ['import', 'lines'], { cwd });
+    assert.match(error, /--existing is required.*index "notes" with another definition/);
+    assert.equal(await run(client, 'DBSIZE'), 0);
     await ctl('import lines --existing skip');
     assert.match(JSON.stringify(await definition()), /"other"/);
-    await ctl('import lines');
+    await ctl('import lines --existing replace');
     assert.deepEqual(await definition(), original);
   });
 
   await t.test('an import does not change the dialect of other indexes', async () => {
     await run(client, 'FT.CONFIG SET DEFAULT_DIALECT 1', 'FT.CREATE other SCHEMA a TAG');
-    const { error } = await paxosctlAt(cluster, [0], ['import', 'lines'], { cwd });
+    const { error } = await paxosctlAt(cluster, [0], ['import', 'lines', '--existing=skip'], { cwd });
     assert.match(error, /search is incomplete: .*dialect 2 .*index "other"/);
-    await ctl('import lines --allow-incomplete-search');
+    await ctl('import lines --existing skip --allow-incomplete-search');
     assert.equal(await dialect(), '1');
     await run(client, 'FT.DROPINDEX other');
   });
@@ -136,18 +136,19 @@ test('documents and indexes are exported and imported', async (t) => {
     await run(client, 'JSON.SET single $ [1.0]');
     assert.equal((await ctl('get single')).out, '[1.0]\n');
     assert.equal(
-      (await ctl('export --prefix single')).out,
+      withoutMarks((await ctl('export --prefix single')).out),
       '{"key":"single","type":"json","elements":[{"value":"[1.0]"}]}\n',
     );
-    assert.deepEqual(JSON.parse((await ctl('export --db 3')).out), {
+    assert.deepEqual(JSON.parse(withoutMarks((await ctl('export --db 3')).out)), {
       db: 3,
       index: 'FT.CREATE keyless ON HASH PREFIX 1 "" SCHEMA a TAG SEPARATOR ","',
     });
   });
 
-  await t.test('an RDB export to standard output prints the commands of the indexes', async () => {
+  await t.test('an RDB export to standard output needs permission to only print the indexes', async () => {
     await run(client, 'FT.CONFIG SET DEFAULT_DIALECT 2');
-    const { error } = await ctl('export --format rdb');
+    await assert.rejects(ctl('export --format rdb'), /must not be standard output/);
+    const { error } = await ctl('export --format rdb --allow-incomplete-search');
     assert.ok(error.includes(readFileSync(path.join(cwd, 'live.indexes'), 'latin1')), error);
   });
 

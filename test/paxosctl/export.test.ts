@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { startCutOffLeader } from '../testing/cut-off-leader.ts';
 import { jsonOf, paxosctl, paxosctlAt, type RunOptions, succeeded } from '../testing/paxosctl.ts';
+import { withoutMarks } from '../testing/exported-lines.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 
 const CENTURY_MS = Date.UTC(2126, 0, 1);
@@ -34,7 +35,7 @@ test('paxosctl import restores an export: bytes, TTLs and keys of any name; it c
   const file = path.join(temporaryDirectory(t, 'export'), 'keys');
   assert.equal(succeeded(await run(['export', file])).out, 'exported 5 keys\n');
   const piped = succeeded(await run(['export', '--prefix', 'session']));
-  assert.match(piped.out, /^\{"key":"session","value":"ends","expiresAtMs":\d+\}\n$/);
+  assert.match(withoutMarks(piped.out), /^\{"key":"session","value":"ends","expiresAtMs":\d+\}\n$/);
   assert.equal(piped.error, 'exported 1 key\n');
 
   for (const key of ['..', '', '%FF', 'century']) await fetch(`${base}key=${key}`, { method: 'DELETE' });
@@ -47,7 +48,9 @@ test('paxosctl import restores an export: bytes, TTLs and keys of any name; it c
   });
   const late =
     '{"key":"late","value":"x","expiresAtMs":1}\n{"key":"a","value":"1"}\n{"key":"a","value":"2"}\n';
-  const again = await run(['import'], { input: `${late}${readFileSync(file, 'utf8')}` });
+  const again = await run(['import', '--existing=replace'], {
+    input: `${late}${readFileSync(file, 'utf8')}`,
+  });
   assert.equal(succeeded(again).out, '1 key created, 6 replaced, 0 skipped, 1 expired\n');
   assert.equal(await (await fetch(`${base}key=a`)).text(), '2', 'the last line counts');
   await fetch(`${base}key=a`, { method: 'DELETE' });
@@ -98,8 +101,14 @@ test('paxosctl backup replaces an interrupted one, waits for no other writer, an
   assert.ok(readdirSync(restored).length > 1);
 });
 
-test('paxosctl backup warns when no quorum confirms a replica that takes itself for the leader', async (t) => {
+test('paxosctl backup fails when no quorum confirms a replica that takes itself for the leader', async (t) => {
   const endpoint = `127.0.0.1:${await startCutOffLeader(t)}`;
-  const { error } = succeeded(await paxosctl(['backup', '-', '--endpoints', endpoint]));
+  const directory = temporaryDirectory(t, 'backup');
+  const command = ['backup', path.join(directory, 'nightly'), '--endpoints', endpoint];
+  const refused = await paxosctl(command);
+  assert.equal(refused.code, 4);
+  assert.match(refused.error, /may lack acknowledged writes\n.*--allow-stale/);
+  assert.deepEqual(readdirSync(directory), []);
+  const { error } = succeeded(await paxosctl([...command, '--allow-stale']));
   assert.match(error, /no contact with a quorum, so the backup from \w+ may lack acknowledged writes/);
 });

@@ -8,6 +8,7 @@ import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-ser
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctlAt, type RunOptions, type Said, succeeded } from '../testing/paxosctl.ts';
+import { withoutMarks } from '../testing/exported-lines.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { assertSameContents, call, connectTo, LATER_MS } from '../testing/redis-contents.ts';
 import type { RespConnection } from '../testing/resp-connection.ts';
@@ -227,10 +228,11 @@ const STORIES: Readonly<Record<string, (servers: Servers) => Promise<void>>> = {
   async 'a snapshot and a scan copy all databases once'(servers) {
     const once = ['import', '--from', servers.url, '--once'];
     assert.match(succeeded(await servers.run(once)).out, /^9 keys created, 0 replaced/);
+    assert.match((await servers.run(once)).error, /--existing is required/);
     await servers.assertSame();
     await servers.ours.pipeline(commandsOf('SELECT 1; FLUSHDB'));
     await servers.redis.ask('ACL', 'SETUSER', 'default', '-psync');
-    const scanned = succeeded(await servers.run(once));
+    const scanned = succeeded(await servers.run([...once, '--existing=replace']));
     assert.match(scanned.error, /read one by one/);
     assert.match(scanned.out, /^3 keys created, 6 replaced/);
     await servers.assertSame();
@@ -253,7 +255,7 @@ const STORIES: Readonly<Record<string, (servers: Servers) => Promise<void>>> = {
     await servers.assertSame();
 
     const one = succeeded(await servers.run(['export', '--db', '1', '--prefix', 's']));
-    assert.equal(one.out, '{"db":1,"key":"same","value":"one"}\n');
+    assert.equal(withoutMarks(one.out), '{"db":1,"key":"same","value":"one"}\n');
     assert.match((await servers.run(['export', '--db', '16'])).error, /has no database 16/);
     await ours.ask('FLUSHALL');
     succeeded(await servers.run(['import', '--database', '15', '--to-database', '2'], { input: json.out }));

@@ -617,7 +617,10 @@ const STORIES: Readonly<Record<string, Story>> = {
     assert.match((await migration.begin().ended).error, /does not accept replicas.*\n.*--once/);
     await ours.ask('SET', 'list', 'old');
     assert.match((await migration.begin().ended).error, /has 1 key, and must be empty.*\n.*--once/);
-    assert.match(succeeded(await migration.begin('--once').ended).error, /concurrent writes may be missed/);
+    assert.match(
+      succeeded(await migration.begin('--once', '--existing=replace').ended).error,
+      /concurrent writes may be missed/,
+    );
     await assertSameContents(ours, migration.redis);
   },
 
@@ -678,7 +681,9 @@ const STORIES: Readonly<Record<string, Story>> = {
     const passwordFile = path.join(authority.directory, 'password');
     writeFileSync(passwordFile, 'hush@/\r\n');
     assert.match(
-      succeeded(await run('mover', ...files, '--from-password-file', passwordFile, '--once')).out,
+      succeeded(
+        await run('mover', ...files, '--from-password-file', passwordFile, '--once', '--existing=replace'),
+      ).out,
       /1 replaced/,
     );
   },

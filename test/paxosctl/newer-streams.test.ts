@@ -46,11 +46,12 @@ async function migrate(
   { cluster, ours, ctl }: Target,
   reference: Reference,
   [before, after]: readonly ((redis: RespConnection) => Promise<void>)[],
+  options = '',
 ): Promise<string> {
   const port = await startReference(t, reference, ['--repl-diskless-sync-delay', '0']);
   const redis = await connectTo(t, port);
   await before?.(redis);
-  const line = `import --from redis://127.0.0.1:${port}`;
+  const line = `import --from redis://127.0.0.1:${port}${options}`;
   const started = Promise.withResolvers<() => void>();
   const following = paxosctlAt(cluster, [0], line.split(' '), {
     onStart: (child) => started.resolve(() => void child.kill('SIGINT')),
@@ -103,7 +104,7 @@ for (const reference of ['Redis 8', 'Redis 8.6'] as const) {
   });
 }
 
-test('a cluster of version 6 gets the entries, and is told what it lacks', needs('Redis 8'), async (t) => {
+test('a cluster of version 6 gets the entries only if it may lack the rest', needs('Redis 8'), async (t) => {
   const target = await startTarget(t, VERSION_6);
   const { ours, ctl } = target;
   const checks: (() => Promise<void>)[] = [];
@@ -117,10 +118,12 @@ test('a cluster of version 6 gets the entries, and is told what it lacks', needs
     );
     port = Number(((await ask(redis, 'CONFIG GET port')) as string[])[1]);
   };
-  const live = await migrate(t, target, 'Redis 8', [write('early'), write('later')]);
+  const live = await migrate(t, target, 'Redis 8', [write('early'), write('later')], ' --allow-incomplete');
   for (const check of checks) await check();
   await ask(ours, 'FLUSHALL');
-  const once = await ctl(`import --from redis://127.0.0.1:${port} --once`);
+  const line = `import --from redis://127.0.0.1:${port} --once`;
+  await assert.rejects(ctl(line), /would be incomplete.*cluster version is below 7/);
+  const once = await ctl(`${line} --allow-incomplete --existing replace`);
   for (const check of checks) await check();
   for (const said of [live, once.error]) for (const loss of LOSSES) assert.match(said, loss);
 });

@@ -150,7 +150,7 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   });
 
   await t.test(
-    'each file of an append-only directory is imported with a warning of what it lacks',
+    'each file of an append-only directory is imported only with permission to lack the rest',
     async (context) => {
       const own = temporaryDirectory(context, 'append-only');
       const source = await connectTo(context, await startRedis(context, '--dir', own));
@@ -165,13 +165,19 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
       const files = path.join(own, 'appendonlydir');
       const file = (ending: string): string =>
         path.join(files, readdirSync(files).find((name) => name.endsWith(ending)) ?? '');
+      for (const ending of ['.base.rdb', '.incr.aof'])
+        assert.match(
+          (await run(['import', file(ending)])).error,
+          /would be incomplete.*\n.*--allow-incomplete/,
+        );
+      assert.equal(await call(ours, 'DBSIZE'), 0);
       assert.match(
-        succeeded(await run(['import', file('.base.rdb')])).error,
+        succeeded(await run(['import', file('.base.rdb'), '--allow-incomplete'])).error,
         /warning: .*lacks all later writes/,
       );
       assert.deepEqual(await call(ours, 'KEYS', '*'), ['early']);
       assert.match(
-        succeeded(await run(['import', file('.incr.aof')])).error,
+        succeeded(await run(['import', file('.incr.aof'), '--allow-incomplete'])).error,
         /warning: .*lacks all earlier data/,
       );
       assert.match((await run(['import', file('.manifest')])).error, /manifest of an append-only directory/);

@@ -50,7 +50,7 @@ test('a split moves documents, and leaves the index of another database on shard
   const second = cluster.shard(1);
   assert.partialDeepStrictEqual(await second.cluster.status(0), { search: { count: 0 } });
 
-  const { error } = succeeded(await second.paxosctl(['export', '--format=rdb']));
+  const { error } = succeeded(await second.paxosctl(['export', '--format=rdb', '--allow-incomplete-search']));
   assert.match(error, /^SELECT 1\nFT.CREATE notes ON JSON /m);
   const input = Buffer.from(succeeded(await second.paxosctl(['export'])).out, 'latin1');
   await run(sharded, 'FLUSHALL');

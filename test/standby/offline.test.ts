@@ -42,7 +42,8 @@ test('backups and archives of a standby can be used before and after it takes ov
   await archiver.caughtUp();
   await replyOf(first.cluster, ['SET', 'key', 'followed', 'EX', '3600']);
   await pair.caughtUp();
-  succeeded(await second.paxosctl(['backup', backup]));
+  assert.match((await second.paxosctl(['backup', backup])).error, /not the primary.*\n.*--allow-stale/);
+  succeeded(await second.paxosctl(['backup', backup, '--allow-stale']));
   const time = new Date().toISOString();
   succeeded(await second.paxosctl(['verify']));
   assert.match((await second.paxosctl(['export'])).error, /admin ports of the primary/);
@@ -97,7 +98,7 @@ test('recover keeps a standby exact, and never lets a frozen cluster serve', asy
 
   assert.equal((await first.step({ step: 'give', ...handover })).refusal, null);
   const backup = `${scratchDirectory()}/backup`;
-  succeeded(await first.paxosctl(['backup', backup]));
+  succeeded(await first.paxosctl(['backup', backup, '--allow-stale']));
   await assertIndependent(await created(t, ['restore', backup, '--dir'], /may have newer writes/), 'kept');
   const fenced = await recovered(t, first, /new cluster is fenced/);
   await assertRefusesWrites(fenced.cluster);

@@ -9,6 +9,7 @@ import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-ser
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
+import { withoutMarks } from '../testing/exported-lines.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
 import { programsOf, releasesAt, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
 import { MixedCluster } from './testing/mixed-cluster.ts';
@@ -38,7 +39,7 @@ async function failsInPart(t: TestContext, { cluster }: MixedCluster): Promise<v
 
 async function hasOnlyDatabase0({ cluster }: MixedCluster): Promise<void> {
   const exported = succeeded(await paxosctlAt(cluster, [0], ['export', '--prefix', 'first']));
-  assert.equal(exported.out, '{"key":"first","value":"1"}\n');
+  assert.equal(withoutMarks(exported.out), '{"key":"first","value":"1"}\n');
   for (const input of ['{"db":1,"key":"a","value":"1"}', 'SELECT 1\nSET a 1']) {
     const { error } = await paxosctlAt(cluster, [0], ['import'], { input });
     assert.match(error, /needs database 1, but the cluster has only database 0.*\n.*complete the upgrade/);
@@ -117,7 +118,7 @@ for (const release of releasesSupporting(4)) {
       const input = ['SELECT 1', 'SETRANGE long 2000000 x', 'MULTI', ...COSTLY, 'EXEC'].join('\n');
       assert.equal(succeeded(await paxosctlAt(mixed.cluster, [0], ['import'], { input })).error, '');
       const { out } = succeeded(await paxosctlAt(mixed.cluster, [0], ['export', '--prefix', 'copies']));
-      assert.deepEqual(JSON.parse(out), { db: 1, key: 'copies', value: '120' });
+      assert.deepEqual(JSON.parse(withoutMarks(out)), { db: 1, key: 'copies', value: '120' });
     },
   );
 }

@@ -1337,8 +1337,8 @@ PaxosKVReplicasDiverged: |
 
   ## Mitigation
 
-  1. Back up both sides with `paxosctl backup FILE --replica ID`, which also works for a diverged replica. If
-     the histories differ, pass the side's own `--endpoints`, and first stop the clients of the side that you
+  1. Back up both sides with `paxosctl backup FILE --allow-stale --replica ID`, which also works for a diverged
+     replica. If the histories differ, pass the side's own `--endpoints`, and first stop the clients of the side that you
      will give up.
   2. If the logs or the histories differ, [restore](docs/operate/backups.md#restoring-a-backup) the backup of the
      odd side as a separate cluster, and copy the writes that the other side lacks. If the odd side has the
@@ -1422,8 +1422,8 @@ PaxosKVReplicaHalted: |
 
   [Replace the halted replica](docs/operate/operations.md#replacing-a-replica), or [let the operator do
   it](docs/runbooks/PaxosKVVolumeLost.md#replacing-a-broken-disk). Do not run `paxosctl recover`. Replacing a replica requires
-  a quorum. If too few replicas remain for a quorum, run `paxosctl backup FILE --replica ID` for the replica
-  with the highest `APPLIED`, and [restore](docs/operate/backups.md#restoring-a-backup) that file.
+  a quorum. If too few replicas remain for a quorum, run `paxosctl backup FILE --allow-stale --replica ID` for
+  the replica with the highest `APPLIED`, and [restore](docs/operate/backups.md#restoring-a-backup) that file.
 
   ### No replica can apply the slot
 

@@ -1,4 +1,6 @@
 /** Writes the whole state of one replica to a file, verifying it as it arrives. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { OptionSpec } from '../../lib/cli/command-line.ts';
 import type { BackupStream } from '../../lib/admin-api/backup-download.ts';
 import { divergenceText } from '../../lib/admin-api/divergence.ts';
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
@@ -15,6 +17,14 @@ import { stalenessNotes } from '../offline/replicated-data.ts';
 import { type Reached, type Survey, survey } from '../client/cluster-status.ts';
 import { requestBackup } from '../client/backup-request.ts';
 
+export const ALLOW_STALE: OptionSpec = {
+  name: 'allow-stale',
+  help: 'only warn if the data may lack acknowledged writes, as without a quorum or in a standby',
+};
+
+/** The interval between attempts while the cluster may only be electing a leader. */
+const RETRY_MS = 200;
+
 export interface Download extends SnapshotSummary {
   readonly file: string;
   readonly replica: string;
@@ -25,11 +35,8 @@ export interface Download extends SnapshotSummary {
 /** `found` describes the replicas at the endpoints of the invocation. */
 export async function downloadBackup(invocation: Invocation, found: Survey, file: string): Promise<Download> {
   const { output, connections, signal } = invocation;
-  const { source, hasLeader } = await sourceOf(invocation, found);
-  const doubt = hasLeader ? await whyUnconfirmed(invocation, source) : 'no leader responds';
+  const source = await confirmedSource(invocation, found);
   const acceptsDiverged = source.status.divergence !== undefined;
-  if (doubt !== undefined)
-    output.warn(`${doubt}, so the backup from ${source.status.id} may lack acknowledged writes`);
   const target = await openOutputFile(file);
   try {
     const backup = await requestBackup(connections, source.endpoint, signal, { acceptsDiverged });
@@ -40,6 +47,38 @@ export async function downloadBackup(invocation: Invocation, found: Survey, file
     await target.discard();
     throw error;
   }
+}
+
+/** Throws `CommandFailure` if the replica may lack acknowledged writes, unless the user allows that. */
+async function confirmedSource(invocation: Invocation, first: Survey): Promise<Reached> {
+  const { line, output, connections, signal } = invocation;
+  const deadline = performance.now() + connections.timeoutMs;
+  for (let found = first; ; found = await survey(connections, signal)) {
+    const { source, hasLeader } = await sourceOf(invocation, found);
+    const lasting = whyStale(source);
+    const doubt = lasting ?? (hasLeader ? await whyUnconfirmed(invocation, source) : 'no leader responds');
+    if (doubt === undefined) return source;
+    const finding = `${doubt}, so the backup from ${source.status.id} may lack acknowledged writes`;
+    if (line.has(ALLOW_STALE.name)) {
+      output.warn(finding);
+      return source;
+    }
+    if (lasting !== undefined || performance.now() >= deadline)
+      throw refused(
+        finding,
+        `see paxosctl status, or add --${ALLOW_STALE.name} to accept that; no file was written`,
+      );
+    await pause(RETRY_MS);
+    throwIfInterrupted(signal);
+  }
+}
+
+function whyStale({ status: { divergence, replication } }: Reached): string | undefined {
+  if (divergence !== undefined) return `the replica ${divergenceText(divergence)}`;
+  // During a split, the backup of the source has the keys that its new shard has not taken yet.
+  if (replication === undefined || replication.ownership !== null || replication.role === 'primary')
+    return undefined;
+  return `the cluster is not the primary (its role is ${replication.role})`;
 }
 
 /** Gives the files their final names. */
@@ -102,7 +141,6 @@ async function whyUnconfirmed(
   { connections, signal }: Invocation,
   { endpoint, status }: Reached,
 ): Promise<string | undefined> {
-  if (status.divergence !== undefined) return `the replica ${divergenceText(status.divergence)}`;
   try {
     await new ReplicaReader(connections, endpoint, status.cluster ?? '', signal).end();
     return undefined;

@@ -6,7 +6,7 @@ import { checkOutputFile, printSummary, STANDARD_STREAM } from '../../lib/cli/ou
 import { bytesText } from '../../lib/cli/output.ts';
 import { counted } from '../../lib/counted.ts';
 import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
-import { type Download, downloadBackup, finishDownloads } from '../backup/download.ts';
+import { ALLOW_STALE, type Download, downloadBackup, finishDownloads } from '../backup/download.ts';
 import { downloadAllShards, downloadSibling } from '../backup/shard-backups.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { replicationOf } from '../cluster/cluster-shards.ts';
@@ -18,7 +18,7 @@ export const BACKUP: Command = {
   summary: 'Write a consistent backup of all data from a running cluster',
   notes:
     'The backup includes every write that was acknowledged before the command started. If that cannot be ' +
-    'guaranteed, the command prints a warning. The backup is written to FILE.part, and renamed to FILE ' +
+    'guaranteed, the command exits with 4, unless --allow-stale is given. The backup is written to FILE.part, and renamed to FILE ' +
     'once it is complete and synced to disk. If FILE is -, writes to standard output.\n' +
     'A sharded cluster is written to FILE.shard-0, FILE.shard-1 and so on. Each file is consistent, but ' +
     'they are from different moments.',
@@ -29,6 +29,7 @@ export const BACKUP: Command = {
       help: 'read from this replica (default: a follower)',
     },
     { name: 'shard', value: 'N', help: 'write only this shard, to FILE' },
+    ALLOW_STALE,
   ],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { operands, output } = invocation;

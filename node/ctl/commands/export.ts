@@ -18,9 +18,14 @@ import { DIALECT_FIELD, dialectCommand, INITIAL_DIALECT } from '../records/diale
 import { createCommand, createText, type ExportedSearch } from '../records/index-command.ts';
 import { ALLOW_INCOMPLETE_SEARCH } from '../search/incomplete-search.ts';
 import { parseRecord } from '../records/import-lines.ts';
-import { KeyCommands } from '../records/key-commands.ts';
+import { type Mark, MARK_FIELD, markCommand } from '../records/export-marks.ts';
+import { ALLOW_INCOMPLETE } from '../records/incomplete-copy.ts';
+import { LIBRARY_FIELD } from '../records/libraries.ts';
+import { liveLibraries } from '../export/live-libraries.ts';
+import { requireSwitched } from '../export/unfinished-migration.ts';
+import { KeyCommands, loadCommand } from '../records/key-commands.ts';
 import { encodeCommands } from '../../lib/redis/encode-commands.ts';
-import { printable } from '../keys/json-bytes.ts';
+import { bytesFields, printable } from '../keys/json-bytes.ts';
 import { BASE64, parseKey } from '../keys/key-argument.ts';
 import { openOutputFile, checkOutputFile, STANDARD_STREAM, printSummary } from '../../lib/cli/output-file.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
@@ -33,7 +38,7 @@ const BUFFER_LENGTH_MAX = 1024 * 1024;
 
 interface Format {
   readonly encoding: BufferEncoding;
-  /** `record` is a string, a part of a collection, an index or the dialect, as in a JSON line. */
+  /** `record` has the form of a JSON line. */
   textOf(record: object): string;
 }
 
@@ -75,6 +80,17 @@ class Exporter {
         if (reader === undefined || first !== undefined) this.keys += 1;
       }
     }
+    await this.#flush();
+  }
+
+  async addMark(mark: Mark): Promise<void> {
+    this.#buffer += this.#format.textOf({ [MARK_FIELD]: mark });
+    await this.#flush();
+  }
+
+  async addLibraries(libraries: readonly string[]): Promise<void> {
+    for (const code of libraries)
+      this.#buffer += this.#format.textOf(bytesFields(LIBRARY_FIELD, Buffer.from(code, 'latin1')));
     await this.#flush();
   }
 
@@ -141,9 +157,12 @@ export const EXPORT: Command = {
     'For the other formats, the command reads up to 1000 keys or ' +
     'elements at a time, so the result is not a point-in-time copy. For a consistent copy, use paxosctl ' +
     'backup. A change to a collection during the export can cause missing or repeated elements. If that ' +
-    'may have happened, the command reports the key and exits with 1. Scripts, functions and users are not ' +
+    'may have happened, the command reports the key and exits with 1. Scripts and users are not ' +
     'exported: only a backup contains them.\n' +
-    'Each JSON line has the form {"key":…,"value":…}. It also has "db" if the database is not 0, ' +
+    'The first line is {"export":"begin"} and the last is {"export":"end"}, by which paxosctl import notices a ' +
+    'truncated file. With --format resp, these marks are ECHO commands. Function libraries follow the keys, ' +
+    'unless --prefix is given, in JSON as {"library":"#!lua …"}.\n' +
+    'The JSON line of a key has the form {"key":…,"value":…}. It also has "db" if the database is not 0, ' +
     '"expiresAtMs" if the key expires, and "keyEncoding":"base64" or "valueEncoding":"base64" for bytes ' +
     'that are not UTF-8. A line for a collection has "type" and "elements", as in the HTTP API. If the ' +
     'collection continues on the next line, the line also has "more":true. A stream is exported with its ' +
@@ -156,6 +175,7 @@ export const EXPORT: Command = {
     ...FILTER_OPTIONS,
     { name: 'format', value: 'FORMAT', help: 'json, rdb, or resp for redis-cli --pipe', fallback: 'json' },
     ALLOW_INCOMPLETE_SEARCH,
+    ALLOW_INCOMPLETE,
     ...RDB_OPTIONS,
   ],
   async run(invocation): Promise<ExitCode> {
@@ -171,18 +191,23 @@ export const EXPORT: Command = {
     const prefix = parseKey(line, line.text('prefix') ?? '');
     const client = new RetryingClient(connections, signal);
     const chosen = await databasesToExport(line, client);
+    if (!line.has(DATABASE.name)) await requireSwitched(invocation);
     const target = await openOutputFile(file);
     const progress = new Progress(output.streams, 'export');
     const exporter = new Exporter(client, format, (bytes) => target.write(bytes));
     try {
+      await exporter.addMark('begin');
       for (const database of chosen) {
         for await (const { items } of new KeyApi(client, 'query', database).pages(prefix, { values: true })) {
           await exporter.add(database, items);
           progress.show(undefined, counted(exporter.keys, 'key'));
         }
       }
-      if (!line.has('prefix'))
+      if (!line.has('prefix')) {
+        await exporter.addLibraries(await liveLibraries(invocation));
         await exporter.addSearch(await liveIndexes(invocation, chosen), line.has(DATABASE.name));
+      }
+      await exporter.addMark('end');
       await target.finish();
     } catch (error) {
       await target.discard();
@@ -228,7 +253,9 @@ function formatNamed(name: string | undefined): Format {
   const commands = new KeyCommands({ replaces: true });
   let selected = 0;
   const textOf = (record: object): string => {
-    const imported = parseRecord(0, record);
+    const imported = parseRecord(0, record, true);
+    if ('mark' in imported) return encodeCommands([markCommand(imported.mark)]);
+    if (LIBRARY_FIELD in imported) return encodeCommands([loadCommand(imported.library)]);
     if (DIALECT_FIELD in imported) return encodeCommands([dialectCommand(imported.searchDialect)]);
     const { database = 0 } = imported;
     const select = database === selected ? [] : [['SELECT', String(database)]];

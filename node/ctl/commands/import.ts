@@ -4,6 +4,7 @@ import { throwIfInterrupted } from '../../lib/cli/failure.ts';
 import type { Command } from '../cli/command.ts';
 import { SOURCE_OPTIONS } from '../migration/source.ts';
 import { ALLOW_CLIENT_WRITES } from '../migration/write-barrier.ts';
+import { ALLOW_INCOMPLETE } from '../records/incomplete-copy.ts';
 import { ALLOW_INCOMPLETE_SEARCH } from '../search/incomplete-search.ts';
 
 export const IMPORT: Command = {
@@ -13,8 +14,9 @@ export const IMPORT: Command = {
   notes:
     'Reads FILE or standard input. The input can be the output of paxosctl export, a Redis RDB file, or ' +
     'Redis commands (one per line, or in RESP). Validates the whole file before it sets the first key. ' +
-    'Skips keys that have expired. If the import is interrupted, run it again. A file of Redis commands is ' +
-    'then executed again from the start.\n' +
+    'Overwrites nothing unless --existing replace is given, but executes your own commands as they are. ' +
+    'Skips keys that have expired. If the import is interrupted, run it again with --existing. A file of ' +
+    'Redis commands is then executed again from the start.\n' +
     'Needs access to the Redis port of the cluster, unless the input is JSON lines that contain only ' +
     'strings in database 0. A collection from JSON or RDB is built under a temporary key paxosctl-import:… ' +
     'and renamed when it is complete. If the import is killed, its temporary keys expire after an hour.\n' +
@@ -27,8 +29,7 @@ export const IMPORT: Command = {
     {
       name: 'existing',
       value: 'CHOICE',
-      help: 'what to do with keys that exist: replace or skip',
-      fallback: 'replace',
+      help: 'replace or skip the keys, libraries and indexes that exist (default: fail)',
     },
     {
       name: 'database',
@@ -62,6 +63,7 @@ export const IMPORT: Command = {
       help: 'skip keys of unsupported types, and list them in this file',
     },
     ALLOW_INCOMPLETE_SEARCH,
+    ALLOW_INCOMPLETE,
     ALLOW_CLIENT_WRITES,
   ],
   async run(invocation): Promise<ExitCode> {

@@ -1,10 +1,10 @@
 /** `paxosctl export --format rdb`: writes a point-in-time copy that Redis or Valkey can load. */
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, rmSync, statSync } from 'node:fs';
 import type { OptionSpec } from '../../lib/cli/command-line.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { checkOutputFile, openOutputFile, printSummary, STANDARD_STREAM } from '../../lib/cli/output-file.ts';
-import { bytesText, type Output } from '../../lib/cli/output.ts';
+import { bytesText } from '../../lib/cli/output.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { rdbTargetOf } from '../../src/kv/dump/dump-format.ts';
@@ -12,6 +12,9 @@ import { FILE_HEADER_BYTES } from '../../lib/redis/rdb/encoder/file.ts';
 import { RDB_TARGETS, type RdbTarget } from '../../lib/redis/rdb/versions.ts';
 import { ARCHIVE_FORMS, STORE_OPTIONS } from '../archive/destination-options.ts';
 import { TARGET_OPTIONS } from '../archive/restore-target.ts';
+import { ALLOW_STALE } from '../backup/download.ts';
+import { ALLOW_INCOMPLETE_SEARCH, incompleteSearch } from '../search/incomplete-search.ts';
+import { requireSwitched } from './unfinished-migration.ts';
 import { shardFile } from '../backup/shard-backups.ts';
 import type { Invocation } from '../cli/command.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
@@ -38,6 +41,7 @@ export const RDB_OPTIONS: readonly OptionSpec[] = [
     value: 'SOURCE',
     help: `backup file or archive (${ARCHIVE_FORMS}) to read instead of the cluster`,
   },
+  ALLOW_STALE,
   ...ARCHIVE_OPTIONS,
 ];
 
@@ -64,7 +68,7 @@ export async function exportRdb(invocation: Invocation, file: string): Promise<E
       await written.write(chunk);
       progress.show(undefined, bytesText(bytes));
     }
-    indexFile = await exportIndexes(await indexes(), file, output);
+    indexFile = await exportIndexes(await indexes(), file, invocation);
     await written.finish();
   } catch (error) {
     await written.discard();
@@ -86,7 +90,7 @@ export async function exportRdb(invocation: Invocation, file: string): Promise<E
 async function exportIndexes(
   { indexes, dialect }: ExportedSearch,
   file: string,
-  output: Output,
+  { line, output }: Invocation,
 ): Promise<string | undefined> {
   const commands = [
     ...(dialect === INITIAL_DIALECT ? [] : [dialectCommand(dialect).join(' ')]),
@@ -95,9 +99,18 @@ async function exportIndexes(
       ...own.map(createText),
     ]),
   ].join('\n');
-  if (commands === '') return undefined;
-  const advice = 'an RDB file has no search indexes or default dialect: after loading it, run';
+  if (commands === '') {
+    // An import would take the indexes of an earlier export for those of this one.
+    if (file !== STANDARD_STREAM) rmSync(file + INDEX_SUFFIX, { force: true });
+    return undefined;
+  }
+  const advice =
+    'an RDB file has no search indexes or default dialect: after loading it into Redis or Valkey, run';
   if (file === STANDARD_STREAM) {
+    if (!line.has(ALLOW_INCOMPLETE_SEARCH.name))
+      throw incompleteSearch('the export is incomplete', [
+        'search indexes and the default dialect go to a second file, so FILE must not be standard output',
+      ]);
     output.warn(`${advice} these commands:\n${commands}`);
     return undefined;
   }
@@ -131,6 +144,7 @@ async function openSource(
       ? archiveSource(invocation, target, progress)
       : backupSource(invocation, from, target));
   }
+  await requireSwitched(invocation);
   const own = replicationOf(
     await new RetryingClient(connections, signal).repeat(() => survey(connections, signal)),
   );

@@ -9,6 +9,7 @@ import { ByteInput } from '../redis/byte-input.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { quoted } from '../keys/json-bytes.ts';
+import { ExportMarks, markOfCommand } from '../records/export-marks.ts';
 import { badLine } from '../records/line-fields.ts';
 import type { WarnOfLine } from '../records/line-warnings.ts';
 import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
@@ -20,6 +21,8 @@ import { fitsArity } from '../../src/kv/declaration/command.ts';
 export interface FileCommand {
   readonly line: number;
   readonly words: DatabaseCommand;
+  /** Whether `paxosctl export` has written the command. */
+  readonly isExported?: boolean;
 }
 
 /** These commands are allowed in addition to the data commands. */
@@ -48,7 +51,8 @@ export async function* fileTransactions(
   let database = target ?? 0;
   for await (const commands of groupedCommands(chunks, warn)) {
     const placed: FileCommand[] = [];
-    for (const { line, words } of commands) {
+    for (const command of commands) {
+      const { line, words } = command;
       if (target !== undefined && leavesDatabase0(words))
         throw badLine(
           line,
@@ -56,7 +60,10 @@ export async function* fileTransactions(
         );
       const isSelect = words[0] === 'SELECT';
       if (isSelect) database = target ?? Number(words[1]);
-      placed.push({ line, words: commandIn(database, isSelect ? ['SELECT', String(database)] : words) });
+      placed.push({
+        ...command,
+        words: commandIn(database, isSelect ? ['SELECT', String(database)] : words),
+      });
     }
     yield placed;
   }
@@ -93,24 +100,29 @@ async function* groupedCommands(
 
 async function* fileCommands(chunks: AsyncIterable<Buffer>, warn: WarnOfLine): AsyncGenerator<FileCommand> {
   const input = new ByteInput(withFinalNewline(chunks));
+  const marks = new ExportMarks();
   let nextLine = 1;
   input.onParsed = (buffer, start, end) => {
     for (let at = start; at < end; at += 1) if (buffer[at] === 10) nextLine += 1;
   };
   for (let first = await input.peek(1); first !== ''; first = await input.peek(1)) {
     const line = nextLine;
+    let words: RedisCommand;
     try {
-      const words =
+      words =
         first === '*'
           ? await readCommand(input)
           : typedWords(await input.read((cursor) => cursor.line()), (message) => warn(line, message));
       if (words.length === 0) continue;
       check(words);
-      yield { line, words };
     } catch (error) {
       throw error instanceof CommandFailure ? badLine(line, error.message) : error;
     }
+    const mark = markOfCommand(words);
+    if (mark === undefined) yield { line, words, isExported: marks.isWithinExport };
+    else marks.add(line, mark);
   }
+  marks.finish();
 }
 
 async function* withFinalNewline(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {

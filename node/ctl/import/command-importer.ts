@@ -15,6 +15,7 @@ import type { Invocation } from '../cli/command.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { Progress } from '../../lib/cli/progress.ts';
+import { withoutConflicts } from './conflicts.ts';
 import { ImportSessions } from './import-sessions.ts';
 import { badLine } from '../records/line-fields.ts';
 import { unstatedDialectWarning } from '../search/default-dialect.ts';
@@ -101,11 +102,13 @@ export interface CommandFile {
   readonly highestDatabase: number;
   /** Reads the file once more. It is undefined for a pipe. */
   readonly reread: (() => AsyncIterable<readonly FileCommand[]>) | undefined;
+  /** Whether an export may replace keys and libraries. */
+  readonly replaces: boolean;
 }
 
 /** Executes the commands and prints the result. A `CommandFailure` says how far the import got. */
 export async function importCommands(
-  { transactions, highestDatabase, reread }: CommandFile,
+  { transactions, highestDatabase, reread, replaces }: CommandFile,
   policy: SplitPolicy,
   { connections, signal, output }: Invocation,
 ): Promise<void> {
@@ -119,13 +122,15 @@ export async function importCommands(
     await importer.flush();
     progress.show(undefined, `${importer.executed} commands`);
   };
+  const checked = (all: CommandFile['transactions']): CommandFile['transactions'] =>
+    replaces ? all : withoutConflicts(all, sessions, (database) => databases.has(database));
   try {
     await databases.require(highestDatabase);
-    for await (const commands of (sessions.isSharded ? reread?.() : undefined) ?? []) {
+    for await (const commands of reread && (sessions.isSharded || !replaces) ? checked(reread()) : []) {
       throwIfInterrupted(signal);
-      requireRoute(commands);
+      if (sessions.isSharded) requireRoute(commands);
     }
-    for await (const commands of transactions) {
+    for await (const commands of reread ? transactions : checked(transactions)) {
       const unit = commands.map(({ words }) => words);
       const route = sessions.isSharded ? requireRoute(commands) : 'home';
       for (const database of new Set(unit.flatMap(databasesUsedBy))) await databases.require(database);

@@ -3,18 +3,17 @@ import { ErrorReply } from '../../lib/redis/reply.ts';
 import { digitsOf } from '../records/collection-line.ts';
 import { commandIn, type DatabaseCommand } from '../redis/database-commands.ts';
 import { checkNotLost, checkReply, type Publisher } from './collection-importer.ts';
+import { countExisting, type Existing, type ImportCounts } from './conflicts.ts';
 import type { ImportSessions } from './import-sessions.ts';
 
-export type ImportCounts = Record<'created' | 'replaced' | 'skipped' | 'expired', number>;
-
-export function renameDrafts(sessions: ImportSessions, replaces: boolean, counts: ImportCounts): Publisher {
+export function renameDrafts(sessions: ImportSessions, existing: Existing, counts: ImportCounts): Publisher {
   return async (drafts) => {
     const commands = drafts.flatMap(
       ({ key, imported: { database, key: target, expiresAtMs } }): DatabaseCommand[] =>
         [
           expiresAtMs === undefined ? ['PERSIST', key] : ['PEXPIREAT', key, digitsOf(expiresAtMs)],
           ['EXISTS', target],
-          [replaces ? 'RENAME' : 'RENAMENX', key, target],
+          [existing === 'replace' ? 'RENAME' : 'RENAMENX', key, target],
           ['DEL', key],
         ].map((words) => commandIn(database, words)),
     );
@@ -28,7 +27,8 @@ export function renameDrafts(sessions: ImportSessions, replaces: boolean, counts
       if (renamed instanceof ErrorReply && renamed.message === 'ERR no such key') counts.expired += 1;
       else {
         checkReply(imported, renamed);
-        counts[existed === 0 ? 'created' : replaces ? 'replaced' : 'skipped'] += 1;
+        if (existed === 0) counts.created += 1;
+        else countExisting(counts, existing, imported);
       }
     }
   };

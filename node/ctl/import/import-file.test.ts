@@ -143,26 +143,36 @@ test('a lone number sign is data where the command needs another argument', asyn
   await assert.rejects(read('HSET cfg comment # # the mark'), /would be stored as data/);
 });
 
-test('a small expiresAtMs means that the key has expired, with a warning that it may be a TTL', async () => {
-  assert.match(
-    await warningsOf('{"key":"a","value":"","expiresAtMs":1000}'),
-    /^1 "expiresAtMs" is 1000, .*skipped as expired.*TTL/,
+function expiringLine(expiresAtMs: number): string {
+  return `${JSON.stringify({ key: 'a', value: '', expiresAtMs })}\n`;
+}
+
+test('an expiresAtMs that looks like a TTL or a finer unit is refused, but an export is taken as it is', async () => {
+  const field = { field: 'f', value: '', expiresAtMs: 1_798_264_012_701_000 };
+  await assert.rejects(read(expiringLine(3_600_000)), /line 1 .*not seconds and not a TTL: it is 3600000/);
+  for (const finer of [1_798_264_012_701_000, 1.798264012701e18]) {
+    await assert.rejects(read(expiringLine(finer)), /not microseconds or nanoseconds/);
+    assert.deepEqual(await read(`{"export":"begin"}\n${expiringLine(finer)}{"export":"end"}`), ['2 a=']);
+  }
+  await assert.rejects(
+    read(JSON.stringify({ key: 'a', type: 'hash', elements: [field] })),
+    /"elements\[0\].expiresAtMs" .*microseconds/,
   );
-  assert.equal(await warningsOf('{"key":"a","value":"","expiresAtMs":1}'), '');
+  for (const valid of [1, 1_798_264_012_701, Number.MAX_SAFE_INTEGER, 2 ** 63])
+    assert.deepEqual(await read(expiringLine(valid)), ['1 a=']);
 });
 
-test('an expiresAtMs in the far future is imported, with a warning that it may be in microseconds', async () => {
-  assert.match(
-    await warningsOf('{"key":"a","value":"","expiresAtMs":1798264012701000}'),
-    /^1 "expiresAtMs" is 1798264012701000, .*microseconds/,
-  );
-  assert.match(
-    await warningsOf(
-      '{"key":"a","type":"hash","elements":[{"field":"f","value":"","expiresAtMs":1798264012701000}]}',
-    ),
-    /^1 "elements\[0\].expiresAtMs" .*microseconds/,
-  );
-  assert.equal(await warningsOf('{"key":"a","value":"","expiresAtMs":1798264012701}'), '');
+test('an export that lacks one of its marks is refused, in both formats', async () => {
+  for (const [begin, key, end] of [
+    ['{"export":"begin"}\n', '{"key":"a","value":"1"}\n', '{"export":"end"}\n'],
+    ['ECHO "paxosctl export: begin"\n', 'SET a 1\n', 'ECHO "paxosctl export: end"\n'],
+  ] as const) {
+    const whole = begin + key + end;
+    assert.equal((await read(whole + whole + key)).length, 3);
+    await assert.rejects(read(whole + begin + key), /line 4 .*the file is truncated/);
+    await assert.rejects(read(begin + key + whole), /line 1 .*the file is truncated/);
+    await assert.rejects(read(key + end), /line 2 .*beginning is missing/);
+  }
 });
 
 test('a command that can not be executed is refused by line and reason', async () => {

@@ -1,17 +1,23 @@
 /** Detects the format of the input of `paxosctl import` from its first bytes. */
-import { BASE_FILE_WARNING } from './append-only-files.ts';
+import { BASE_FILE_OMISSION } from './append-only-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { type FileCommand, fileTransactions } from './command-file.ts';
 import type { DatabaseChoice } from '../records/database-choice.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import { type ImportedData, type ImportedKey, importedLines } from '../records/import-lines.ts';
+import {
+  type ImportedData,
+  type ImportedKey,
+  importedLines,
+  type ImportedRecord,
+} from '../records/import-lines.ts';
 import { badLine } from '../records/line-fields.ts';
 import type { WarnOfLine } from '../records/line-warnings.ts';
 import { RDB_HEADER } from '../../lib/redis/rdb/versions.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { SkipKey } from '../rdb/values.ts';
-import { DIALECT_FIELD, type DialectRecord } from '../records/dialect-command.ts';
+import { DIALECT_FIELD } from '../records/dialect-command.ts';
+import { LIBRARY_FIELD } from '../records/libraries.ts';
 import { ErrorReply } from '../../lib/redis/reply.ts';
 import type { IndexCommand } from '../records/index-command.ts';
 import { canonicalArguments } from '../search/index-info.ts';
@@ -41,12 +47,13 @@ export async function openImportFile(
     throw badLine(1, 'it is UTF-16: save it as UTF-8');
   if (RDB_HEADER.test(start)) {
     const reader = new RdbReader(input, choice, skip);
-    const warnings: string[] = [];
+    const omissions: string[] = [];
     return {
       format: 'rdb',
-      items: wholeFile(reader, input, warnings),
+      items: wholeFile(reader, input, omissions),
       libraries: reader.libraries,
-      warnings,
+      unreadIndexes: () => reader.searchIndexes,
+      omissions,
     };
   }
   if (/^\s*\[/.test(start))
@@ -62,10 +69,11 @@ export async function openImportFile(
   if (/^\s*(?:\{|$)/.test(start)) {
     const indexes: IndexCommand[] = [];
     const dialects: number[] = [];
-    const items = keysOf(importedLines(input.rest(), warn, choice), indexes, dialects);
+    const libraries: string[] = [];
+    const items = keysOf(importedLines(input.rest(), choice), indexes, dialects, libraries);
     // The dialect applies to the whole cluster, so a single database includes it only if it has an index.
     const dialect = () => (choice === 'all' || indexes.length > 0 ? dialects.at(-1) : undefined);
-    return { format: 'json', items, libraries: [], indexes, dialect };
+    return { format: 'json', items, libraries, indexes, dialect };
   }
   if (choice !== 'all' && choice.source !== undefined)
     throw new CommandFailure(
@@ -79,15 +87,17 @@ export async function openImportFile(
   };
 }
 
-/** Yields the keys, and adds the indexes and dialects to their lists once they are validated. */
+/** Yields the keys, and adds the other records to their lists once they are validated. */
 async function* keysOf(
-  lines: AsyncIterable<ImportedKey | IndexCommand | DialectRecord>,
+  lines: AsyncIterable<ImportedRecord>,
   indexes: IndexCommand[],
   dialects: number[],
+  libraries: string[],
 ): AsyncGenerator<ImportedKey> {
   for await (const item of lines) {
     if ('key' in item) yield item;
     else if (DIALECT_FIELD in item) dialects.push(item.searchDialect);
+    else if (LIBRARY_FIELD in item) libraries.push(item.library);
     else {
       const checked = canonicalArguments(item.args);
       if (checked instanceof ErrorReply) throw badLine(item.line ?? 0, checked.message);
@@ -99,14 +109,10 @@ async function* keysOf(
 async function* wholeFile(
   reader: RdbReader,
   input: ByteInput,
-  warnings: string[],
+  omissions: string[],
 ): AsyncGenerator<ImportedKey> {
   yield* reader.keys();
-  if (reader.properties.get('aof-base') === '1') warnings.push(BASE_FILE_WARNING);
-  if (reader.searchIndexes > 0)
-    warnings.push(
-      `the file defines search indexes (${reader.searchIndexes}), which are not imported, because only their module can read them: create them with FT.CREATE and set search-default-dialect to the DEFAULT_DIALECT of the source, which the file does not record; or copy the running server with --from`,
-    );
+  if (reader.properties.get('aof-base') === '1') omissions.push(BASE_FILE_OMISSION);
   // `redis-cli --rdb -` leaves the end-of-transfer marker in the file.
   if (/^(?:[0-9a-f]{40})?$/.test(await input.peek(41))) return;
   throw new CommandFailure(

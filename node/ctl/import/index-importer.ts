@@ -20,10 +20,10 @@ export interface SearchOutcome {
 export async function importSearch(
   sessions: ImportSessions,
   cluster: ClusterDatabases,
-  { format, indexes = [], dialect: dialectOf, searchProblems = [] }: ImportedData,
+  { format, indexes = [], dialect: dialectOf, searchProblems }: ImportedData,
   { replaces, allowsIncomplete }: { readonly replaces: boolean; readonly allowsIncomplete: boolean },
 ): Promise<SearchOutcome> {
-  const problems = [...searchProblems];
+  const problems = [...(searchProblems?.() ?? [])];
   for (const index of indexes) {
     await cluster.require(index.database);
     const problem = await importIndex(sessions, index, replaces);
@@ -35,7 +35,7 @@ export async function importSearch(
   }
   const dialect = dialectOf?.();
   if (dialect === undefined) {
-    const isUnstated = format === 'json' && indexes.length > 0;
+    const isUnstated = indexes.length > 0 && problems.length === 0;
     const warning = isUnstated ? await unstatedDialectWarning(sessions.home) : undefined;
     return { problems, warnings: warning === undefined ? [] : [warning] };
   }

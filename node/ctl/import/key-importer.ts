@@ -3,7 +3,16 @@ import { KeyApi } from '../../client/key-api.ts';
 import { counted } from '../../lib/counted.ts';
 import { ErrorReply } from '../../lib/redis/reply.ts';
 import { checkReply, CollectionImporter } from './collection-importer.ts';
-import { type ImportCounts, renameDrafts } from './draft-renaming.ts';
+import {
+  Conflict,
+  countExisting,
+  type Existing,
+  type ImportCounts,
+  requireNoConflict,
+  requireNoOtherDefinition,
+} from './conflicts.ts';
+import { renameDrafts } from './draft-renaming.ts';
+import { omissionPolicy } from '../records/incomplete-copy.ts';
 import { CommandBatch } from '../redis/command-batch.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
@@ -32,7 +41,7 @@ class JsonImporter {
   readonly #counts: ImportCounts;
   readonly #server: RetryingClient;
   readonly #collections: CollectionImporter;
-  readonly #replaces: boolean;
+  readonly #existing: Existing;
   /**
    * The requests in flight. A key has only one at a time, so that the last of two lines with the same key
    * wins.
@@ -44,13 +53,13 @@ class JsonImporter {
   constructor(
     server: RetryingClient,
     collections: CollectionImporter,
-    replaces: boolean,
+    existing: Existing,
     counts: ImportCounts,
   ) {
     this.#server = server;
     this.#collections = collections;
     this.#counts = counts;
-    this.#replaces = replaces;
+    this.#existing = existing;
   }
 
   /** Resolves when there is room for another key, and rejects with the first failure. */
@@ -102,12 +111,14 @@ class JsonImporter {
     this.#bytes -= value.length;
   }
 
-  async #put({ line, database, key, expiresAtMs }: ImportedKey, value: string): Promise<void> {
+  async #put(imported: ImportedKey, value: string): Promise<void> {
+    const { line, database, key, expiresAtMs } = imported;
+    const replaces = this.#existing === 'replace';
     if (hasPassed(expiresAtMs)) {
       this.#counts.expired += 1;
       return;
     }
-    const options = { expiresAtMs, ifRevision: this.#replaces ? undefined : 0 };
+    const options = { expiresAtMs, ifRevision: replaces ? undefined : 0 };
     try {
       const { created } = await new KeyApi(this.#server, 'path', database).put(
         Buffer.from(key, 'latin1'),
@@ -118,13 +129,13 @@ class JsonImporter {
     } catch (error) {
       // After 503 or 504, the cluster is unavailable and the line is not at fault.
       if (!(error instanceof Refusal) || error.status === 503 || error.status === 504) throw error;
-      if (error.status !== 412 || this.#replaces)
+      if (error.status !== 412 || replaces)
         throw new CommandFailure(
           error.exitCode,
           `line ${line} cannot be imported: ${error.message}`,
           error.hint,
         );
-      this.#counts.skipped += 1;
+      countExisting(this.#counts, this.#existing, imported);
     }
   }
 }
@@ -136,7 +147,7 @@ class JsonImporter {
 class RdbImporter {
   readonly #sessions: ImportSessions;
   readonly #collections: CollectionImporter;
-  readonly #replaces: boolean;
+  readonly #existing: Existing;
   readonly #counts: ImportCounts;
   #batch = new CommandBatch();
   #strings: ImportedKey[] = [];
@@ -144,12 +155,12 @@ class RdbImporter {
   constructor(
     sessions: ImportSessions,
     collections: CollectionImporter,
-    replaces: boolean,
+    existing: Existing,
     counts: ImportCounts,
   ) {
     this.#sessions = sessions;
     this.#collections = collections;
-    this.#replaces = replaces;
+    this.#existing = existing;
     this.#counts = counts;
   }
 
@@ -162,7 +173,7 @@ class RdbImporter {
     else {
       const command = commandIn(database, [
         ...setCommand(key, value, expiresAtMs),
-        ...(this.#replaces ? [] : ['NX']),
+        ...(this.#existing === 'replace' ? [] : ['NX']),
       ]);
       // One `EXISTS` counts the keys of a batch, so they must share a database.
       if (!this.#batch.hasRoomFor([command]) || database !== (this.#strings[0] ?? imported).database)
@@ -184,9 +195,11 @@ class RdbImporter {
     const existing = (replies.splice(0, counts.length) as number[]).reduce((sum, count) => sum + count, 0);
     for (const [index, imported] of strings.entries()) checkReply(imported, replies[index]);
     this.#counts.created += strings.length - existing;
-    this.#counts[this.#replaces ? 'replaced' : 'skipped'] += existing;
     this.#batch = new CommandBatch();
     this.#strings = [];
+    if (this.#existing === 'replace') this.#counts.replaced += existing;
+    for (const [index, imported] of strings.entries())
+      if (replies[index] === null) countExisting(this.#counts, this.#existing, imported);
   }
 
   async close(): Promise<void> {
@@ -194,71 +207,102 @@ class RdbImporter {
   }
 }
 
+export interface KeyImport {
+  readonly existing: Existing;
+  readonly unsupported: SkippedKeys | undefined;
+  /** Reads the data once more. It is undefined unless that is possible. */
+  readonly reread?: (() => Promise<ImportedData>) | undefined;
+}
+
 /** Imports the keys and prints the result. Throws a `CommandFailure` that says how far the import got. */
 export async function importKeys(
   data: ImportedData,
-  replaces: boolean,
-  { connections, signal, output, line }: Invocation,
-  unsupported: SkippedKeys | undefined,
+  { existing, unsupported, reread }: KeyImport,
+  invocation: Invocation,
 ): Promise<void> {
-  const { format, items, libraries, highestDatabase = 0, warnings = [] } = data;
+  const { connections, signal, output, line } = invocation;
+  const { format, items, highestDatabase = 0, warnings = [], omissions = [] } = data;
   const allowsIncomplete = line.has(ALLOW_INCOMPLETE_SEARCH.name);
   const counts: ImportCounts = { created: 0, replaced: 0, skipped: 0, expired: 0 };
   const server = new RetryingClient(connections, signal);
   const sessions = await ImportSessions.open({ connections, signal });
-  const losses: string[] = [];
-  const collections = new CollectionImporter(sessions, renameDrafts(sessions, replaces, counts), (loss) =>
-    losses.push(loss),
-  );
+  const losses = new Set<string>();
+  const omit = omissionPolicy(invocation, (loss) => losses.add(loss));
+  const collections = new CollectionImporter(sessions, renameDrafts(sessions, existing, counts), omit);
   const importer =
     format === 'json'
-      ? new JsonImporter(server, collections, replaces, counts)
-      : new RdbImporter(sessions, collections, replaces, counts);
+      ? new JsonImporter(server, collections, existing, counts)
+      : new RdbImporter(sessions, collections, existing, counts);
   const cluster = new ClusterDatabases((database) => sessions.home.hasDatabase(database));
   const progress = new Progress(output.streams, 'import');
-  const summary = (): string =>
-    `${counted(counts.created, 'key')} created, ${counts.replaced} replaced, ${counts.skipped} skipped, ${counts.expired} expired`;
   for (const warning of warnings) output.note(warning);
-  const shownWarnings = warnings.length;
   let search: SearchOutcome;
   try {
+    for (const omission of omissions) omit(omission);
     await cluster.require(highestDatabase);
+    if (existing === 'refuse')
+      await (reread
+        ? requireNoConflict(await reread(), sessions, server)
+        : requireNoOtherDefinition(data, sessions));
     for await (const imported of items) {
       throwIfInterrupted(signal);
       await cluster.require(imported.database ?? 0);
       await importer.add(imported);
-      progress.show(undefined, summary());
+      progress.show(undefined, summaryOf(counts));
     }
     await importer.finish();
-    for (const session of sessions.sessionsFor('everywhere'))
-      for (const library of libraries) await loadLibrary(session, library, replaces);
-    if (libraries.length > 0) await sessions.requireSameShards();
-    search = await importSearch(sessions, cluster, data, { replaces, allowsIncomplete });
+    await importLibraries(data, sessions, existing);
+    search = await importSearch(sessions, cluster, data, {
+      replaces: existing === 'replace',
+      allowsIncomplete,
+    });
+    for (const omission of omissions) omit(omission);
     await importer.close();
   } catch (error) {
     await importer.close();
-    if (!(error instanceof CommandFailure)) throw error;
-    throw new CommandFailure(
-      error.exitCode,
-      `${error.message} (so far: ${summary()})`,
-      error.hint ?? 'repeat the command',
-    );
+    throw error instanceof CommandFailure ? partialFailure(error, counts, existing) : error;
   } finally {
     progress.end();
   }
-  const all = [...warnings, ...losses, ...search.warnings, ...(allowsIncomplete ? search.problems : [])];
-  if (unsupported?.summary !== undefined) all.push(unsupported.summary);
-  for (const warning of all.slice(shownWarnings)) output.warn(warning);
+  const late = [...losses, ...search.warnings, ...(allowsIncomplete ? search.problems : [])];
+  if (unsupported?.summary !== undefined) late.push(unsupported.summary);
+  for (const warning of late) output.warn(warning);
+  const summary = summaryOf(counts);
   if (search.problems.length > 0 && !allowsIncomplete)
-    throw incompleteSearch(`the keys are imported (${summary()}), but search is incomplete`, search.problems);
-  output.result(
-    {
-      ...counts,
-      ...(unsupported && { unsupported: unsupported.types.size }),
-      ...(all.length > 0 ? { warnings: all } : {}),
-    },
-    summary(),
+    throw incompleteSearch(`the keys are imported (${summary}), but search is incomplete`, search.problems);
+  const all = [...warnings, ...late];
+  const extras = {
+    ...(unsupported && { unsupported: unsupported.types.size }),
+    ...(all.length > 0 && { warnings: all }),
+  };
+  output.result({ ...counts, ...extras }, summary);
+}
+
+function summaryOf({ created, replaced, skipped, expired }: ImportCounts): string {
+  return `${counted(created, 'key')} created, ${replaced} replaced, ${skipped} skipped, ${expired} expired`;
+}
+
+function partialFailure(error: CommandFailure, counts: ImportCounts, existing: Existing): CommandFailure {
+  const hasCreated = counts.created > 0;
+  const choice = existing === 'refuse' && hasCreated ? ' with --existing skip or --existing replace' : '';
+  return new CommandFailure(
+    error instanceof Conflict && hasCreated ? EXIT.no : error.exitCode,
+    `${error.message} (so far: ${summaryOf(counts)})`,
+    error.hint ?? `repeat the command${choice}`,
   );
+}
+
+/** Call it after reading all items. */
+async function importLibraries(
+  data: ImportedData,
+  sessions: ImportSessions,
+  existing: Existing,
+): Promise<void> {
+  const { libraries } = data;
+  if (existing === 'refuse') await requireNoOtherDefinition(data, sessions);
+  for (const session of sessions.sessionsFor('everywhere'))
+    for (const library of libraries) await loadLibrary(session, library, existing === 'replace');
+  if (libraries.length > 0) await sessions.requireSameShards();
 }
 
 async function loadLibrary(session: RedisSession, library: string, replaces: boolean): Promise<void> {

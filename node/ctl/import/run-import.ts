@@ -1,8 +1,8 @@
 /** Runs `paxosctl import`: checks its options, and imports from the source that they name. */
-import { createReadStream, existsSync, statSync } from 'node:fs';
+import { createReadStream, statSync } from 'node:fs';
 import { counted } from '../../lib/counted.ts';
 import { InvalidInput } from '../../lib/errors.ts';
-import { appendOnlyWarning } from './append-only-files.ts';
+import { appendOnlyOmission } from './append-only-files.ts';
 import type { SplitPolicy } from '../redis/batch-execution.ts';
 import { importCommands } from './command-importer.ts';
 import type { Invocation } from '../cli/command.ts';
@@ -15,8 +15,11 @@ import { databasesUsedBy } from '../redis/database-commands.ts';
 import { TargetDatabases } from '../migration/target-databases.ts';
 import { type ImportFile, openImportFile } from './import-file.ts';
 import { importKeys } from './key-importer.ts';
-import { LineWarnings } from '../records/line-warnings.ts';
-import { INDEX_SUFFIX } from '../records/index-command.ts';
+import { LineWarnings, type WarnOfLine } from '../records/line-warnings.ts';
+import type { Existing } from './conflicts.ts';
+import { withIndexFile } from './index-file.ts';
+import type { ImportedData } from '../records/import-lines.ts';
+import { omissionPolicy } from '../records/incomplete-copy.ts';
 import { ALLOW_INCOMPLETE_SEARCH, incompleteSearch } from '../search/incomplete-search.ts';
 import { SKIP_OPTION, SkippedKeys } from '../migration/skipped-keys.ts';
 import { type Checkpoint, choiceOf, Copy } from '../migration/copy.ts';
@@ -36,10 +39,10 @@ export async function runImport(invocation: Invocation): Promise<void> {
     connections,
     signal,
   } = invocation;
-  const existing = line.text('existing');
-  if (existing !== 'replace' && existing !== 'skip')
-    throw new InvalidInput('--existing', existing, 'must be replace or skip');
-  const replaces = existing === 'replace';
+  const given = line.text('existing');
+  if (given !== undefined && given !== 'replace' && given !== 'skip')
+    throw new InvalidInput('--existing', given, 'must be replace or skip');
+  const existing = given ?? 'refuse';
   checkCombination(invocation);
   const source = line.has('from') ? parseSource(line, connections.timeoutMs) : undefined;
   const list = line.text(SKIP_OPTION);
@@ -47,10 +50,11 @@ export async function runImport(invocation: Invocation): Promise<void> {
   try {
     if (source !== undefined && line.has('once')) {
       await SourceConnection.with(source, signal, async (connection) => {
-        await importKeys(await readOnce(source, connection, skipped?.add), replaces, invocation, skipped);
+        const data = await readOnce(source, connection, skipped?.add);
+        await importKeys(data, { existing, unsupported: skipped }, invocation);
       });
     } else if (source !== undefined || line.has('keep')) await migrate(source, invocation, skipped);
-    else await importFile(file, replaces, invocation, skipped);
+    else await importFile(file, existing, invocation, skipped);
   } finally {
     skipped?.close();
   }
@@ -77,45 +81,51 @@ function usage(message: string): CommandFailure {
 
 async function importFile(
   file: string,
-  replaces: boolean,
+  existing: Existing,
   invocation: Invocation,
   skipped: SkippedKeys | undefined,
 ): Promise<void> {
-  const choice = databaseChoiceOf(invocation.line);
-  const warnings = new LineWarnings((message) => invocation.output.warn(message));
-  const isReadTwice = isRegularFile(file);
-  const highestDatabase = isReadTwice
-    ? await checkFile(
-        await openImportFile(createReadStream(file), warnings.add, choice, skipped?.add),
-        invocation.signal,
-      )
+  const { line, output, signal } = invocation;
+  const choice = databaseChoiceOf(line);
+  const warnings = new LineWarnings((message) => output.warn(message));
+  const open = async (
+    chunks: AsyncIterable<Buffer>,
+    warn: WarnOfLine = () => undefined,
+  ): Promise<ImportFile> => {
+    const content = await openImportFile(chunks, warn, choice, skipped?.add);
+    if (content.format !== 'rdb') return content;
+    return await withIndexFile(content, file === STANDARD_STREAM ? undefined : file, choice);
+  };
+  const isRepeatable = isRegularFile(file);
+  const omission = appendOnlyOmission(file);
+  if (omission !== undefined) omissionPolicy(invocation, (message) => output.warn(message))(omission);
+  const highestDatabase = isRepeatable
+    ? await checkFile(await open(createReadStream(file), warnings.add), invocation)
     : 0;
-  const reread = isReadTwice ? () => commandsIn(file, choice) : undefined;
   const chunks = file === STANDARD_STREAM ? process.stdin : createReadStream(file);
   // A read from a terminal or a pipe could otherwise block forever.
-  invocation.signal.addEventListener('abort', () => chunks.destroy(new Interrupted()));
+  signal.addEventListener('abort', () => chunks.destroy(new Interrupted()));
   try {
-    const content = await openImportFile(
-      chunks,
-      isReadTwice ? () => undefined : warnings.add,
-      choice,
-      skipped?.add,
-    );
-    const warning = appendOnlyWarning(file);
-    if (warning !== undefined) invocation.output.warn(warning);
-    if (content.format === 'rdb' && existsSync(file + INDEX_SUFFIX))
-      invocation.output.warn(
-        `an RDB file has neither search indexes nor the default search dialect: import ${file}${INDEX_SUFFIX} next`,
-      );
-    if (content.format !== 'commands')
-      await importKeys({ ...content, highestDatabase }, replaces, invocation, skipped);
-    else if (replaces)
-      await importCommands(
-        { transactions: content.items, highestDatabase, reread },
-        splitPolicy(invocation),
+    const content = await open(chunks, isRepeatable ? undefined : warnings.add);
+    if (content.format !== 'commands') {
+      const reread = isRepeatable
+        ? async () => (await open(createReadStream(file))) as ImportedData
+        : undefined;
+      await importKeys(
+        { ...content, highestDatabase },
+        { existing, unsupported: skipped, reread },
         invocation,
       );
-    else throw usage('--existing skip needs JSON lines or an RDB file: commands are executed as they are');
+    } else if (existing !== 'skip') {
+      const reread = isRepeatable ? () => commandsIn(file, choice) : undefined;
+      const commands = {
+        transactions: content.items,
+        highestDatabase,
+        reread,
+        replaces: existing === 'replace',
+      };
+      await importCommands(commands, splitPolicy(invocation), invocation);
+    } else throw usage('--existing skip needs JSON lines or an RDB file: commands are executed as they are');
   } finally {
     chunks.destroy();
     warnings.end();
@@ -127,15 +137,22 @@ async function* commandsIn(file: string, choice: DatabaseChoice): AsyncGenerator
   if (content.format === 'commands') yield* content.items;
 }
 
-/** Reads the whole file, which throws at its first flaw. Returns the highest database that it needs. */
-async function checkFile(file: ImportFile, signal: AbortSignal): Promise<number> {
+/** Reads the whole file, and throws if it has a flaw or a gap. Returns the highest database that it needs. */
+async function checkFile(file: ImportFile, invocation: Invocation): Promise<number> {
+  const { line, signal } = invocation;
   let highest = 0;
   for await (const item of file.items) {
     throwIfInterrupted(signal);
     const used = 'key' in item ? [item.database ?? 0] : item.flatMap(({ words }) => databasesUsedBy(words));
     for (const database of used) highest = Math.max(highest, database);
   }
-  const indexes = file.format === 'commands' ? [] : (file.indexes ?? []);
+  if (file.format === 'commands') return highest;
+  const { indexes = [], omissions = [] } = file;
+  // If they are allowed, the import itself warns of them.
+  for (const omission of omissions) omissionPolicy(invocation, () => undefined)(omission);
+  const problems = file.searchProblems?.() ?? [];
+  if (problems.length > 0 && !line.has(ALLOW_INCOMPLETE_SEARCH.name))
+    throw incompleteSearch('nothing is imported', problems);
   return indexes.reduce((max, { database }) => Math.max(max, database), highest);
 }
 
@@ -178,6 +195,7 @@ async function migrate(
           signal,
           switches,
           allowsIncompleteSearch,
+          omit: omissionPolicy(invocation, reporter.warn),
           skipped,
         }).run());
     if (skipped?.summary !== undefined) reporter.warn(skipped.summary);

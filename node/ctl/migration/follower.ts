@@ -10,6 +10,7 @@ import { KeyCommands, loadCommand } from '../records/key-commands.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { DatabaseChoice } from '../records/database-choice.ts';
+import type { ReportOmission } from '../records/incomplete-copy.ts';
 import { NewerStreams } from '../records/newer-streams.ts';
 import { commandIn, type DatabaseCommand, databasesUsedBy } from '../redis/database-commands.ts';
 import { incompleteSearch } from '../search/incomplete-search.ts';
@@ -51,6 +52,7 @@ export interface FollowerParts {
   /** Whether to finish once the source's clients have stopped writing. */
   readonly switches: boolean;
   readonly allowsIncompleteSearch: boolean;
+  readonly omit: ReportOmission;
   /** Without it, a key of an unsupported type stops the copy. */
   readonly skipped: SkippedKeys | undefined;
 }
@@ -95,7 +97,10 @@ export class Follower {
         `repeat --${SKIP_OPTION} with the file that lists them`,
       );
     const keys = await this.#check(found);
-    const streams = { isSupported: await copy.hasNewerStreams(), adapter: new NewerStreams(reporter.warn) };
+    const streams = {
+      isSupported: await copy.hasNewerStreams(),
+      adapter: new NewerStreams(this.#parts.omit),
+    };
     const taken = found && (await copy.takeOver());
     // The previous paxosctl may have begun the switch in the meantime.
     if (taken?.isSwitching === true) {

@@ -27,7 +27,7 @@ export async function readOnce(
     ? [`${source.name} is a node of a Redis Cluster: copy the other masters, too`]
     : [];
   const { listed, dialect, problems } = await searchOfSource(connection, source.choice);
-  const search = { indexes: listed?.indexes ?? [], dialect: () => dialect, searchProblems: problems };
+  const search = { indexes: listed?.indexes ?? [], dialect: () => dialect, searchProblems: () => problems };
   const link = await ReplicationLink.open(connection);
   if (!(link instanceof ErrorReply)) {
     const reader = new RdbReader(connection.input, source.choice, skip);
@@ -44,10 +44,12 @@ export async function readOnce(
     `${source.name} does not accept replicas, so keys are read one by one: concurrent writes may be missed`,
   );
   const functions = await connection.attempt(['FUNCTION', 'DUMP']);
-  if (functions instanceof ErrorReply) warnings.push(`functions are not copied: ${functions.message}`);
+  // Redis 6 has no functions.
+  const isRefused = functions instanceof ErrorReply && !functions.message.includes('unknown command');
+  const omissions = isRefused ? [`the function libraries cannot be read: ${functions.message}`] : [];
   const libraries = typeof functions === 'string' ? librariesIn(functions) : [];
   const items = scannedDatabases(connection, databasesToScan(source, databases), skip);
-  return { format: 'rdb', items, libraries, ...search, highestDatabase, warnings };
+  return { format: 'rdb', items, libraries, ...search, highestDatabase, warnings, omissions };
 }
 
 type ScannedDatabase = Pick<CopiedDatabase, 'source' | 'target'>;

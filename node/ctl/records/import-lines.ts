@@ -4,9 +4,10 @@ import { type CollectionPart, parseCollection } from './collection-line.ts';
 import { type DatabaseChoice, targetOf } from './database-choice.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import { DIALECT_FIELD, type DialectRecord, parseDialect } from './dialect-command.ts';
+import { ExportMarks, type Mark, MARK_FIELD } from './export-marks.ts';
 import { type IndexCommand, parseIndex } from './index-command.ts';
+import { LIBRARY_FIELD, type LibraryRecord } from './libraries.ts';
 import { badLine, LineFields } from './line-fields.ts';
-import type { WarnOfLine } from './line-warnings.ts';
 
 export interface ImportedKey {
   /** The line number, which is absent if the key comes from Redis. */
@@ -29,12 +30,21 @@ export interface ImportedData {
   readonly indexes?: readonly IndexCommand[];
   /** Returns the default dialect of search, if the source states it. Call it after reading all items. */
   readonly dialect?: () => number | undefined;
-  /** Why indexes or the dialect of the source are missing here. */
-  readonly searchProblems?: readonly string[];
+  /** Returns why indexes or the dialect of the source are missing here. Call it after reading all items. */
+  readonly searchProblems?: () => readonly string[];
+  /** Returns how many indexes an RDB file defines in a form that only their module can read. */
+  readonly unreadIndexes?: () => number;
+  /** Describes other data of the source that is missing here. Reading the items may add more. */
+  readonly omissions?: readonly string[];
   /** The highest database of the cluster that will get keys, if that is known in advance. */
   readonly highestDatabase?: number;
-  /** Reading the items may add more. */
   readonly warnings?: readonly string[];
+}
+
+export type ImportedRecord = ImportedKey | IndexCommand | DialectRecord | LibraryRecord;
+
+interface MarkRecord {
+  readonly mark: Mark;
 }
 
 /** This fits an exported page that ends with the longest value or element as base64. */
@@ -61,28 +71,29 @@ export function identityOf({ database = 0, key }: Pick<ImportedKey, 'database' |
 /** Throws `CommandFailure` at the first invalid line. */
 export async function* importedLines(
   chunks: AsyncIterable<Buffer>,
-  warn: WarnOfLine,
   choice: DatabaseChoice,
-): AsyncGenerator<ImportedKey | IndexCommand | DialectRecord> {
+): AsyncGenerator<ImportedRecord> {
+  const marks = new ExportMarks();
   let line = 0;
   /** The type and key of the collection that the next line must continue. */
   let open: string | undefined;
   for await (const bytes of linesOf(chunks)) {
     line += 1;
     if (bytes.every((byte) => BLANKS.includes(byte))) continue;
-    const imported = parseLine(line, bytes, warn);
+    const imported = parseLine(line, bytes, marks.isWithinExport);
     const part = 'key' in imported && typeof imported.value !== 'string' ? imported.value : undefined;
     const name = 'key' in imported ? `${part?.type} ${identityOf(imported)}` : undefined;
     if (open !== undefined && open !== name)
       throw badLine(line, 'it must have the key and type of the line before, which has "more"');
     open = part?.more === true ? name : undefined;
-    if (DIALECT_FIELD in imported) {
-      yield imported;
-      continue;
+    if ('mark' in imported) marks.add(line, imported.mark);
+    else if (DIALECT_FIELD in imported || LIBRARY_FIELD in imported) yield imported;
+    else {
+      const database = targetOf(imported.database ?? 0, choice);
+      if (database !== undefined) yield { ...imported, database };
     }
-    const database = targetOf(imported.database ?? 0, choice);
-    if (database !== undefined) yield { ...imported, database };
   }
+  marks.finish();
   if (open !== undefined) throw badLine(line, 'it has "more", but no line follows: the export is incomplete');
 }
 
@@ -107,11 +118,7 @@ async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   if (bytes > 0) yield Buffer.concat(begun);
 }
 
-function parseLine(
-  line: number,
-  bytes: Buffer,
-  warn: WarnOfLine,
-): ImportedKey | IndexCommand | DialectRecord {
+function parseLine(line: number, bytes: Buffer, isExported: boolean): ImportedRecord | MarkRecord {
   if (!isUtf8(bytes)) throw badLine(line, 'it is not valid UTF-8');
   let record: unknown;
   try {
@@ -119,15 +126,13 @@ function parseLine(
   } catch (error) {
     throw badLine(line, `it must be JSON such as {"key":"a","value":"b"}: ${(error as Error).message}`);
   }
-  return parseRecord(line, record, warn);
+  return parseRecord(line, record, isExported);
 }
 
-export function parseRecord(
-  line: number,
-  record: unknown,
-  warn: WarnOfLine = () => undefined,
-): ImportedKey | IndexCommand | DialectRecord {
-  return LineFields.read(line, record, warn, (fields) => {
+export function parseRecord(line: number, record: unknown, isExported: boolean): ImportedRecord | MarkRecord {
+  return LineFields.read(line, record, isExported, (fields) => {
+    if (!fields.has('key') && fields.has(MARK_FIELD)) return parseMark(fields);
+    if (!fields.has('key') && fields.has(LIBRARY_FIELD)) return { library: fields.bytes(LIBRARY_FIELD) };
     if (!fields.has('key') && fields.has(DIALECT_FIELD)) return parseDialect(fields);
     // The output of `paxosctl list` has this field, which is ignored.
     fields.get('revision');
@@ -139,4 +144,10 @@ export function parseRecord(
     const value = fields.has('type') ? parseCollection(fields) : fields.bytes('value');
     return { line, database, key, value, expiresAtMs: fields.expiry() };
   });
+}
+
+function parseMark(fields: LineFields): MarkRecord {
+  const mark = fields.get(MARK_FIELD);
+  if (mark === 'begin' || mark === 'end') return { mark };
+  throw fields.bad(MARK_FIELD, 'must be "begin" or "end"');
 }

@@ -1,15 +1,13 @@
 /** A JSON object in a line of `paxosctl import`. Errors name the line and the field. */
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import type { WarnOfLine } from './line-warnings.ts';
 
-/**
- * The years 2001 to 5138 in seconds. Read as milliseconds, such an expiry time would drop the key as expired.
- */
-const SECONDS_MIN = 1e9;
+/** The year 5138 in seconds. A smaller expiry time is in seconds or is a TTL, and would drop the key as expired. */
 const SECONDS_MAX = 1e11;
-/** The year 5138. Such an expiry time is valid, but the current time in microseconds is more likely. */
-const FAR_FUTURE_MS = 1e14;
+/** The years 2001 to 2100. In a finer unit, such an expiry time would keep the key forever. */
+const PRESENT_MS_MIN = 1e12;
+const PRESENT_MS_MAX = 4.1e12;
+const FINER_UNITS = [1e3, 1e6];
 /** An expiry time that scripts write for a key that is meant to be expired. */
 const LONG_AGO_MS = 1;
 
@@ -23,10 +21,11 @@ export class LineFields {
   /** The prefix of field names in messages, such as `elements[2].`. */
   readonly #path: string;
   readonly #unread: Set<string>;
-  readonly #warn: WarnOfLine;
+  /** Whether `paxosctl export` has written the line, so that its units are certain. */
+  readonly #isExported: boolean;
 
-  private constructor(line: number, fields: object, path: string, warn: WarnOfLine) {
-    this.#warn = warn;
+  private constructor(line: number, fields: object, path: string, isExported: boolean) {
+    this.#isExported = isExported;
     this.line = line;
     this.#fields = fields as Readonly<Record<string, unknown>>;
     this.#path = path;
@@ -40,7 +39,7 @@ export class LineFields {
   static read<Result>(
     line: number,
     value: unknown,
-    warn: WarnOfLine,
+    isExported: boolean,
     parse: (fields: LineFields) => Result,
     name = '',
   ): Result {
@@ -50,7 +49,7 @@ export class LineFields {
         name === '' ? 'it must be an object such as {"key":"a","value":"b"}' : `"${name}" must be an object`,
       );
     }
-    const fields = new LineFields(line, value, name === '' ? '' : `${name}.`, warn);
+    const fields = new LineFields(line, value, name === '' ? '' : `${name}.`, isExported);
     const result = parse(fields);
     const [unknown] = fields.#unread;
     if (unknown !== undefined)
@@ -84,30 +83,25 @@ export class LineFields {
     if (value === undefined) return undefined;
     if (typeof value !== 'number' || value < 1 || value > 2 ** 63)
       throw this.bad('expiresAtMs', 'must be milliseconds since 1970');
-    if (value >= SECONDS_MIN && value < SECONDS_MAX)
+    if (value < SECONDS_MAX && value !== LONG_AGO_MS)
       throw this.bad('expiresAtMs', 'must be milliseconds since 1970, not seconds and not a TTL');
-    if (value < SECONDS_MIN && value !== LONG_AGO_MS)
-      this.#warn(
-        this.line,
-        `"${this.#path}expiresAtMs" is ${value}, a time in January 1970, so the value is skipped as expired; if that is a TTL, add the current time in milliseconds`,
-      );
-    if (value >= FAR_FUTURE_MS)
-      this.#warn(
-        this.line,
-        `"${this.#path}expiresAtMs" is ${value}, a time after the year 5000; if that is in microseconds or nanoseconds, convert it to milliseconds`,
-      );
+    if (
+      !this.#isExported &&
+      FINER_UNITS.some((unit) => value >= PRESENT_MS_MIN * unit && value < PRESENT_MS_MAX * unit)
+    )
+      throw this.bad('expiresAtMs', 'must be milliseconds since 1970, not microseconds or nanoseconds');
     return Math.round(value);
   }
 
   object<Result>(name: string, parse: (fields: LineFields) => Result): Result {
-    return LineFields.read(this.line, this.get(name), this.#warn, parse, this.#path + name);
+    return LineFields.read(this.line, this.get(name), this.#isExported, parse, this.#path + name);
   }
 
   list<Result>(name: string, parse: (fields: LineFields) => Result): Result[] {
     const list = this.get(name);
     if (!Array.isArray(list)) throw this.bad(name, 'must be a list');
     return list.map((item, index) =>
-      LineFields.read(this.line, item, this.#warn, parse, `${this.#path}${name}[${index}]`),
+      LineFields.read(this.line, item, this.#isExported, parse, `${this.#path}${name}[${index}]`),
     );
   }
 

@@ -1,11 +1,12 @@
 /** Runs `paxosctl restore-keys`: compares the past keys with the cluster, and then shows or restores them. */
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
-import type { Output } from '../../lib/cli/output.ts';
 import type { SourceValue } from '../../lib/redis/rdb/encoder/source-value.ts';
 import type { Invocation } from '../cli/command.ts';
 import { ImportSessions } from '../import/import-sessions.ts';
 import { importIndex } from '../import/index-importer.ts';
+import { omissionPolicy } from '../records/incomplete-copy.ts';
+import { ALLOW_INCOMPLETE_SEARCH, incompleteSearch } from '../search/incomplete-search.ts';
 import { SeedProgress } from '../seeding/seed-progress.ts';
 import { compare } from './comparison.ts';
 import { countsText } from './counts.ts';
@@ -37,8 +38,7 @@ interface Restore {
   readonly sessions: ImportSessions;
   readonly receipts: Receipts;
   readonly bar: SeedProgress;
-  readonly signal: AbortSignal;
-  readonly output: Output;
+  readonly invocation: Invocation;
 }
 
 /** Throws `InvalidInput` and `CommandFailure`. */
@@ -72,7 +72,7 @@ export async function runRestoreKeys(request: RestoreRequest, invocation: Invoca
       if (settings.byDatabase.get(database)?.eviction !== undefined)
         warn(`database ${database} may evict the receipt, and a repeated run would then restore keys again`);
     if (request.writes)
-      return await restore({ request, keys, sessions, receipts, bar, signal, output }, findings);
+      return await restore({ request, keys, sessions, receipts, bar, invocation }, findings);
     if (missing !== undefined) warn(`${missing.message}. To restore the keys, ${missing.hint}`);
     if (!output.json) output.print('Nothing was changed. Add --yes to restore the keys.\n');
   } finally {
@@ -82,7 +82,8 @@ export async function runRestoreKeys(request: RestoreRequest, invocation: Invoca
 }
 
 async function restore(context: Restore, findings: Findings): Promise<void> {
-  const { request, keys, sessions, receipts, bar, signal, output } = context;
+  const { request, keys, sessions, receipts, bar, invocation } = context;
+  const { line, signal, output } = invocation;
   let written = 0;
   const onProgress = (elements: number): void => {
     written += elements;
@@ -93,7 +94,7 @@ async function restore(context: Restore, findings: Findings): Promise<void> {
   };
   // A queue may have received its first new job since the comparison.
   const mustBeAbsent = (key: PastKey): boolean => findings.queues.isCounter(key);
-  const warn = (message: string): void => bar.warn(message);
+  const warn = omissionPolicy(invocation, (message) => bar.warn(message));
   const writer = new KeyWriter({
     sessions,
     receipts,
@@ -114,15 +115,11 @@ async function restore(context: Restore, findings: Findings): Promise<void> {
           ))
             await writer.write(batch);
     }
-    for (const index of findings.indexes) {
-      const problem = await importIndex(
-        sessions,
-        { ...index, database: request.toDatabase ?? index.database },
-        false,
-      );
-      if (problem !== undefined) bar.warn(problem);
-    }
+    const problems = await restoreIndexes(context, findings);
     await receipts.expire();
+    if (problems.length > 0 && !line.has(ALLOW_INCOMPLETE_SEARCH.name))
+      throw incompleteSearch('the keys are restored, but search is incomplete', problems);
+    for (const problem of problems) bar.warn(problem);
   } catch (error) {
     throw error instanceof CommandFailure ? partialFailure(error, countsText(writer.counts)) : error;
   } finally {
@@ -133,6 +130,20 @@ async function restore(context: Restore, findings: Findings): Promise<void> {
   if (present.size === 0) output.warn('no key is selected: check --match, --except and --database');
   output.result({ preview: false, ...counts }, countsText(counts));
   if (counts.alreadyRestored > 0) output.note(repetitionNote(counts.alreadyRestored));
+}
+
+/** Returns what is left out, and why. */
+async function restoreIndexes({ request, sessions }: Restore, { indexes }: Findings): Promise<string[]> {
+  const problems: string[] = [];
+  for (const index of indexes) {
+    const problem = await importIndex(
+      sessions,
+      { ...index, database: request.toDatabase ?? index.database },
+      false,
+    );
+    if (problem !== undefined) problems.push(problem);
+  }
+  return problems;
 }
 
 /** The exit code `refused` would promise that nothing was changed. */

@@ -129,6 +129,8 @@ const REPLICA_STATUS = object({
   search: optional(
     object({ defaultDialect: optional(number), count: number, indexes: listOf(SEARCH_INDEX) }),
   ),
+  /** The number of function libraries. Releases before 0.7.0 do not report this. */
+  libraries: optional(number),
   /** The data quota in effect, or 0 if there is none. Releases before 0.3.0 do not report this. */
   dataQuotaBytes: optional(number),
   ...CAPACITY_FIELDS,

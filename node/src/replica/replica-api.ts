@@ -366,6 +366,8 @@ export interface DataStatus {
   readonly isBudgetEnforced: boolean;
   /** The values of the settings that the operator manages. Undefined before cluster version 4. */
   readonly managedSettings: ReadonlyMap<string, string> | undefined;
+  /** The number of function libraries. */
+  readonly libraries: number;
   /** The setting `search-default-dialect`. */
   readonly searchDialect: number;
   /** True while the leader's disk is full. Commands that would grow the data are then refused. */

@@ -43,7 +43,10 @@ export async function assertSplitPodsGone({ namespace, name }: Cluster): Promise
 
 /** Sets a thousand keys, which fall into all shards. */
 export async function fill(cluster: Cluster, value: string): Promise<void> {
-  await inPod(cluster, `seq -f '{"key":"key:%g","value":"${value}"}' 1000 | paxosctl import`);
+  await inPod(
+    cluster,
+    `seq -f '{"key":"key:%g","value":"${value}"}' 1000 | paxosctl import --existing replace`,
+  );
 }
 
 /** Asserts that each key of `fill` exists exactly once, with this value. */

@@ -8,7 +8,7 @@ import { Authority, withoutOpenssl } from '../../../node/lib/tls/testing/certifi
 import { copyOf } from '../../testing/directory-copy.ts';
 import { execute } from '../../testing/keys-of-all-types.ts';
 import { RealOperator } from '../../testing/operator.ts';
-import { paxosctlAt, succeeded } from '../../testing/paxosctl.ts';
+import { paxosctlAt } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { destinationAt, replyAt } from './testing/past-state.ts';
@@ -135,8 +135,8 @@ test('the archiver follows new members, stands still without a quorum, and keeps
     /quorum/.test(errors.log ?? ''),
   );
   assert.ok(Date.parse(log?.time ?? '') <= lostMs + 100);
-  await eventually('a single backup warns that it may be old', async () =>
-    succeeded(await paxosctlAt(cluster, [0], ['backup', '-'])).error.includes('may lack acknowledged writes'),
+  await eventually('a single backup is refused because it may be old', async () =>
+    (await paxosctlAt(cluster, [0], ['backup', '-'])).error.includes('may lack acknowledged writes'),
   );
 
   await cluster.kill(0);

@@ -19,6 +19,7 @@ const DATA = {
   safeQuotaBytes: 36 * MIB,
   isBudgetEnforced: true,
   managedSettings: undefined,
+  libraries: 0,
   searchDialect: 1,
   diskFull: false,
 };

@@ -28,6 +28,7 @@ export function dataStatus({ state, quota, databases }: Store): DataStatus {
     configuredQuotaBytes: configuredQuotaBytes(state),
     safeQuotaBytes: loggedSafeQuota(state)?.bytes ?? 0,
     isBudgetEnforced: !isExemptFromBudget(state),
+    libraries: state.definitions.all('library').size,
     searchDialect: Number(settingOf(state.definitions, DIALECT_SETTING)),
     managedSettings: state.rules.hasManagedSettings ? managedSettingsOf(state.definitions) : undefined,
     diskFull: state.growth.diskFull,

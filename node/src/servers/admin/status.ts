@@ -62,6 +62,7 @@ export function statusRecord(
       count: status.searchIndexes.length,
       indexes: status.searchIndexes.slice(0, LISTED_INDEXES_MAX),
     },
+    libraries: status.data.libraries,
     dataBytes: status.data.bytes,
     dataQuotaBytes: status.data.quotaBytes,
     ...capacityOf(status),
