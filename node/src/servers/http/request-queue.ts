@@ -6,6 +6,10 @@ import assert from 'node:assert/strict';
 import { ReplicaAsUser } from '../replica-as-user.ts';
 import { IMMEDIATE_BYTES_MAX } from './transport/body.ts';
 import type { InputGate } from './transport/request-scheduler.ts';
+import type { ErrorReply } from '../../../lib/redis/reply.ts';
+import { denialError } from '../../kv/acl/denial.ts';
+import type { Request } from '../../kv/acl/selector.ts';
+import { usersOf } from '../../kv/acl/users.ts';
 import type { Login } from '../../kv/wrappers/as-user-command.ts';
 import { codeInDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -136,6 +140,12 @@ export class RequestQueue implements ReplySink, InputGate {
 
   readonly traceparent = (token: number): string | undefined =>
     this.#inFlight.get(token)?.origin?.traceparent;
+
+  /** Checks permissions that depend on the outcome of a read. Call it in the turn in which that arrives. */
+  refusalOf(login: Login, requests: readonly Request[]): ErrorReply | undefined {
+    const denial = usersOf(this.#replica).denialOf(login, requests);
+    return denial && denialError(login.user, denial);
+  }
 
   /** Puts a command into the log. */
   write(login: Login, code: number, args: readonly string[], answered: Answered): void {

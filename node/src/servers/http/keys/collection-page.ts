@@ -8,13 +8,14 @@ import { parseId } from '../../../kv/collections/stream/stream-id.ts';
 import type { ElementRow, ElementsReply, StreamState } from '../../../kv/commands/internal/element-pages.ts';
 import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import type { CollectionType } from '../../../kv/heap/value-type.ts';
+import { loginOf } from '../client-guard.ts';
 import { bytesInJson } from './bytes-in-json.ts';
 import { read, readOptions, readOptionsSuffix } from './consistency.ts';
 import { noSuchKey, wrongType } from './found-key.ts';
 import { limitParameter } from './listing.ts';
 import { LongValues } from './long-values.ts';
 import { percentEncode } from '../transport/percent-encoding.ts';
-import { sendProblem } from '../transport/problem.ts';
+import { refused, sendProblem } from '../transport/problem.ts';
 import type { RequestQueue } from '../request-queue.ts';
 import { replyOf } from '../transport/responses.ts';
 
@@ -32,6 +33,16 @@ export interface CollectionPage {
   /** The URL of the next page. */
   readonly next?: string;
 }
+
+const READ_COMMANDS: Readonly<Record<CollectionType, string>> = {
+  list: 'lrange',
+  json: 'json.get',
+  bloom: 'bf.scandump',
+  set: 'smembers',
+  zset: 'zrange',
+  hash: 'hgetall',
+  stream: 'xrange',
+};
 
 const ELEMENT: Readonly<Record<CollectionType, (row: ElementRow) => Json>> = {
   list: ([value = '']) => bytesInJson({ value }),
@@ -76,9 +87,33 @@ export function answerElements(
   const address = `/v1/kv?key=${percentEncode(key)}&elements=true&limit=${limit}${readOptionsSuffix(options)}`;
   read(calls, options, response, INTERNAL.elements, [key, cursor, String(limit)], (outcome) => {
     const reply = replyOf(outcome, response);
-    if (reply === null) sendProblem(response, noSuchKey());
-    else if (reply !== undefined) answerPage(reply as ElementsReply, address, response);
+    if (reply === undefined) return;
+    if (reply === null) return sendProblem(response, noSuchKey());
+    const page = reply as ElementsReply;
+    const requests = readsOf(page, key).map(([name = '', ...args]) => ({
+      name,
+      args,
+      database: options.database,
+    }));
+    const refusal = calls.refusalOf(loginOf(response.req), requests);
+    if (refusal === undefined) answerPage(page, address, response);
+    else sendProblem(response, refused(refusal));
   });
+}
+
+/** The Redis commands that return what the page holds. */
+function readsOf([type, , , , , , stream]: ElementsReply, key: string): string[][] {
+  if (type === 'string') return [];
+  const hasGroups = stream !== null && stream[3].length > 0;
+  return [
+    [READ_COMMANDS[type], key],
+    ...(hasGroups
+      ? [
+          ['xinfo', 'groups', key],
+          ['xpending', key],
+        ]
+      : []),
+  ];
 }
 
 function answerPage(reply: ElementsReply, address: string, response: ServerResponse): void {
