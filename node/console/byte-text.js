@@ -19,16 +19,6 @@ export function isText(bytes) {
   }
 }
 
-/**
- * Returns true if a text field would preserve the value. Text fields convert every line ending to LF.
- * @param {Uint8Array} bytes
- */
-export function isEditable(bytes) {
-  if (!isText(bytes)) return false;
-  const kept = new TextEncoder().encode(textOf(bytes).replaceAll(/\r\n?/g, '\n'));
-  return kept.length === bytes.length && kept.every((byte, index) => byte === bytes[index]);
-}
-
 /** @param {Uint8Array} bytes */
 export function textOf(bytes) {
   return LENIENT.decode(bytes);

@@ -22,8 +22,6 @@ export class Unauthorized extends Error {}
 export class KeyStore {
   /** @type {KeyTerms['wants']} */
   wants = null;
-  /** How far the clock of the replica is ahead of the browser's. */
-  aheadMs = 0;
   /** The database of all requests. */
   database = 0;
 
@@ -72,20 +70,11 @@ export class KeyStore {
    */
   async put(key, bytes, { revision, expiresAtMs }) {
     const headers = { ...condition(revision), 'Content-Type': 'application/octet-stream' };
-    await this.#ask(addressOf(key, this.#lifetime(expiresAtMs)), {
+    await this.#ask(addressOf(key, expiresAtMs === undefined ? '' : `expiresAtMs=${expiresAtMs}`), {
       method: 'PUT',
       body: bytes,
       headers,
     });
-  }
-
-  /**
-   * If the key has expired in the meantime, the replica rejects the write, because the key no longer exists.
-   * @param {number | undefined} expiresAtMs
-   */
-  #lifetime(expiresAtMs) {
-    if (expiresAtMs === undefined) return '';
-    return `ttl=${Math.max(1, Math.round(expiresAtMs - Date.now() - this.aheadMs))}ms`;
   }
 
   /** @param {string} key @param {string} revision */
@@ -130,11 +119,12 @@ function condition(revision) {
 }
 
 /**
- * Browsers remove `.` and `..` from paths, so these keys are sent as a query parameter.
+ * Browsers remove `.` and `..` from paths, and the path of the empty key is that of the listing. These
+ * keys are therefore sent as a query parameter.
  * @param {string} key @param {string} parameter an additional query parameter, or ''
  */
 function addressOf(key, parameter) {
-  if (key === '.' || key === '..') return `keys/?key=${key}${parameter === '' ? '' : `&${parameter}`}`;
+  if (['', '.', '..'].includes(key)) return `keys/?key=${key}${parameter === '' ? '' : `&${parameter}`}`;
   return `keys/${encoded(key)}${parameter === '' ? '' : `?${parameter}`}`;
 }
 

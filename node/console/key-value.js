@@ -2,10 +2,11 @@
  * Shows one key: its value as text or hexadecimal, or its elements. Includes an editor if the replica allows
  * writes.
  */
-import { hexOf, isEditable, isText, keyText, textOf } from './byte-text.js';
+import { hexOf, isText, keyText, textOf } from './byte-text.js';
 import { collectionView, untilText } from './collection-view.js';
 import { make, setText } from './elements.js';
 import { size } from './numbers.js';
+import { formOf } from './value-form.js';
 
 /** @import {CollectionPage} from '../src/servers/http/keys/collection-page.ts' */
 /** @import {KeyStore, Value} from './key-store.js' */
@@ -19,6 +20,8 @@ export class KeyValue {
   element = make('div.value', { hidden: '' });
   #store;
   #surroundings;
+  /** Counts how often a key was opened or closed, so that a late response is ignored. */
+  #views = 0;
 
   /** @param {KeyStore} store @param {Surroundings} surroundings */
   constructor(store, surroundings) {
@@ -28,19 +31,25 @@ export class KeyValue {
 
   /** @param {string} key one byte per character @param {readonly string[]} [cursors] see `collectionView` */
   async open(key, cursors = []) {
-    const { database } = this.#store;
+    const view = (this.#views += 1);
+    // The editor of the previous key must not stay while the list already marks this one.
+    this.element.replaceChildren(make('p.quiet', {}, `Reading ${keyText(key)} …`));
+    this.element.hidden = false;
     try {
       const value = await this.#store.value(key, this.#surroundings.isStale(), cursors.at(-1));
-      if (database !== this.#store.database) return;
+      if (view !== this.#views) return;
       const isCollection = value !== undefined && 'elements' in value;
       this.#show(key, isCollection ? this.#collection(key, value, cursors) : this.#string(key, value));
     } catch (error) {
+      if (view !== this.#views) return;
+      this.close();
       this.#surroundings.failed(error);
     }
   }
 
   /** Must be called when the database changes, because the buttons would act on the new one. */
   close() {
+    this.#views += 1;
     this.element.replaceChildren();
     this.element.hidden = true;
   }
@@ -98,26 +107,30 @@ export class KeyValue {
 
   /** @param {string} key @param {Value | undefined} value */
   #editor(key, value) {
-    const isKept = value === undefined || isEditable(value.bytes);
+    const { bytes = new Uint8Array(), revision = '', expiresAtMs } = value ?? {};
+    const isNew = value === undefined;
+    const form = formOf(bytes);
     const area = /** @type {HTMLTextAreaElement} */ (
       make('textarea', { 'aria-label': `New value of ${keyText(key)}`, spellcheck: 'false' })
     );
-    area.value = value !== undefined && isKept ? textOf(value.bytes) : '';
-    const { revision = '', expiresAtMs } = value ?? {};
-    const save = make('button', { type: 'button' }, value === undefined ? 'Create' : 'Save');
+    const original = form.textOf(bytes);
+    area.value = original;
+    const save = make('button', { type: 'button' }, isNew ? 'Create' : 'Save');
+    const update = () => save.toggleAttribute('disabled', !isNew && area.value === original);
+    area.addEventListener('input', update);
+    update();
     save.addEventListener('click', () => {
-      const bytes = new TextEncoder().encode(area.value);
-      void this.#change(key, () => this.#store.put(key, bytes, { revision, expiresAtMs }));
+      const isEmptied = !isNew && area.value.trim() === '';
+      if (isEmptied && !confirm(`Replace the value of ${keyText(key)} with a blank one?`)) return;
+      void this.#change(key, () => this.#store.put(key, form.bytesOf(area.value), { revision, expiresAtMs }));
     });
     const remove = this.#deleteButton(key, revision);
-    remove.hidden = value === undefined;
-    const isNew = value === undefined;
-    const title = make(
-      'summary',
-      {},
-      isNew ? 'Create it' : isKept ? 'Change it' : 'Replace with text, or delete',
-    );
-    return [make('details', isNew ? { open: '' } : {}, title, area, make('div.row', {}, save, remove))];
+    remove.hidden = isNew;
+    const title = make('summary', {}, isNew ? 'Create it' : 'Change it');
+    const notes = form.note === '' ? [] : [make('p.quiet', {}, form.note)];
+    return [
+      make('details', isNew ? { open: '' } : {}, title, ...notes, area, make('div.row', {}, save, remove)),
+    ];
   }
 
   /** @param {string} key @param {string} revision */
@@ -131,10 +144,11 @@ export class KeyValue {
 
   /** @param {string} key @param {() => Promise<void>} change */
   async #change(key, change) {
+    const view = this.#views;
     try {
       await change();
       this.#surroundings.changed();
-      await this.open(key);
+      if (view === this.#views) await this.open(key);
     } catch (error) {
       this.#surroundings.failed(error);
     }

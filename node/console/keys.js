@@ -38,6 +38,8 @@ export class Keys {
   #after = '';
   /** @type {string | undefined} */
   #nextAfter;
+  /** Counts the listings that were requested or abandoned, so that a late response is ignored. */
+  #listings = 0;
 
   constructor() {
     this.#value = new KeyValue(this.#store, {
@@ -78,6 +80,7 @@ export class Keys {
     this.#exact.addEventListener('click', () => {
       if (!this.#database.reportValidity()) return;
       this.#selectDatabase();
+      this.#mark(undefined);
       void this.#value.open(bytesOf(this.#prefix.value));
     });
     this.#next.addEventListener('click', () => this.#forward());
@@ -86,9 +89,8 @@ export class Keys {
   }
 
   /** @param {FeedMessage} frame */
-  show({ atMs, keys: { open, wants, writes }, databases = [], shard }) {
+  show({ keys: { open, wants, writes }, databases = [], shard }) {
     this.#store.wants = wants;
-    this.#store.aheadMs = atMs - Date.now();
     this.#value.writes = writes;
     setHidden(this.#form, !open);
     const sizes = databases.map(({ db, keys, bytes }) => `Database ${db}: ${grouped(keys)} (${size(bytes)})`);
@@ -111,6 +113,7 @@ export class Keys {
     const database = this.#database.valueAsNumber;
     if (!this.#database.validity.valid || database === this.#store.database) return;
     this.#store.database = database;
+    this.#listings += 1;
     this.#trail = [];
     this.#after = '';
     this.#list.replaceChildren();
@@ -132,18 +135,19 @@ export class Keys {
   }
 
   async #load() {
-    const { wants, database } = this.#store;
+    const { wants } = this.#store;
+    const listing = (this.#listings += 1);
     if (wants !== null && secretOf(wants) === undefined) return this.#signIn(false);
     try {
       const page = await this.#store.page(bytesOf(this.#prefix.value), this.#after, this.#stale.checked);
-      if (database !== this.#store.database) return;
+      if (listing !== this.#listings) return;
       this.#list.replaceChildren(...page.keys.map((key) => this.#row(key)));
       const count = page.keys.length === 0 ? 'No such keys' : `${grouped(page.keys.length)} shown`;
       setText(this.#said, `${count}, at revision ${grouped(page.revision)}`);
       this.#said.className = 'quiet';
       this.#turn(page.next);
     } catch (error) {
-      this.#failed(error);
+      if (listing === this.#listings) this.#failed(error);
     }
   }
 
@@ -166,12 +170,16 @@ export class Keys {
       make('small', {}, `${type === undefined ? 'string' : TYPE_NAMES[type]}, revision ${grouped(revision)}`),
     );
     open.addEventListener('click', () => {
-      for (const other of this.#list.querySelectorAll('[aria-current]'))
-        other.removeAttribute('aria-current');
-      open.setAttribute('aria-current', 'true');
+      this.#mark(open);
       void this.#value.open(key);
     });
     return make('li', {}, open);
+  }
+
+  /** Marks the row of the open key, if it has one. @param {HTMLElement | undefined} row */
+  #mark(row) {
+    this.#list.querySelector('[aria-current]')?.removeAttribute('aria-current');
+    row?.setAttribute('aria-current', 'true');
   }
 
   /** @param {unknown} error */
