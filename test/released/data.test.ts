@@ -7,6 +7,9 @@ import { test, type TestContext } from 'node:test';
 import { readRecords } from '../../node/ctl/offline/log-records.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { isBuilding } from '../../node/src/kv/search/storage/search-index.ts';
+import { cursorPage } from '../../node/src/kv/testing/aggregations.ts';
+import { Caller } from '../../node/src/kv/testing/caller.ts';
+import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import type { Entry } from '../../node/src/paxos/entry.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { THOROUGH } from '../../node/lib/testing/thorough.ts';
@@ -22,6 +25,7 @@ import { commandsOf, logTailOf, snapshotStateOf } from './testing/stored-state.t
 import { BLOCKED_CLIENTS } from './testing/stored-types.ts';
 import { CACHE_BYTES, CACHED_KEYS, CACHES, type Part, partsOf } from './testing/stored-version-4.ts';
 import { INDEXED, useIndexes } from './testing/stored-version-6.ts';
+import { CURSORS, DATABASE_OF, NUMBERS, useVersion7 } from './testing/stored-version-7.ts';
 
 const DIRECTORIES = ['log-alone', 'trimmed', 'from-a-peer'];
 
@@ -51,6 +55,12 @@ const VERSION_6_ENTRIES = {
   'step of a build': /^kv.in 8 229$/,
   'step of a purge': /^kv.in 8 745$/,
   'search in a transaction': /^kv.in 8 200 .* 741 /,
+};
+
+/** In a wrapper, the code 747 means `FT.AGGREGATE` with a cursor. */
+const VERSION_7_ENTRIES = {
+  'opening of a cursor': /^kv.in 13 747 /,
+  'verdict on a delivery': /^kv.delivery.settle /,
 };
 
 /** 0.1.0 had only strings. */
@@ -152,8 +162,38 @@ for (const release of releasesSupporting(6)) {
         ...['documents', 'hashes', 'purged'].map((name) => `${built} ${name} false`),
         `${halfBuilt} unfinished true`,
       ];
+      if (release.version >= 7) expected.push(`${DATABASE_OF.snapshot} places false`);
       assert.deepEqual(new Set(indexes), new Set(kept === 'log-alone' ? [] : expected));
       assertLogged(release, await logTailOf(directory), VERSION_6_ENTRIES);
+    });
+  }
+}
+
+for (const release of releasesSupporting(7)) {
+  for (const kept of directoriesOf(release)) {
+    test(`the cursors of ${release.name} continue after an upgrade: ${kept}`, async (t) => {
+      const directory = temporaryDirectory(t);
+      unpackDirectory(dataOf(release, kept), directory);
+      const state = await snapshotStateOf(directory);
+      const tail = await logTailOf(directory);
+      assertLogged(release, tail, VERSION_7_ENTRIES);
+      for (const entry of tail) state.apply(entry);
+      // A running replica would find that the cursors have expired.
+      const caller = new Caller(state.applier.store);
+      caller.nowMs = caller.store.state.timeMs;
+      caller.store.state.agreedVersion = VERSION;
+      for (const part of partsOf(kept)) {
+        caller.store.databases.select(DATABASE_OF[part]);
+        for (const name of Object.keys(CURSORS)) {
+          const id = caller.call(`GET ${name}`) as string;
+          const { rows } = cursorPage(caller.call(`FT.CURSOR READ places ${id} COUNT 9`));
+          assert.deepEqual(
+            rows,
+            NUMBERS.slice(1).map((n) => ({ n })),
+          );
+        }
+      }
+      assert.equal(caller.store.databases.cursorBytes, 0);
     });
   }
 }
@@ -246,6 +286,11 @@ async function assertTypesWork(cluster: RealCluster, release: Release, kept: str
     assert.deepEqual(
       await useIndexes(cluster, partsOf(kept)),
       recorded(release.name, `data/${kept}.searches.json`),
+    );
+  if (release.version >= 7)
+    assert.deepEqual(
+      await useVersion7(cluster, partsOf(kept)),
+      recorded(release.name, `data/${kept}.version-7.json`),
     );
 }
 

@@ -11,6 +11,7 @@ import { type Answer, type Fields, runRedisProgram } from './redis-program.ts';
 import { SENTINEL_PROGRAM, VERSION_4_PROGRAM } from './version-4-program.ts';
 import { VERSION_5_PROGRAM } from './version-5-program.ts';
 import { VERSION_6_PROGRAM } from './version-6-program.ts';
+import { VERSION_7_PROGRAM } from './version-7-program.ts';
 
 export interface Answers {
   readonly redis: Readonly<Record<string, Answer>>;
@@ -29,6 +30,9 @@ export interface Answers {
   /** This and the next one are recorded from 0.5.0 on. */
   readonly version6?: Readonly<Record<string, Answer>>;
   readonly gatewayVersion6?: Readonly<Record<string, Answer>>;
+  /** This and the next one are recorded from 0.6.0 on. */
+  readonly version7?: Readonly<Record<string, Answer>>;
+  readonly gatewayVersion7?: Readonly<Record<string, Answer>>;
   readonly http: Readonly<Record<string, HttpAnswer>>;
   readonly paxosctl: Readonly<Record<string, PaxosctlAnswer>>;
 }
@@ -70,6 +74,8 @@ export async function answersOf(t: TestContext, release: Release = {}): Promise<
     gateway: await atPort(gateway.port),
     version6: await atPort(redisPort, VERSION_6_PROGRAM),
     gatewayVersion6: await atPort(gateway.port, VERSION_6_PROGRAM),
+    version7: await atPort(redisPort, VERSION_7_PROGRAM),
+    gatewayVersion7: await atPort(gateway.port, VERSION_7_PROGRAM),
     http,
     paxosctl,
   };

@@ -40,7 +40,7 @@ export const PAXOSCTL_PROGRAM: readonly string[] = requests(`
   put d 1 --db 2 | get d --db 2 | config set db2-maxmemory 1mb --force | config get db2-* | config unset db2-maxmemory
   member trust 000000000002 --yes | export exported.rdb --format rdb | shards status | shards abort | promote
   shards check --since 60m | export older.rdb --format rdb --target valkey-9.0
-  restore saved --dir unused --address ${NEW_ADDRESS} --dry-run
+  restore saved --dir unused --address ${NEW_ADDRESS} --dry-run | upgrade finish | archive events --from restored
 `);
 
 /** `run` receives the arguments, including the option for JSON output. */

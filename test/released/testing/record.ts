@@ -1,7 +1,7 @@
 /**
  * Records what a release offers to programs and what it stores, for the tests beside this file:
  *
- *     node_modules/.bin/node test/released/testing/record.ts 0.5.0
+ *     node_modules/.bin/node test/released/testing/record.ts 0.6.0
  *
  * It takes the release from git, runs its replicas with the same programs as the tests, and writes
  * `answers.json`, `names.json` and `commands.json` into the folder of the release. Below `data/` it keeps
@@ -35,6 +35,7 @@ import { recordStandby, useStandby } from './stored-standby.ts';
 import { blockClients, storeTypes } from './stored-types.ts';
 import { partsOf, post, snapshotDuringUpload, storeVersion4 } from './stored-version-4.ts';
 import { storeVersion6, useIndexes } from './stored-version-6.ts';
+import { storeVersion7, useVersion7 } from './stored-version-7.ts';
 
 const { name: releaseName, commit } = releaseNamed(process.argv[2] ?? '');
 
@@ -68,6 +69,7 @@ test(`records the snapshots of ${releaseName}`, async (t) => {
   await storeTypes(full, await full.leader());
   await storeVersion4(full, await full.leader(), 'snapshot');
   await storeVersion6(full, await full.leader(), 'snapshot');
+  await storeVersion7(full, await full.leader(), 'snapshot');
   await full.kill(left);
   await overfillLog(full, await full.leader());
   // Replicas postpone their snapshots while clients overwrite the same keys.
@@ -98,6 +100,7 @@ test(`records the snapshots of ${releaseName}`, async (t) => {
     await snapshotDuringUpload(cluster, last);
     await storeVersion4(cluster, last, 'tail');
     await storeVersion6(cluster, last, 'tail');
+    await storeVersion7(cluster, last, 'tail');
     const connection = await RespConnection.open(cluster.address(last).redisPort);
     await connection.ask('SET', 'written last', name);
     connection.close();
@@ -114,6 +117,7 @@ for (const kept of ['log-alone', 'trimmed', 'from-a-peer']) {
     unpackDirectory(recordedPath(releaseName, `data/${kept}`), path.join(directory, 'replica-0'));
     const cluster = await RealCluster.start(t, 1, { program, directory });
     writeRecorded(releaseName, `data/${kept}.searches.json`, await useIndexes(cluster, partsOf(kept)));
+    writeRecorded(releaseName, `data/${kept}.version-7.json`, await useVersion7(cluster, partsOf(kept)));
   });
 }
 
@@ -154,6 +158,7 @@ async function recordAlone(t: TestContext, program: string, paxosctl: string): P
   await storeTypes(alone, 0);
   await storeVersion4(alone, 0, 'tail');
   await storeVersion6(alone, 0, 'tail');
+  await storeVersion7(alone, 0, 'tail');
   await blockClients(t, alone, 0);
   await describe(alone, 0, 'log-alone');
   const backup = path.join(alone.directory, 'backup');
