@@ -103,7 +103,8 @@ for (const version of [7, 8]) {
       await assertRefused(client, 'SET order later');
       succeeded(await paxosctlAt(cluster, [0], ['import', '--keep', '--to-database', '2']));
       assert.equal(await call(client, 'SET', 'order', 'later'), 'OK');
-      if (version === 7) assert.match((await popped) ?? '', /first/);
+      // At version 7, the worker goes on waiting, unless the leader has ended its wait in the meantime.
+    assert.match((await popped) ?? '', /^-READONLY |first/);
 
       await client.ask('FLUSHDB');
       await abandonCopy(t, cluster, '--to-database', '2');
