@@ -26,7 +26,7 @@ export function withOwnSecret(access: CredentialFiles, directory: string): Crede
     }
   } catch (error) {
     if (!isSystemError(error)) throw error;
-    throw new InvalidInput('--dir', directory, `must be a writable directory (${error.code})`);
+    throw new InvalidInput('--dir', directory, `must be a writable directory (${error.message})`);
   }
   return { ...access, clusterSecret: file, isSecretOptional: true };
 }
