@@ -1,4 +1,5 @@
 /** What `npm start` prints. */
+import { suggestedCommand } from '../lib/suggested-command.ts';
 import { type Ownership, rangeText } from '../lib/sharding/ownership.ts';
 import type { CredentialFiles } from '../src/process/options/credential-options.ts';
 import type { SentinelChoice } from '../src/process/options/sentinel-options.ts';
@@ -110,9 +111,9 @@ export function describeSwitchover(
     'to-ca-file': access.tls?.authority,
   };
   const options = Object.entries(values).flatMap(([name, value]) =>
-    value === undefined ? [] : [`--${name} ${quoted(value)}`],
+    value === undefined ? [] : [`--${name}`, value],
   );
-  return `To make it the primary: paxosctl switchover ${options.join(' ')}`;
+  return `To make it the primary: ${suggestedCommand(['paxosctl', 'switchover', ...options])}`;
 }
 
 function describeSentinel({ port, masterName }: SentinelChoice, addresses: readonly Addresses[]): string {
@@ -122,13 +123,8 @@ function describeSentinel({ port, masterName }: SentinelChoice, addresses: reado
 
 /** The credentials for `redis-cli`; the password stays in its file. */
 function redisCliOptions({ password, tls }: CredentialFiles): string {
-  const secure = tls === undefined ? '' : ` --tls --cacert ${quoted(tls.authority)}`;
+  const secure = tls === undefined ? '' : ` --tls --cacert ${suggestedCommand([tls.authority])}`;
   const shown = tls?.clientAuthority === undefined ? '' : ' --cert CERTIFICATE --key KEY';
-  const given = password === undefined ? '' : ` -a "$(head -n 1 ${quoted(password)})"`;
+  const given = password === undefined ? '' : ` -a "$(head -n 1 ${suggestedCommand([password])})"`;
   return secure + shown + given;
-}
-
-/** Quotes a file name as a single shell word. */
-function quoted(name: string): string {
-  return /^[\w./:-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
 }
