@@ -1,5 +1,5 @@
 /** Finds the passwords for the bindings of one cluster, and those that its replicas must accept. */
-import { passwordsIn } from '../desired/cluster-secret.ts';
+import { passwordsIn, userPasswordsIn } from '../desired/cluster-secret.ts';
 import type {
   Binding,
   DesiredStateInput,
@@ -48,7 +48,7 @@ export class LiveBindings {
     const given = new Map([[DEFAULT_USER, ofDefault], ...ofUsers]);
     const validPasswords = this.#validPasswords(given);
     const passwordsOf = (user: string): readonly string[] =>
-      validPasswords.get(user)?.passwords ?? passwordsIn(given.get(user)?.password);
+      validPasswords.get(user)?.passwords ?? givenPasswordsOf(user, given);
     const userPasswords = new Map(ofUsers);
     for (const [user, { passwords }] of validPasswords)
       if (user !== DEFAULT_USER) userPasswords.set(user, { password: passwords.join('\n') });
@@ -73,7 +73,7 @@ export class LiveBindings {
     const seconds = spec.auth.previousPasswordSeconds ?? 0;
     const valid = new Map<string, ValidPasswords>();
     for (const user of usersWithPreviousPassword(this.#cluster)) {
-      const lines = passwordsIn(given.get(user)?.password);
+      const lines = givenPasswordsOf(user, given);
       const history = { stored: storedPasswords(data, user), bound: this.#bound(user)?.password };
       const entry =
         lines.length === 0
@@ -119,4 +119,9 @@ export class LiveBindings {
       secret && { password: dataOf(secret)?.[PASSWORD_KEY], ...(changesAt !== undefined && { changesAt }) }
     );
   }
+}
+
+function givenPasswordsOf(user: string, given: ReadonlyMap<string, UserPassword>): string[] {
+  const text = given.get(user)?.password;
+  return user === DEFAULT_USER ? passwordsIn(text) : userPasswordsIn(text);
 }

@@ -49,6 +49,16 @@ test('replicas get a hash of each password, and none for a user whose Secret is 
   ]);
 });
 
+test('a comment without a space is no password, and the status says so', async () => {
+  const given = new Map([['shop', { password: '#production\nreal\n' }]]);
+  const [shop] = await applyUsers({ ...input, userPasswords: given }, [], ([sent]) => {
+    assert.equal(sent?.rules, `on +get resetpass #${hash('real')}`);
+    return Promise.resolve(new Map());
+  });
+  assert.equal(shop?.ready, false);
+  assert.match(shop.message ?? '', /^a line of the Secret demo-user-shop begins with #/);
+});
+
 test('a user that has left the spec stays in the status until the cluster has deleted it', async () => {
   const before = [{ name: 'gone', secretName: 'demo-user-gone', ready: true }];
   const failed = await applyUsers(inputExample({}), before, () =>

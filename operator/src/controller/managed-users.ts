@@ -3,7 +3,7 @@
  * to their log unless something has changed.
  */
 import { createHash } from 'node:crypto';
-import { passwordsIn } from '../desired/cluster-secret.ts';
+import { passwordsIn, userPasswordsIn } from '../desired/cluster-secret.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import { userBindingName, userSecretName } from '../desired/names.ts';
 import { DEFAULT_USER, passwordSources } from '../desired/password-sources.ts';
@@ -35,12 +35,16 @@ export async function applyUsers(
   const users = (spec.users ?? []).map((user) => {
     const { password, lacking } = userPasswords.get(user.name) ?? {};
     const secretName = userSecretName(metadata.name, user);
-    const hashes = passwordsIn(password).map((each) => `#${passwordHash(each)}`);
+    const hashes = userPasswordsIn(password).map((each) => `#${passwordHash(each)}`);
     const database = user.database === undefined ? [] : [`db=${user.database}`];
     // Without a password nobody can authenticate as this user.
     const rules = ['on', ...database, user.rules, 'resetpass', ...hashes].join(' ');
+    const doubt =
+      passwordsIn(password).length > hashes.length
+        ? `a line of the Secret ${secretName} begins with # and is not accepted as a password: add a space after the # of a comment, or replace the password`
+        : undefined;
     const fault =
-      hashes.length > 0 ? undefined : (lacking ?? `the Secret ${secretName} contains no password`);
+      doubt ?? (hashes.length > 0 ? undefined : (lacking ?? `the Secret ${secretName} contains no password`));
     const binding = spec.shardOf === undefined && { bindingName: userBindingName(metadata.name, user.name) };
     return { name: user.name, secretName, ...binding, rules, fault };
   });

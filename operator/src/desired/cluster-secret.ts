@@ -32,6 +32,11 @@ export function passwordsIn(text = ''): string[] {
   return secretsIn(text.replace(/^\uFEFF/, ''));
 }
 
+/** For `spec.users`. Replicas refuse a file with a line such as `#production`, but never see these Secrets. */
+export function userPasswordsIn(text?: string): string[] {
+  return passwordsIn(text).filter((line) => !line.startsWith('#'));
+}
+
 /**
  * The first secret in the file, as the value of an HTTP header: one character per byte. Replicas accept each
  * secret in the file.
