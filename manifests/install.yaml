@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: e031c517f61963cc4d4f000feadabb1b9b70190e993e8bced599e65b26fb7090
+# sha256 of the chart's files: 29a616222e75c568fbde71347e505bc5b0453ad5fbee89cc1bafe134e35d132c
 ---
 apiVersion: v1
 kind: Namespace
@@ -1504,11 +1504,10 @@ spec:
                   default:
                     type: ClusterIP
                 writeService:
-                  description: Settings of the Service <name>-leader, which always exists. It routes to the leader.
+                  description: Settings of the Service <name>-leader, which always exists. It routes to the leader. It has the same fields as spec.service.
                   type: object
                   properties:
                     type:
-                      description: The type of the Service.
                       type: string
                       enum:
                         - ClusterIP
@@ -1516,11 +1515,9 @@ spec:
                         - LoadBalancer
                       default: ClusterIP
                     labels:
-                      description: Labels of the Service.
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: A label value.
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
@@ -1532,11 +1529,9 @@ spec:
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                           message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     annotations:
-                      description: Annotations of the Service, for example for load balancers and DNS.
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: Any text.
                         type: string
                         maxLength: 4096
                       x-kubernetes-validations:
@@ -1545,85 +1540,71 @@ spec:
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                           message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     nodePorts:
-                      description: The node ports. By default, Kubernetes assigns them.
                       type: object
                       properties:
                         redis:
-                          description: The node port for Redis clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         http:
-                          description: The node port for HTTP clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         cluster:
-                          description: The node port for Redis Cluster clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                     trafficDistribution:
-                      description: Set it to lead new connections to a replica in the zone of the client, if one is ready. Both values mean the same, and work on every supported version of Kubernetes.
                       type: string
                       enum:
                         - PreferSameZone
                         - PreferClose
                     externalTrafficPolicy:
-                      description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
                       enum:
                         - Cluster
                         - Local
                     loadBalancerClass:
-                      description: Which controller provides the load balancer.
                       type: string
                       maxLength: 317
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                           message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                     loadBalancerSourceRanges:
-                      description: The client IP ranges that the load balancer allows.
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       items:
-                        description: A CIDR range.
                         type: string
                         maxLength: 43
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                     external:
-                      description: The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.
                       type: object
                       required:
                         - host
                       properties:
                         host:
-                          description: A DNS name or an IP address. It is added to the certificate that the operator or cert-manager issues.
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
                               message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
                         redisPort:
-                          description: The external port for Redis clients. Defaults to 6379, or to nodePorts.redis for a NodePort Service.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         clusterPort:
-                          description: The external port for Redis Cluster clients. Defaults to 5379, or to nodePorts.cluster for a NodePort Service.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                     allowWithoutTls:
-                      description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
                       type: boolean
                   x-kubernetes-validations:
                     - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
@@ -1642,11 +1623,10 @@ spec:
                       message: must have the fields redis and cluster if a NodePort Service has an external address
                       fieldPath: .nodePorts
                 readService:
-                  description: Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable.
+                  description: Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable. It has the same fields as spec.service.
                   type: object
                   properties:
                     type:
-                      description: The type of the Service.
                       type: string
                       enum:
                         - ClusterIP
@@ -1654,11 +1634,9 @@ spec:
                         - LoadBalancer
                       default: ClusterIP
                     labels:
-                      description: Labels of the Service.
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: A label value.
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
@@ -1670,11 +1648,9 @@ spec:
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                           message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     annotations:
-                      description: Annotations of the Service, for example for load balancers and DNS.
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: Any text.
                         type: string
                         maxLength: 4096
                       x-kubernetes-validations:
@@ -1683,85 +1659,71 @@ spec:
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                           message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     nodePorts:
-                      description: The node ports. By default, Kubernetes assigns them.
                       type: object
                       properties:
                         redis:
-                          description: The node port for Redis clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         http:
-                          description: The node port for HTTP clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         cluster:
-                          description: The node port for Redis Cluster clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                     trafficDistribution:
-                      description: Set it to lead new connections to a replica in the zone of the client, if one is ready. Both values mean the same, and work on every supported version of Kubernetes.
                       type: string
                       enum:
                         - PreferSameZone
                         - PreferClose
                     externalTrafficPolicy:
-                      description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
                       enum:
                         - Cluster
                         - Local
                     loadBalancerClass:
-                      description: Which controller provides the load balancer.
                       type: string
                       maxLength: 317
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                           message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                     loadBalancerSourceRanges:
-                      description: The client IP ranges that the load balancer allows.
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       items:
-                        description: A CIDR range.
                         type: string
                         maxLength: 43
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                     external:
-                      description: The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.
                       type: object
                       required:
                         - host
                       properties:
                         host:
-                          description: A DNS name or an IP address. It is added to the certificate that the operator or cert-manager issues.
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
                               message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
                         redisPort:
-                          description: The external port for Redis clients. Defaults to 6379, or to nodePorts.redis for a NodePort Service.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         clusterPort:
-                          description: The external port for Redis Cluster clients. Defaults to 5379, or to nodePorts.cluster for a NodePort Service.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                     allowWithoutTls:
-                      description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
                       type: boolean
                   x-kubernetes-validations:
                     - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'

@@ -7,29 +7,30 @@ const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 
 export const REPORTED_EVENTS = words(`
   accept-failed applied apply-interrupted archive-credentials archive-damaged archive-failed archive-gap
-  archive-locked archive-recovered archive-shard archive-started backup-aborted backup-removed
-  backup-unconfirmed backup-verified bad-option bootstrap-waits cannot-listen caught-up client-closed
-  client-cut client-opened clients-closed closing-client cluster-ambiguous cluster-found cluster-replaced
-  cluster-role command-done connection-closed connection-failed connection-moved connections-refused
-  contents-agree contents-checked copy-waits crashed data-quota-overridden database-flushed dequeued
-  digests-differ directory-unavailable disk-failed disk-handover disk-hung disk-resumed diverged
-  drain-incomplete dropped-for-disk event-dropped file-damaged file-read-again file-refused file-repaired
-  files-invalid files-reloaded following founds-cluster frame-dropped fresh gateway-expired halted
-  high-water-mark histories-differ informer-failed leader-changed leader-lost leadership lease-failed
-  lease-lost lines-left-out lingering link-down link-up listed listed-again liveness-failed loading log-cut
-  log-level log-synced log-time-agrees log-time-ahead log-unreadable lookup-failed mark-failed memory-low
-  memory-resized memory-too-small no-space peer-port-failed peer-reached peer-round-trip peer-unreachable
-  pipelines-slowed plaintext-allowed pops-dropped pops-requeued possible-copy preallocation-failed
-  primary-changed quarantine-ended quarantined read-failed read-round-done received reconcile-failed
-  reconciled refused-access refused-directory refused-for-limit refused-link replica-left replica-nearest
-  replica-preferred replica-unusable replica-usable replication-resumed replication-stopped
-  replicator-credentials replicator-failed replicator-recovered request-done request-refused retention-ended
-  retired round-done runtime-warning safe-quota-not-enforced script-budget-too-large script-too-large sent
-  sentinel-event shard-displaced shard-messages-lost shard-reached shard-slots shard-split shard-unreachable
-  sharding-refusals shutting-down snapshot-dropped snapshot-given-up snapshot-installed snapshot-taken
-  split-waiting standby-awaited standby-promoted standby-silent standby-stopped started step-logged
-  step-refused stopping stranger switchover tls traces-lost traces-variable-refused unavailable version-held
-  writes-refused writes-resumed
+  archive-locked archive-recovered archive-shard archive-standby archive-standby-awaited archive-started
+  backup-aborted backup-removed backup-unconfirmed backup-verified bad-option bootstrap-waits cannot-listen
+  caught-up client-closed client-cut client-opened clients-closed closing-client cluster-ambiguous
+  cluster-found cluster-replaced cluster-role command-done connection-closed connection-failed
+  connection-moved connections-refused contents-agree contents-checked copy-waits crashed
+  data-quota-overridden database-flushed dequeued digests-differ directory-unavailable disk-failed
+  disk-handover disk-hung disk-resumed diverged drain-incomplete dropped-for-disk event-dropped file-damaged
+  file-read-again file-refused file-repaired files-invalid files-reloaded following founds-cluster
+  frame-dropped fresh gateway-expired halted high-water-mark histories-differ informer-failed leader-changed
+  leader-lost leadership lease-failed lease-lost lines-left-out lingering link-down link-up listed
+  listed-again liveness-failed loading log-cut log-level log-synced log-time-agrees log-time-ahead
+  log-unreadable lookup-failed mark-failed memory-low memory-resized memory-too-small no-space
+  peer-port-failed peer-reached peer-round-trip peer-unreachable pipelines-slowed plaintext-allowed
+  pops-dropped pops-requeued possible-copy preallocation-failed primary-changed quarantine-ended quarantined
+  read-failed read-round-done received reconcile-failed reconciled refused-access refused-directory
+  refused-for-limit refused-link replica-left replica-nearest replica-preferred replica-unusable
+  replica-usable replication-resumed replication-stopped replicator-credentials replicator-failed
+  replicator-recovered request-done request-refused retention-ended retired round-done runtime-warning
+  safe-quota-not-enforced script-budget-too-large script-too-large sent sentinel-event shard-displaced
+  shard-messages-lost shard-reached shard-slots shard-split shard-unreachable sharding-refusals
+  shutting-down snapshot-dropped snapshot-given-up snapshot-installed snapshot-taken split-waiting
+  standby-awaited standby-promoted standby-silent standby-stopped started step-logged step-refused stopping
+  stranger switchover tls traces-lost traces-variable-refused unavailable version-held writes-refused
+  writes-resumed
 `);
 
 export const REPORTED_FIELDS = words(`

@@ -47,6 +47,11 @@ async function upgradeFrom(world: World, release: Release): Promise<void> {
     path.join(directory, 'charts', 'paxoskv-cluster'),
   );
   await cluster.healthy(CREATION_TIMEOUT_MS);
+  // Since 0.7.0, its replicas must be told that they have no password.
+  const open = new Cluster(world.namespace, 'open');
+  await open.apply({ ...SMALL_SPEC, replicas: 1, image: images.node, auth: { enabled: false } });
+  await open.healthy(CREATION_TIMEOUT_MS);
+  const livesOfOpen = await livesOf(open);
   const load = await world.load(cluster);
   const lives = await livesOf(cluster);
   // Release 0.4.0 introduced automatic replacements, and the label by which the Service selects its pods.
@@ -78,6 +83,12 @@ async function upgradeFrom(world: World, release: Release): Promise<void> {
     if (image === OPERATOR_IMAGE) await assertUntracked(world.namespace);
     world.log(`the operator is ${what}: ${leader} is active, and no pod has restarted`);
   }
+
+  await open.healthy(OBSERVED_MS);
+  assert.deepEqual(await livesOf(open), livesOfOpen, 'the cluster without a password has not restarted');
+  await open.patch({ image: NODE_IMAGE });
+  await open.healthy(ROLLED_MS);
+  assert.equal((await open.pods())[0]?.spec.containers[0]?.image, NODE_IMAGE);
 
   installCluster(cluster, {});
   await cluster.healthy(OBSERVED_MS);

@@ -8,6 +8,7 @@ import {
   matching,
   optional,
   record,
+  repeated,
   required,
   type Rule,
   text,
@@ -142,13 +143,15 @@ export const SERVICE = record(
   },
 );
 
-export const WRITE_SERVICE: typeof SERVICE = {
-  ...SERVICE,
+const LIKE_SERVICE = repeated(SERVICE, 'spec.service');
+
+export const WRITE_SERVICE: typeof LIKE_SERVICE = {
+  ...LIKE_SERVICE,
   meaning: 'Settings of the Service <name>-leader, which always exists. It routes to the leader.',
 };
 
-export const READ_SERVICE: typeof SERVICE = {
-  ...SERVICE,
+export const READ_SERVICE: typeof LIKE_SERVICE = {
+  ...LIKE_SERVICE,
   meaning:
     'Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable.',
 };
