@@ -132,5 +132,6 @@ async function write(cluster: Cluster, first: number, value: string): Promise<st
 
 /** All keys with their values. */
 async function keysOf(cluster: Cluster): Promise<string[]> {
-  return (await inPod(cluster, 'paxosctl export')).trim().split('\n').toSorted();
+  const lines = (await inPod(cluster, 'paxosctl export')).split('\n');
+  return lines.filter((line) => line.startsWith('{"key":')).toSorted();
 }
