@@ -27,11 +27,11 @@ export async function downloadBackup(
   const { name } = cluster.metadata;
   checkOutputFile(file);
   const admin = new AdminPorts(kubectl, cluster);
-  const { pod, upToDate } = await sourceOf(kubectl, admin, name);
+  const { pod, whyStale } = await sourceOf(kubectl, admin, name);
+  const upToDate = whyStale === undefined;
   if (!upToDate) {
-    const doubt = `${name} has no leader, so ${pod} may lack the last acknowledged writes`;
-    if (!line.has('allow-stale'))
-      throw refused(doubt, 'wait for a leader, or add --allow-stale to save what that replica has');
+    const doubt = `${name} ${whyStale}, so ${pod} may lack the last acknowledged writes`;
+    if (!line.has('allow-stale')) throw refused(doubt, 'add --allow-stale to save what that replica has');
     output.warn(doubt);
   }
   const target = await openOutputFile(file);
@@ -53,15 +53,19 @@ async function sourceOf(
   kubectl: Kubectl,
   admin: AdminPorts,
   name: string,
-): Promise<{ pod: string; upToDate: boolean }> {
+): Promise<{ pod: string; whyStale: string | undefined }> {
   let replicas = await admin.survey();
   const leader = leaderOf(replicas)?.status;
   if (leader === undefined) {
     const [best] = joined(replicas);
     if (best === undefined)
       throw unavailable(kubectl, replicas, name, `no replica of ${name} is running and has data`);
-    return { pod: best.name, upToDate: false };
+    return { pod: best.name, whyStale: 'has no leader' };
   }
+  const { role = 'primary', ownership = null } = leader.replication ?? {};
+  // During a split, the backup of the source has the keys that its new shard has not taken yet.
+  const whyStale =
+    role === 'primary' || ownership !== null ? undefined : `is not the primary (its role is ${role})`;
   // A new leader has accepted every slot that its predecessor chose, but may not know yet that they are
   // chosen.
   const slot = Math.max(leader.chosen, leader.durable);
@@ -70,7 +74,7 @@ async function sourceOf(
       ({ status }) => status.cluster === leader.cluster && status.applied >= slot,
     );
     const source = current.find(({ status }) => status.id !== leader.id) ?? current[0];
-    if (source !== undefined) return { pod: source.name, upToDate: true };
+    if (source !== undefined) return { pod: source.name, whyStale };
     replicas = await admin.survey();
   }
   throw unavailable(kubectl, replicas, name, `no replica of ${name} has applied slot ${slot}`);

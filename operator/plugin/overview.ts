@@ -58,6 +58,8 @@ export interface Overview {
   readonly data: { readonly bytes: number; readonly quotaBytes: number } | null;
   /** Why writes that add data are refused, or null if no ready replica says that they are. */
   readonly writesRefused: WritesRefused | null;
+  /** Present while a live migration from Redis keeps clients from writing. */
+  readonly unfinishedMigration?: string | undefined;
   /** Null unless the cluster has a standby or is one. */
   readonly replication: ReplicationStatus | null;
   /** The gateways whose pipelines the order `connection` has recently slowed down. */
@@ -106,6 +108,7 @@ export function overviewOf(
       joined(replicas).find((each) => each.status.ready && each.status.writesRefused !== undefined)?.status
         .writesRefused ??
       null,
+    unfinishedMigration: leader?.status.unfinishedMigration,
     replicas: pods.map((pod) =>
       rowOf(
         pod,

@@ -42,6 +42,7 @@ const PURE_DEPENDENCIES = [
   'node:zlib',
   'porter2',
   'node/lib/addresses.ts',
+  'node/lib/admin-api/capacity.ts',
   'node/lib/admin-api/divergence.ts',
   'node/lib/admin-api/halt.ts',
   'node/lib/admin-api/leader.ts',

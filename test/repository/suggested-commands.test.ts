@@ -20,7 +20,6 @@ const HARMLESS = [
   'kubectl paxoskv restore --help',
   '`kubectl ${verb}: ${reason}`',
   'paxosctl ${command} --dir=next.unfinished',
-  'To make it the primary: paxosctl switchover',
 ];
 const WITH_ID = /paxosctl member \w+ \$\{(?:[\w.]*\bid|found)\}/g;
 

@@ -1811,7 +1811,7 @@ PaxosKVClusterNotWritable: |
 
   The operator reports the condition `Writable` as False, and neither
   [PaxosKVQuotaReached](docs/runbooks/PaxosKVQuotaReached.md) nor [PaxosKVWritesStoppedByDisk](docs/runbooks/PaxosKVWritesStoppedByDisk.md)
-  is active. There are four possible causes:
+  is active. There are five possible causes:
 
   - One database has reached [its own quota](docs/develop/eviction.md).
   - A replica is [low on memory](docs/operate/memory.md#near-the-limit).
@@ -1819,6 +1819,7 @@ PaxosKVClusterNotWritable: |
     this, but they cannot fire if Prometheus does not scrape the replicas.
   - A primary [has restarted](docs/operate/standby.md#restarts-of-the-primary), and has no news of its standby. It
     then refuses deletes too.
+  - A live migration from Redis has not switched yet, so clients can only read.
 
   ## Impact
 
@@ -1841,6 +1842,7 @@ PaxosKVClusterNotWritable: |
   - If a replica is low on memory, give it [more memory](docs/runbooks/PaxosKVMemoryNearlyFull.md#more-memory).
   - If the reason is `AwaitingStandby`, let the two clusters reach each other. Otherwise, make sure that the
     standby was not promoted, and run the command in the condition's message.
+  - If the reason is `MigrationUnfinished`, finish the migration, or silence the alert until you do.
   - If the whole cluster is full, [raise the quota](docs/runbooks/PaxosKVQuotaReached.md#mitigation) or [enlarge the
     volumes](docs/runbooks/PaxosKVDiskNearlyFull.md#mitigation).
 PaxosKVClusterDegraded: |

@@ -34,7 +34,10 @@ export const BACKUP: Command = {
   options: [
     { name: 'file', value: 'FILE', help: 'write to this new file, or to standard output with -' },
     { ...SHARD_OPTION, help: 'write only this shard to --file' },
-    { name: 'allow-stale', help: 'write --file even without a quorum, although it may lack the last writes' },
+    {
+      name: 'allow-stale',
+      help: 'write --file even if it may lack writes: without a quorum, or from a standby',
+    },
     ...WAIT_OPTIONS,
   ],
   run(invocation) {

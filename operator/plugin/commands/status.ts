@@ -168,6 +168,7 @@ function textOf(overview: Overview, cluster: PaxosCluster): string {
     `Cluster:   ${namespace}/${name}${clusterId === null ? '' : ` (${clusterId})`}`,
     `Health:    ${health}: ${MEANINGS[health][1]}`,
     ...(overview.writesRefused === null ? [] : [`Writes:    ${overview.writesRefused.message}`]),
+    ...(overview.unfinishedMigration === undefined ? [] : [`Writes:    ${overview.unfinishedMigration}`]),
     ...(overview.replication === null ? [] : [`Role:      ${roleText(overview.replication)}`]),
     `Leader:    ${recorded === undefined ? (leader ?? '-') : `${recorded}, as the operator last saw it`}`,
     `Voters:    ${voters.total === 0 ? '-' : `${voters.reachable} of ${voters.total} reachable (quorum: ${voters.quorum})`}`,

@@ -84,6 +84,12 @@ const cases: [string, Observed, string, RegExp?][] = [
     'AwaitingStandby',
     /standby b{32}.*"kubectl exec demo-0 --namespace=shop -- paxosctl resume-writes --standby-is-not-promoted"/,
   ],
+  [
+    'a live migration has not switched yet',
+    answering(healthy(), { 0: { unfinishedMigration: 'Clients cannot write.' } }),
+    'MigrationUnfinished',
+    /^Clients cannot write\. .*--switch/,
+  ],
   ['the quota is reached', refusing('quota'), 'QuotaReached', /^It has 37 MiB\. .*spec\.engine\.dataQuota/],
   ['the disks are full', refusing('disk'), 'DiskFull', /spec\.storage\.size/],
   ['a follower is low on memory', refusing('memory', 2), 'MemoryLow'],

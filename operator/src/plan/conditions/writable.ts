@@ -1,4 +1,4 @@
-import type { RefusalCause } from '../../../../node/lib/admin-api/capacity.ts';
+import { MIGRATION_ADVICE, type RefusalCause } from '../../../../node/lib/admin-api/capacity.ts';
 import { NOT_PRIMARY, withoutOtherShards } from '../../resource/status/conditions.ts';
 import { steadyMessage } from '../backup-status.ts';
 import type { ClusterState } from '../cluster-state.ts';
@@ -22,10 +22,14 @@ const REFUSALS = {
 } satisfies Record<RefusalCause, { reason: Reason; advice: string }>;
 
 const AWAITING_STANDBY = 'AwaitingStandby';
+const MIGRATION_UNFINISHED = 'MigrationUnfinished';
 
 /** Whether a primary serves clients, and refuses writes. */
 export function refusesWrites({ type, reason }: Pick<Condition, 'type' | 'reason'>): boolean {
-  return type === 'Writable' && (reason === AWAITING_STANDBY || lacksRoom(reason));
+  return (
+    type === 'Writable' &&
+    (reason === AWAITING_STANDBY || reason === MIGRATION_UNFINISHED || lacksRoom(reason))
+  );
 }
 
 function lacksRoom(reason: string): boolean {
@@ -68,6 +72,14 @@ export function writable({ observed, view }: ClusterState, available: Condition)
     };
   const awaiting = awaitedStandby(observed, view);
   if (awaiting !== undefined) return awaiting;
+  const migration = view.leader.report?.unfinishedMigration;
+  if (migration !== undefined)
+    return {
+      type,
+      status: 'False',
+      reason: MIGRATION_UNFINISHED,
+      message: `${migration} ${MIGRATION_ADVICE}`,
+    };
   // A replica that is low on memory refuses only its own clients, and one that is not ready has none.
   const serving = [view.leader, ...view.members.filter(({ caughtUp }) => caughtUp)];
   const [refused] = serving.flatMap(({ report }) => report?.writesRefused ?? []);

@@ -81,6 +81,7 @@ export const REASONS = [
   'MembersUpdated',
   'MemoryLow',
   'MemorySufficient',
+  'MigrationUnfinished',
   'MonitorMissing',
   'MonitoringReady',
   'NoAnswer',
