@@ -104,7 +104,7 @@ for (const version of [7, 8]) {
       succeeded(await paxosctlAt(cluster, [0], ['import', '--keep', '--to-database', '2']));
       assert.equal(await call(client, 'SET', 'order', 'later'), 'OK');
       // At version 7, the worker goes on waiting, unless the leader has ended its wait in the meantime.
-    assert.match((await popped) ?? '', /^-READONLY |first/);
+      assert.match((await popped) ?? '', /^-READONLY |first/);
 
       await client.ask('FLUSHDB');
       await abandonCopy(t, cluster, '--to-database', '2');
@@ -113,3 +113,13 @@ for (const version of [7, 8]) {
     },
   );
 }
+
+test('the user of one database cannot make the others refuse writes', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const client = await connectTo(t, cluster.address(0).redisPort);
+  await call(client, 'SELECT', '1');
+  await call(client, 'HSET', 'paxosctl-import:state', 'scope', 'all');
+  await assertRefused(client, 'SET order later');
+  await call(client, 'SELECT', '0');
+  assert.equal(await call(client, 'SET', 'order', 'later'), 'OK');
+});

@@ -10,6 +10,10 @@ const TYPED_WORD = 'the word as it was typed now ranks above other words with it
 const LISTS_BLOOM = 'the list includes the module of Bloom filters now';
 const IN_DATABASE_1 = 'the program is in database 1 now, and has copied one of its keys to database 0';
 
+const EXISTING_KEYS = {
+  'paxosctl 45 import exported': 'it overwrote existing keys, which now needs --existing replace',
+};
+
 const CLUSTER_DATABASES = {
   'redisCluster 4 SELECT 1': SUPPORTED,
   'redisCluster 67 DBSIZE': IN_DATABASE_1,
@@ -22,23 +26,28 @@ const DATABASES = {
 };
 
 export const MENDED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  '0.5.0': Object.fromEntries(
-    ['version6', 'gatewayVersion6'].flatMap((port) => [
-      [`${port} 52 MODULE LIST`, LISTS_BLOOM],
-      [`${port} 61 FT.CREATE other SCHEMA p GEO`, SUPPORTED],
-      [`${port} 69 FT.SEARCH h dog WITHSCORES SCORER TFIDF INFIELDS 1 t RETURN 3 n AS number`, TYPED_WORD],
-      [`${port} 86 FT.AGGREGATE h *`, SUPPORTED],
-    ]),
-  ),
+  '0.6.0': EXISTING_KEYS,
+  '0.5.0': {
+    ...EXISTING_KEYS,
+    ...Object.fromEntries(
+      ['version6', 'gatewayVersion6'].flatMap((port) => [
+        [`${port} 52 MODULE LIST`, LISTS_BLOOM],
+        [`${port} 61 FT.CREATE other SCHEMA p GEO`, SUPPORTED],
+        [`${port} 69 FT.SEARCH h dog WITHSCORES SCORER TFIDF INFIELDS 1 t RETURN 3 n AS number`, TYPED_WORD],
+        [`${port} 86 FT.AGGREGATE h *`, SUPPORTED],
+      ]),
+    ),
+  },
   '0.4.0': {
+    ...EXISTING_KEYS,
     ...CLUSTER_DATABASES,
     'shard 0 clusterPort 8 SELECT 1': SUPPORTED,
     'shard 1 clusterPort 8 SELECT 1': SUPPORTED,
     'shard 0 clusterPort 9 GET {a}whole': 'the program is in database 1 now, which this shard serves',
     'shard 1 clusterPort 9 GET {a}whole': 'the program is in database 1 now, which shard 0 serves',
   },
-  '0.3.0': CLUSTER_DATABASES,
-  '0.2.0': DATABASES,
+  '0.3.0': { ...EXISTING_KEYS, ...CLUSTER_DATABASES },
+  '0.2.0': { ...EXISTING_KEYS, ...DATABASES },
   '0.1.0': {
     ...DATABASES,
     'redis 128 ASKING': STANDALONE,

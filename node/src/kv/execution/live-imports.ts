@@ -45,10 +45,11 @@ export class LiveImports {
     const homes = all.filter(({ keyspace }) => keyspace.find(IMPORT_STATE_KEY)?.type === 'hash');
     if (homes.length === 0) return undefined;
     const states = homes.map(({ keyspace }) => openHash(keyspace, IMPORT_STATE_KEY));
+    // Only database 0 holds the state of a copy of all databases, so the user of another one cannot claim them.
+    const first = states[homes.findIndex(({ storage }) => storage.index === 0)];
     // A copy that release 0.6.0 has begun records its scope only in its checkpoint.
-    const coversAll = states.some(
-      (state) => state.get(SCOPE_FIELD) === 'all' || state.get('checkpoint')?.includes('"database":"all"'),
-    );
+    const coversAll =
+      first?.get(SCOPE_FIELD) === 'all' || first?.get('checkpoint')?.includes('"database":"all"') === true;
     return new LiveImports(
       coversAll ? 'all' : homes.map(({ storage }) => storage.index),
       states.flatMap((state) => state.get(ANNOUNCED_FIELD) ?? []),
