@@ -75,6 +75,10 @@ class Listener implements Subscriber {
     this.heard.add(payload);
   }
 
+  maySeeKeysOf(): boolean {
+    return true;
+  }
+
   invalidate(keys: readonly string[] | null): void {
     for (const key of keys ?? CACHED_KEYS) this.#cache.delete(key);
   }

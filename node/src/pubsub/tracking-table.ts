@@ -9,6 +9,8 @@ import { CUT_OFF_MS, ENTRY_BYTES, TRACKED_BYTES_MAX } from './limits.ts';
 export interface Cache {
   /** Null means all keys. */
   invalidate(keys: readonly string[] | null): void;
+  /** Whether the client may learn which keys of a database change. */
+  maySeeKeysOf(database: number): boolean;
 }
 
 interface Interest {
@@ -113,7 +115,7 @@ export class TrackingTable {
     // before it.
     for (const oldest of this.#byKey.keys()) {
       if (this.#fits(0.99)) break;
-      this.#invalidateKey(oldest, undefined);
+      this.#invalidateKey(oldest, () => true);
     }
   }
 
@@ -132,17 +134,26 @@ export class TrackingTable {
 
   #invalidateChanged(effects: readonly Effect[], author: Cache | undefined): void {
     this.#evict();
-    const changed = new Set<string>();
+    // The table ignores databases, as in Redis, but a client hears only of those that it may use.
+    const changed = new Map<string, number[]>();
     for (const effect of effects) {
       if (effect.kind === 'cleared' || effect.kind === 'overflow') this.invalidateAll();
-      else if ('key' in effect) changed.add(effect.key);
+      else if ('key' in effect) {
+        const databases = changed.get(effect.key) ?? [];
+        if (!databases.includes(effect.database)) changed.set(effect.key, [...databases, effect.database]);
+      }
     }
     if (changed.size === 0) return;
-    for (const key of changed) this.#invalidateKey(key, author);
+    const hears = (cache: Cache, key: string): boolean =>
+      cache !== author && changed.get(key)?.some((database) => cache.maySeeKeysOf(database)) === true;
+    for (const key of changed.keys()) this.#invalidateKey(key, hears);
     for (const [prefix, caches] of this.#byPrefix) {
-      const keys = [...changed].filter((key) => key.startsWith(prefix));
+      const keys = [...changed.keys()].filter((key) => key.startsWith(prefix));
       if (keys.length === 0) continue;
-      for (const cache of caches) if (cache !== author) this.#notify(cache, keys);
+      for (const cache of caches) {
+        const heard = keys.filter((key) => hears(cache, key));
+        if (heard.length > 0) this.#notify(cache, heard);
+      }
     }
   }
 
@@ -164,9 +175,9 @@ export class TrackingTable {
   }
 
   /** The key stays tracked for the client that wrote it, because that client may cache its own write. */
-  #invalidateKey(key: string, author: Cache | undefined): void {
+  #invalidateKey(key: string, hears: (cache: Cache, key: string) => boolean): void {
     for (const cache of this.#byKey.get(key) ?? []) {
-      if (cache === author) continue;
+      if (!hears(cache, key)) continue;
       this.#forget(cache, key);
       this.#notify(cache, [key]);
     }

@@ -11,7 +11,7 @@ import {
   unknownSubcommandOf,
 } from './catalog.ts';
 import type { Denial } from './denial.ts';
-import { databasesOf, databaseText } from './request-databases.ts';
+import { ALL_DATABASES, databasesOf, databaseText } from './request-databases.ts';
 import type { KeyAccess, SelectorRecord } from './rules.ts';
 
 /** A client's request, expressed as a Redis command. */
@@ -25,6 +25,8 @@ export interface Request {
   readonly writesPrefix?: boolean;
   /** The selected database. The default is 0. */
   readonly database?: number;
+  /** The request shows data of every database, whichever is selected. */
+  readonly showsAllDatabases?: boolean;
 }
 
 /** Receives the cost of a check in script steps, and may abort the check by throwing. */
@@ -33,6 +35,9 @@ export type Spend = (steps: number) => void;
 /** The cost of finding the keys of a request. */
 const SELECTOR_STEPS = 100;
 const CHARACTER_STEPS = 2;
+
+/** A gateway sends `PXKV.REVISION` on behalf of these commands, so it needs no permission of its own. */
+const DIVIDED_READS = ['mget', 'exists', 'touch', 'json.mget'];
 
 /** If several selectors deny a request, the client gets the denial that passed the most checks. */
 export interface RankedDenial extends Denial {
@@ -93,9 +98,10 @@ export class Selector {
     return this.#channels.some((glob) => matches(glob, channel, spend));
   }
 
-  #deniedDatabase({ name, args, prefix, database = 0 }: Request): number | undefined {
+  #deniedDatabase({ name, args, prefix, database = 0, showsAllDatabases }: Request): number | undefined {
     const allowed = this.#record.databases;
     if (allowed === undefined) return undefined;
+    if (showsAllDatabases === true) return ALL_DATABASES;
     const used = prefix === undefined ? databasesOf(name, args, database) : [database];
     return used.find((each) => !allowed.includes(each));
   }
@@ -116,6 +122,7 @@ export class Selector {
   }
 
   #allowsCommand(name: string, full: string, args: readonly string[]): boolean {
+    if (name === 'pxkv.revision') return DIVIDED_READS.some((read) => this.#allowsCommand(read, read, []));
     const { commands } = this.#record;
     let index = this.#decidingRules.get(full);
     if (index === undefined) {

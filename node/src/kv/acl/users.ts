@@ -60,6 +60,18 @@ export class User {
     return furthest;
   }
 
+  /**
+   * Whether pushes may name the keys of a database. A selector with neither a key pattern nor a rule about
+   * databases gives access to none, so it does not lift the restriction of another.
+   */
+  maySeeKeysOf(database: number): boolean {
+    const selectors = [this.record.root, ...this.record.selectors];
+    return (
+      selectors.every(({ databases }) => databases === undefined) ||
+      selectors.some(({ databases, keys }) => databases?.includes(database) ?? keys.length > 0)
+    );
+  }
+
   mayHear(channel: string, isPattern: boolean): boolean {
     return this.#selectors.some((selector) => selector.allowsChannel(channel, isPattern));
   }

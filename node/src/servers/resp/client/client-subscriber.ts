@@ -9,6 +9,7 @@ import type { Subscriber } from '../../../pubsub/subscriptions.ts';
 import { Failure, type Outcome, type ReplicaApi } from '../../../replica/replica-api.ts';
 import type { Protocol } from '../wire/client-reply.ts';
 import type { ClientHandle } from './client.ts';
+import { isHiddenChannel } from './database-access.ts';
 import type { Caller } from './caller.ts';
 import { encodePush } from '../wire/encoder.ts';
 import type { ChannelKind, SubscriberMode } from './push-modes.ts';
@@ -68,9 +69,10 @@ function closeAfterGap(connection: ClientHandle): void {
   else connection.disconnect('missed-messages', MISSED_MESSAGES);
 }
 
-function bookmarkedOutput(connection: ClientHandle): BookmarkedOutput {
+function bookmarkedOutput(connection: ClientHandle, replica: ReplicaApi): BookmarkedOutput {
   return {
     send: (message, matches, bookmark) => {
+      if (isHiddenChannel(replica, connection.client, message.channel)) return connection.push('', bookmark);
       let text = '';
       for (const pattern of matches) {
         // Beyond the limit, `push` closes the connection.
@@ -106,7 +108,10 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     this.#starting = startingSubscriptions;
     const { client } = connection;
     if (client.isResumable)
-      client.resumableSubscriber ??= new ResumableSubscriber(replica.broker, bookmarkedOutput(connection));
+      client.resumableSubscriber ??= new ResumableSubscriber(
+        replica.broker,
+        bookmarkedOutput(connection, replica),
+      );
   }
 
   get isSubscribed(): boolean {
@@ -185,6 +190,7 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
   }
 
   receive(message: ChannelMessage, pattern: string | undefined): void {
+    if (isHiddenChannel(this.#replica, this.#connection.client, message.channel)) return;
     this.#connection.push(encodeMessage(message, pattern, this.#connection.client.protocol));
   }
 

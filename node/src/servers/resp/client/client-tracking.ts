@@ -5,6 +5,7 @@ import type { Broker } from '../../../pubsub/broker.ts';
 import type { Cache } from '../../../pubsub/tracking-table.ts';
 import { Failure, type Outcome } from '../../../replica/replica-api.ts';
 import { pushInvalidation } from './client-subscriber.ts';
+import { maySeeKeysOf } from './database-access.ts';
 import type { Caller } from './caller.ts';
 import { encodePush } from '../wire/encoder.ts';
 import type { TrackingMode, TrackingOptions } from './push-modes.ts';
@@ -84,6 +85,10 @@ export class ClientTracking implements Cache, TrackingMode {
   answeredAtOnce(name: string, args: readonly string[], outcome: Outcome): void {
     if (this.#isWanted === true)
       this.#remember(name, keysRead(commandByName(name.toUpperCase()), args), outcome);
+  }
+
+  maySeeKeysOf(database: number): boolean {
+    return maySeeKeysOf(this.#caller.server.replica, this.#caller.client, database);
   }
 
   invalidate(keys: readonly string[] | null): void {

@@ -30,6 +30,7 @@ import { ErrorReply, MapReply, OK, type Reply, SetReply } from '../../../../lib/
 import type { CommandEntry } from './command-entry.ts';
 import { aclLog } from './acl-log.ts';
 import type { Caller } from '../client/caller.ts';
+import { requestOf } from '../client/database-access.ts';
 import {
   type ConnectionCommand,
   containerCommand,
@@ -205,9 +206,7 @@ function dryRun(table: Table, { server, client }: Caller, [, name, command, ...a
   const entry = table.get(command.toLowerCase());
   if (entry === undefined) return new ErrorReply(`ERR Command '${quotable(command)}' not found`);
   if (!fitsArity(entry.arity, args.length)) return wrongArity(entry.name);
-  const denial = entry.open
-    ? undefined
-    : user.denialOf({ name: entry.name, args, database: client.database });
+  const denial = entry.open ? undefined : user.denialOf(requestOf(entry.name, args, client.database));
   return denial === undefined ? OK : denialDetails(name, denial);
 }
 

@@ -13,6 +13,7 @@ import type { ChannelKind } from '../client/push-modes.ts';
 import { CHANNEL_MOVED } from '../cluster/port-refusals.ts';
 import { servesSlot } from '../cluster/port-shards.ts';
 import type { Caller } from '../client/caller.ts';
+import { isHiddenChannel } from '../client/database-access.ts';
 import {
   type ConnectionCommand,
   connectionCommand,
@@ -179,7 +180,11 @@ function channelQueries(prefix: '' | 'SHARD', kind: ChannelKind, what: string): 
       run: (caller, [name, pattern = '*', ...rest]) => {
         if (rest.length > 0) return tooManyPatterns(name);
         if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
-        return replyFromCounts(caller, { kind, pattern }, (counts) => [...counts.keys()]);
+        return replyFromCounts(caller, { kind, pattern }, (counts) =>
+          [...counts.keys()].filter(
+            (channel) => !isHiddenChannel(caller.server.replica, caller.client, channel),
+          ),
+        );
       },
     }),
     subcommand({

@@ -13,6 +13,7 @@ import { type ErrorReply, OK } from '../../../../lib/redis/reply.ts';
 import type { Failure } from '../../../replica/replica-api.ts';
 import type { ConnectionParts } from './connection-parts.ts';
 import type { DispatcherOwner } from '../client/client.ts';
+import { requestOf } from '../client/database-access.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import type { CommandEntry } from '../commands/command-entry.ts';
 import { logDenial } from '../commands/acl-log.ts';
@@ -122,7 +123,7 @@ export class ClientAccess {
     if (open || !this.needsChecks) return undefined;
     const { client } = this.#connection;
     const database = this.#transaction.selected ?? client.database;
-    const requests: Request[] = [{ name, args, database }];
+    const requests: Request[] = [requestOf(name, args, database)];
     if (name === 'pxkv.once')
       requests.push({ name: (args[2] as string).toLowerCase(), args: args.slice(3), database });
     // Permissions may have changed since the commands were queued.
@@ -220,7 +221,7 @@ export class ClientAccess {
 
   #mayKeepListening(user: User | undefined): boolean {
     const { subscriber, endMonitor } = this.#connection.client;
-    const mayMonitor = user !== undefined && user.denialOf({ name: 'monitor', args: [] }) === undefined;
+    const mayMonitor = user !== undefined && user.denialOf(requestOf('monitor', [], 0)) === undefined;
     if (endMonitor !== undefined && !mayMonitor) return false;
     if (user === undefined) return subscriber === undefined && !this.#connection.usage().isWaiting;
     if (user.mayDoAll) return true;
