@@ -159,7 +159,7 @@ spec:
                         - connection
                         - slot
                     crossSlotCommands:
-                      description: With divide, the default, MGET, MSET, DEL, UNLINK, EXISTS, TOUCH, JSON.MGET and JSON.MSET may span hash slots, but are atomic only within each. With refuse, they fail with CROSSSLOT instead.
+                      description: With divide, MGET, MSET, DEL, UNLINK, EXISTS, TOUCH, JSON.MGET and JSON.MSET may span hash slots, but are atomic only within each. With refuse, they fail with CROSSSLOT instead. Without this field, MSET and JSON.MSET are refused unless database 0 evicts, and the others are divided.
                       type: string
                       enum:
                         - divide

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 29a616222e75c568fbde71347e505bc5b0453ad5fbee89cc1bafe134e35d132c
+# sha256 of the chart's files: a3aae86fb2feefa6d3d1218e14c1dfc7b283d33a297bdbb96b1af631aae0eb93
 ---
 apiVersion: v1
 kind: Namespace
@@ -233,7 +233,7 @@ spec:
                         - connection
                         - slot
                     crossSlotCommands:
-                      description: With divide, the default, MGET, MSET, DEL, UNLINK, EXISTS, TOUCH, JSON.MGET and JSON.MSET may span hash slots, but are atomic only within each. With refuse, they fail with CROSSSLOT instead.
+                      description: With divide, MGET, MSET, DEL, UNLINK, EXISTS, TOUCH, JSON.MGET and JSON.MSET may span hash slots, but are atomic only within each. With refuse, they fail with CROSSSLOT instead. Without this field, MSET and JSON.MSET are refused unless database 0 evicts, and the others are divided.
                       type: string
                       enum:
                         - divide

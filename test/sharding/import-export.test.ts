@@ -30,7 +30,7 @@ async function roundTrips(t: TestContext, cluster: ShardedCluster): Promise<void
   const exported = async (): Promise<string[]> => (await run(['export'])).trim().split('\n').toSorted();
   assert.match(await run(['import'], COMMANDS), /^56 commands executed/);
   const lines = await exported();
-  assert.equal(lines.length, 35);
+  assert.equal(lines.length, 35 + 3, 'the keys, a library and two marks');
   const rdb = path.join(temporaryDirectory(t, 'shards'), 'dump.rdb');
   await run(['export', rdb, '--format=rdb']);
   for (const [file, input] of [

@@ -66,12 +66,12 @@ test('a cluster without shards shows what sharding would do to its applications'
     assert.match(succeeded(await check(cluster)).out, /^No request was found.*\n.* of 3 replicas since /);
     const cache = await open(t, gateway.port, 'cache');
     await cache.pipeline([
-      ['MSET', 'a', 'PLANTED', 'b', '2'],
+      ['DEL', 'PLANTED', 'b'],
       ['MGET', '{a}1', '{a}2'],
     ]);
     await cache.pipeline(Array.from({ length: 100 }, (_, index) => ['INCR', `counter:${index}`]));
     assert.deepEqual(rowsOf(succeeded(await check(cluster, '--output=json')), 'cache'), [
-      'divided mset gateway 1',
+      'divided del gateway 1',
       'pipeline incr gateway 1',
     ]);
   });

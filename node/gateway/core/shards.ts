@@ -1,6 +1,6 @@
 /** The groups of replicas that a gateway uses. A cluster that is not sharded counts as shard 0. */
 import { containsSlot } from '../../lib/sharding/ownership.ts';
-import type { LinkStatus } from '../../lib/gateway-protocol/frames.ts';
+import { type LinkStatus, REVISION_VERSION } from '../../lib/gateway-protocol/frames.ts';
 import { CHOICE_PACE } from './choice/limits.ts';
 import { NearestReplica } from './choice/nearest-replica.ts';
 import { CloseNotes } from './close-notes.ts';
@@ -62,6 +62,9 @@ export class Shards {
   /** The settings as last reported, preferably by shard 0. They are false if the cluster is not sharded. */
   dividesCommands = false;
   ordersBySlot = false;
+  keepsAtomicity = false;
+  /** Whether divided reads are confirmed, for which every shard needs a recent cluster version. */
+  confirmsReads = false;
   /** Whether the replicas let a connection subscribe to the shard channels of several shards. */
   spreadsChannels = false;
   readonly #options: GatewayOptions;
@@ -104,6 +107,12 @@ export class Shards {
     if (link === undefined) return;
     this.dividesCommands = this.count > 0 && link.lastStatus?.dividesCommands === true;
     this.ordersBySlot = this.count > 0 && link.lastStatus?.ordersBySlot === true;
+    this.keepsAtomicity = this.dividesCommands && link.lastCondition?.keepsAtomicity === true;
+    this.confirmsReads =
+      this.keepsAtomicity &&
+      this.needed.every(
+        ({ replicas }) => (replicas.preferred?.lastStatus?.version ?? Infinity) >= REVISION_VERSION,
+      );
     this.spreadsChannels = this.count > 0 && link.spreadsChannels;
   }
 

@@ -15,6 +15,11 @@ export type Merge = 'last' | 'sum' | 'concatenation' | 'conjunction' | 'any';
  */
 export type Division = 'values' | 'valuesAtPath' | 'pairs' | 'triples' | 'removal' | 'count';
 
+/** Concurrent commands of this kind can leave a lasting mix of their values if they are divided. */
+export function setsValues(division: Division | undefined): boolean {
+  return division === 'pairs' || division === 'triples';
+}
+
 /**
  * - `key`: the shard of the key at `position`.
  * - `countedKey`: the shard of the key that follows the number of keys at `position`, unless that is 0.

@@ -360,6 +360,7 @@ function readCondition(body: FrameBody): ReplicaCondition {
     isFit: (flags & CONDITION_FLAG.isFit) !== 0,
     isQuorumWithLeader: (flags & CONDITION_FLAG.isQuorumWithLeader) !== 0,
     usesLease: (flags & CONDITION_FLAG.usesLease) !== 0,
+    ...((flags & CONDITION_FLAG.keepsAtomicity) !== 0 && { keepsAtomicity: true }),
     applied: body.number(),
     voters: body.list(() => ({ id: body.number(), roundTripMicroseconds: body.number() })),
   };

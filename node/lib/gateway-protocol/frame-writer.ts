@@ -227,11 +227,19 @@ export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
     this.frame(FRAME_TYPE.echo, number(busyPercent));
   }
 
-  condition({ isFit, isQuorumWithLeader, usesLease, applied, voters }: ReplicaCondition): void {
+  condition({
+    isFit,
+    isQuorumWithLeader,
+    usesLease,
+    keepsAtomicity,
+    applied,
+    voters,
+  }: ReplicaCondition): void {
     const flags =
       (isFit ? CONDITION_FLAG.isFit : 0) |
       (isQuorumWithLeader ? CONDITION_FLAG.isQuorumWithLeader : 0) |
-      (usesLease ? CONDITION_FLAG.usesLease : 0);
+      (usesLease ? CONDITION_FLAG.usesLease : 0) |
+      (keepsAtomicity === true ? CONDITION_FLAG.keepsAtomicity : 0);
     const distances = list(
       voters,
       ({ id, roundTripMicroseconds }) => number(id) + number(roundTripMicroseconds),

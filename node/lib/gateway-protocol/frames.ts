@@ -115,7 +115,7 @@ export interface LinkStatus {
   readonly isNearlyFull?: boolean;
   /** Set if `pipeline-order` is `slot`. It needs cluster version 6. */
   readonly ordersBySlot?: boolean;
-  /** Set if `cross-slot-commands` is `divide`. It needs cluster version 6. */
+  /** Set unless `cross-slot-commands` is `refuse`. It needs cluster version 6. */
   readonly dividesCommands?: boolean;
   /** The members that are known to be alive although they do not answer. */
   readonly busyPeers: readonly number[];
@@ -139,6 +139,11 @@ export interface ReplicaCondition {
   readonly isQuorumWithLeader: boolean;
   /** As the leader, it serves reads under a lease. */
   readonly usesLease: boolean;
+  /**
+   * Set if `cross-slot-commands` is `auto`, and database 0 of a sharded cluster does not evict. The status has no
+   * bit left for this, so a replica that sets it sends its condition unasked, before the status.
+   */
+  readonly keepsAtomicity?: boolean;
   /** The last slot that it has applied. */
   readonly applied: number;
   readonly voters: readonly VoterDistance[];
@@ -299,7 +304,7 @@ export const OUTPUT_FLAG = {
   isResumable: 32,
 } as const;
 
-export const CONDITION_FLAG = { isFit: 1, isQuorumWithLeader: 2, usesLease: 4 } as const;
+export const CONDITION_FLAG = { isFit: 1, isQuorumWithLeader: 2, usesLease: 4, keepsAtomicity: 8 } as const;
 
 export const STATUS_FLAG = {
   isServing: 1,
@@ -320,6 +325,9 @@ export const STATUS_FLAG = {
  * this cluster version understands `locate`, which frees that bit.
  */
 export const DIVISION_FLAG_VERSION = 6;
+
+/** From this cluster version on, replicas have `PXKV.REVISION`, with which a divided read is confirmed. */
+export const REVISION_VERSION = 8;
 
 /** From this cluster version on, replicas understand `probe`, and a follower can be as fast as the leader. */
 export const PROBE_VERSION = 6;

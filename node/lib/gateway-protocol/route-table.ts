@@ -63,6 +63,7 @@ export const ROUTES: ReadonlyMap<string, CommandRoute> = new Map([
   ['pubsub|shardnumsub', { to: 'channel', position: 2 }],
   ['punsubscribe', { to: 'server', position: 0 }],
   ['pxkv.once', { to: 'anyShard', position: 0 }],
+  ['pxkv.revision', { to: 'key', position: 2 }],
   ['pxkv.rollbackonerror', { to: 'anyShard', position: 0 }],
   ['pxkv.session', { to: 'server', position: 0 }],
   ['pxkv.stoponerror', { to: 'anyShard', position: 0 }],

@@ -28,6 +28,9 @@ interface Keys {
   text: string | null;
 }
 
+/** The refusal of `MSET` while `cross-slot-commands` is `auto`. It must then have set no key. */
+const UNDIVIDED = /^-CROSSSLOT .* to divide/;
+
 function emptyKeys(name: string): Keys {
   return { counterKey: `${name}:counter`, textKey: `${name}:text`, counter: 0, inDoubt: 0, text: null };
 }
@@ -37,7 +40,7 @@ export function fixed(words: readonly string[], reply: Value = 'OK'): Request {
   return { words, invariant: 'StateCarriesOver', expect: () => reply };
 }
 
-function divided(words: readonly string[], expect: () => Value): Request {
+function divided(words: readonly string[], expect: Request['expect']): Request {
   return { words, invariant: 'PartsRunOnce', expect };
 }
 
@@ -172,7 +175,8 @@ export class Program {
     const [set, read, counted, removed] = [draw(), draw(), draw(), draw()];
     const values = set.map(() => this.#unique() + this.#padding(10_000));
     const commands = [
-      divided(['MSET', ...set.flatMap(({ textKey }, at) => [textKey, values[at] as string])], () => {
+      divided(['MSET', ...set.flatMap(({ textKey }, at) => [textKey, values[at] as string])], (reply) => {
+        if (typeof reply === 'string' && UNDIVIDED.test(reply)) return reply;
         for (const [at, keys] of set.entries()) keys.text = values[at] as string;
         return 'OK';
       }),

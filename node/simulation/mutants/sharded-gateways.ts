@@ -45,6 +45,13 @@ const ORDER: readonly Mutant[] = [
     seenBy: { file: LANE_TESTS, name: 'the next request waits for all parts of a divided command' },
   },
   {
+    name: 'divided read is not confirmed',
+    file: `${LANES}/read-confirmation.ts`,
+    replace: 'if (this.#changed.length === 0) return [];',
+    by: 'if (this.#changed.length >= 0) return [];',
+    why: 'MGET returns values that never existed together',
+  },
+  {
     name: 'push overtakes a reply that waits',
     file: `${LANES}/lane-group.ts`,
     replace: 'after === undefined || after.isDelivered',

@@ -19,6 +19,8 @@ export class SpanningApplications {
   readonly #world: ShardWorld;
   readonly #applications: Applications;
   readonly #order: (typeof PIPELINE_ORDERS)[number];
+  /** With `auto`, `MSET` is refused, and `MGET` is atomic. */
+  readonly #policy: 'auto' | 'divide';
   #cursor = '0';
   readonly #scanned = new Set<string>();
 
@@ -27,13 +29,15 @@ export class SpanningApplications {
     this.#world = world;
     this.#applications = applications;
     this.#order = random.pick(PIPELINE_ORDERS);
+    this.#policy = random.fork('policy').pick(['auto', 'divide']);
     world.count(`pipeline order ${this.#order}`);
+    world.count(`cross-slot commands ${this.#policy}`);
   }
 
   prepare(): ApplicationConnection {
     const connection = this.#applications.connect();
     connection.send([
-      fixed(['CONFIG', 'SET', 'pipeline-order', this.#order]),
+      fixed(['CONFIG', 'SET', 'pipeline-order', this.#order, 'cross-slot-commands', this.#policy]),
       ...[...KEYS, ...COPIES].map((key) => fixed(['SET', key, '0'])),
     ]);
     return connection;
@@ -49,9 +53,15 @@ export class SpanningApplications {
         invariant: 'RunsExactlyOnce',
         expect: () => round,
       }));
-      return [first as Request, fixed(['MSET', ...COPIES.flatMap((key) => [key, round])]), last as Request];
+      const writes =
+        this.#policy === 'divide'
+          ? [['MSET', ...COPIES.flatMap((key) => [key, round])]]
+          : COPIES.map((key) => ['SET', key, round]);
+      return [first as Request, ...writes.map((words) => fixed(words)), last as Request];
     });
     if (this.#order === 'connection') this.#repeat(endMs, () => readBackward(keys));
+    if (this.#order === 'connection' && this.#policy === 'auto')
+      this.#repeat(endMs, () => [readAtomically()]);
     this.#countInPipelines(endMs);
     this.#repeat(endMs, () => [this.#random.chance(0.3) ? listKeys() : this.#scan()]);
   }
@@ -119,6 +129,7 @@ function readBackward(keys: readonly string[]): Request[] {
     expect,
   }));
   const expectCopies = (reply: Value): Value => {
+    if (hasGivenUp(reply)) return reply;
     const due = COPIES.map((_key, at) => Math.max(least, Number(reply?.[at])));
     least = Math.max(...due);
     return due.map(String);
@@ -128,6 +139,21 @@ function readBackward(keys: readonly string[]): Request[] {
     { words: ['MGET', ...COPIES], invariant: 'RunsInOrder', expect: expectCopies },
     first as Request,
   ];
+}
+
+/** The copies are set one after another, so a later one is never ahead, and the last is at most a round behind. */
+function readAtomically(): Request {
+  const expect = (reply: Value): Value => {
+    if (hasGivenUp(reply)) return reply;
+    const newest = Number(reply?.[0]);
+    const behind = COPIES.findIndex((_key, at) => Number(reply?.[at]) !== newest);
+    return COPIES.map((_key, at) => String(behind >= 0 && at >= behind ? newest - 1 : newest));
+  };
+  return { words: ['MGET', ...COPIES], invariant: 'DividedReadIsAtomic', expect };
+}
+
+function hasGivenUp(reply: Value): boolean {
+  return typeof reply === 'string' && reply.startsWith('-TRYAGAIN ');
 }
 
 function listKeys(): Request {

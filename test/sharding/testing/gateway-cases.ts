@@ -35,7 +35,7 @@ export async function useResp3(client: RawClient): Promise<void> {
 
 export type Cases = Readonly<Record<string, (client: RawClient, scene: Scene) => Promise<void>>>;
 
-/** Each case begins with an empty database and the default settings of gateways, which it may change. */
+/** Each case begins with an empty database and with gateways that divide all commands, which it may change. */
 export async function runCases(t: TestContext, cases: Cases, args: readonly string[] = []): Promise<void> {
   const cluster = await ShardedCluster.start(t);
   const links = await LossyLinks.start(

@@ -19,6 +19,7 @@ import { FIELD_EXPIRY_COMMANDS } from './hash/field-expiries.ts';
 import { HASH_COMMANDS } from './hash/hashes.ts';
 import { HYPERLOGLOG_COMMANDS } from './hyperloglog/hyperloglog.ts';
 import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from './internal/exec.ts';
+import { REVISION } from './internal/revision.ts';
 import { JSON_ARRAY_COMMANDS } from './json/arrays.ts';
 import { JSON_READ_COMMANDS } from './json/reads.ts';
 import { JSON_SCALAR_COMMANDS } from './json/scalars.ts';
@@ -115,6 +116,7 @@ export const COMMANDS: readonly Command[] = [
   ...JSON_STRUCTURE_COMMANDS,
   ...SEARCH_COMMANDS,
   ...AGGREGATE_COMMANDS,
+  REVISION,
   STOP_ON_ERROR,
   ROLLBACK_ON_ERROR,
 ];

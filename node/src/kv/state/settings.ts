@@ -15,6 +15,7 @@ import {
 } from './database-settings.ts';
 import {
   EVICTION_POLICIES,
+  evictionPolicyOf,
   IDLE_TIME_SETTING,
   POLICY_DEFAULT,
   POLICY_SETTING,
@@ -91,6 +92,9 @@ const LATER_DUMP_FORMATS: ReadonlyMap<string, number> = new Map([
   ['valkey-9.0', SINCE.olderDumpTargets],
 ]);
 
+/** The default applies at earlier versions too, but their logs cannot name it. */
+const LATER_POLICIES: ReadonlyMap<string, number> = new Map([['auto', 8]]);
+
 export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ...settingsSince(SINCE.settings, [
     ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
@@ -131,7 +135,10 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ]),
   ...settingsSince(SINCE.gatewaySettings, [
     [PIPELINE_ORDER_SETTING, oneOf(...PIPELINE_ORDERS)],
-    [CROSS_SLOT_SETTING, { ...oneOf(...CROSS_SLOT_POLICIES), untilUpgrade: 'refuse' }],
+    [
+      CROSS_SLOT_SETTING,
+      { ...oneOf(...CROSS_SLOT_POLICIES), laterValues: LATER_POLICIES, untilUpgrade: 'refuse' },
+    ],
   ]),
   ...settingsSince(SINCE.documents, [[JSON_AND_SEARCH_SETTING, oneOf('auto', 'yes', 'no')]]),
   ...settingsSince(SINCE.extendedSearch, [[DIALECT_SETTING, integer(1, 1, 4)]]),
@@ -250,6 +257,16 @@ export function ordersBySlot(definitions: ReadonlyDefinitions): boolean {
 export function dividesCommands(definitions: ReadonlyDefinitions, rules: Rules | undefined): boolean {
   const isAgreed = rules?.supports(SETTINGS.get(CROSS_SLOT_SETTING) as Setting) === true;
   return isAgreed && definitions.get('setting', CROSS_SLOT_SETTING) !== 'refuse';
+}
+
+/**
+ * Whether gateways refuse to divide `MSET`, and confirm what a divided read has found. A database that evicts is
+ * a cache, whose users expect neither.
+ */
+export function keepsAtomicity(definitions: ReadonlyDefinitions): boolean {
+  return (
+    settingOf(definitions, CROSS_SLOT_SETTING) === 'auto' && evictionPolicyOf(definitions, 0) === 'noeviction'
+  );
 }
 
 export function offersJsonAndSearch(definitions: ReadonlyDefinitions, rules: Rules): boolean {

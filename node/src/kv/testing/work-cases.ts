@@ -232,6 +232,7 @@ export const OTHER_REQUESTS: readonly string[] = [
     BITOP NOT new string; BITOP AND new string $ABSENT; PFADD counter $A
     PFCOUNT counter $ABSENT; PFMERGE new counter $ABSENT
     KEYS *; KEYS none*; SCAN 0 COUNT 1000 MATCH *x; EXISTS $ABSENT; DEL $ABSENT; RENAME $KEY new
+    PXKV.REVISION 0 $ABSENT
     RESTORE new 0 $A; PUBLISH channel $A; SPUBLISH $A v; kv.get string; kv.list key '' 1000 values`),
   ...forEachType('DEL %', 'UNLINK %', 'RENAME % new', 'RENAMENX % new', 'COPY % new', 'DUMP %', 'SET % v'),
   ...forEachType('EXPIRE % 10', 'PEXPIRE % 0', 'EXPIREAT % 1900000000', 'PEXPIREAT % 1900000000000'),

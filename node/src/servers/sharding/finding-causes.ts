@@ -30,6 +30,10 @@ export const CAUSES = {
     reason: 'cross-database',
     remedy: 'Use separate requests for database 0 and for the other databases.',
   },
+  dividedValues: {
+    reason: 'cross-slot',
+    remedy: `Give the keys one hash tag, or set them separately. If concurrent commands may leave a mix of their values, set ${CROSS_SLOT_SETTING} to divide.`,
+  },
   divided: {
     reason: 'divided',
     remedy: `If the command must be atomic, give its keys one hash tag, and set ${CROSS_SLOT_SETTING} to refuse.`,

@@ -8,8 +8,9 @@ import { SCRIPT_NAMES } from '../../kv/commands/client-commands.ts';
 import { agreedRules } from '../../kv/rules/selection.ts';
 import { sha1 } from '../../kv/scripts/compiled-chunks.ts';
 import { CROSS_DATABASE, CROSS_SLOT } from '../../kv/sharding/refusals.ts';
-import { dividesCommands, ordersBySlot } from '../../kv/state/settings.ts';
+import { dividesCommands, keepsAtomicity, ordersBySlot } from '../../kv/state/settings.ts';
 import { runsScript } from '../../kv/wrappers/internal-codes.ts';
+import { setsValues } from '../../../lib/gateway-protocol/command-route.ts';
 import { DIVIDED_COMMANDS, mergeOf } from '../../../lib/gateway-protocol/shard-rules.ts';
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
@@ -109,7 +110,7 @@ export class ShardReadinessCounter {
   #noteSlot({ name }: CommandEntry, slot: number): void {
     const { replica, sharding } = this.#parts.server;
     // The parts of a command that a gateway has divided look like a pipeline.
-    if (this.#pipeline === undefined || (sharding?.isSharded === true && DIVIDED_COMMANDS.has(name))) return;
+    if (this.#pipeline === undefined || (sharding?.isSharded === true && isPart(name))) return;
     if (this.#pipeline.noteSlot(slot) && !ordersBySlot(replica.definitions))
       this.#findings.add('pipeline', name);
   }
@@ -150,6 +151,8 @@ export class ShardReadinessCounter {
       isAlone &&
       DIVIDED_COMMANDS.has(entry.name) &&
       dividesCommands(replica.definitions, agreedRules(replica.limitInputs()));
+    if (isDivided && setsValues(DIVIDED_COMMANDS.get(entry.name)) && keepsAtomicity(replica.definitions))
+      return this.#add('dividedValues', entry, args);
     // A gateway also subscribes to the channels of each hash slot separately.
     if (!isDivided && !(isAlone && entry.name === 'ssubscribe'))
       return this.#add(specialCauseOf(conflict) ?? 'slots', entry, args);
@@ -175,6 +178,10 @@ export class ShardReadinessCounter {
     this.#transactionPlace = 'several';
     return earlier === 'otherDatabase' || place === 'otherDatabase' ? CROSS_DATABASE : CROSS_SLOT;
   }
+}
+
+function isPart(name: string): boolean {
+  return DIVIDED_COMMANDS.has(name) || name === 'pxkv.revision';
 }
 
 function isScript({ data }: CommandEntry): boolean {

@@ -13,8 +13,8 @@ export const ROUTING = record(
     ),
     crossSlotCommands: optional(
       choice(
-        'With divide, the default, MGET, MSET, DEL, UNLINK, EXISTS, TOUCH, JSON.MGET and JSON.MSET may span hash slots, but are atomic only within each. With refuse, they fail with CROSSSLOT instead.',
-        CROSS_SLOT_POLICIES,
+        'With divide, MGET, MSET, DEL, UNLINK, EXISTS, TOUCH, JSON.MGET and JSON.MSET may span hash slots, but are atomic only within each. With refuse, they fail with CROSSSLOT instead. Without this field, MSET and JSON.MSET are refused unless database 0 evicts, and the others are divided.',
+        CROSS_SLOT_POLICIES.filter((policy) => policy !== 'auto'),
       ),
     ),
   },

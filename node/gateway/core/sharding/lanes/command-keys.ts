@@ -25,6 +25,15 @@ export function trailingWords(division: Division): number {
   return division === 'valuesAtPath' ? 1 : 0;
 }
 
+/** The part of a command for one hash slot. */
+export interface SlotCommand {
+  readonly slot: number;
+  readonly text: string;
+  readonly keyCount: number;
+  /** The part of `text` that has the words of the keys. */
+  readonly keysText: string;
+}
+
 export class CommandKeys {
   /** The hash slot of each key. */
   readonly slots: Uint16Array;
@@ -65,19 +74,23 @@ export class CommandKeys {
   }
 
   /** Yields a command for each hash slot. Its keys keep their order. */
-  *commands(): Generator<{ readonly slot: number; readonly text: string }> {
+  *commands(): Generator<SlotCommand> {
     const text = this.#text;
     const name = text.slice(contentsAt(text, 0), this.#starts[0]);
+    const tail = this.#tail();
     for (const [slot, keys] of this.#keysBySlot()) {
-      const chunks = [`*${1 + keys.length * this.#wordsPerKey + this.#trailingWords}\r\n`, name];
+      const head = `*${1 + keys.length * this.#wordsPerKey + this.#trailingWords}\r\n${name}`;
+      const chunks = [head];
       for (let first = 0; first < keys.length; first += JOINED_KEYS_MAX) {
         const joined = keys.subarray(first, first + JOINED_KEYS_MAX);
         chunks.push(
           Array.from(joined, (key) => text.slice(this.#starts[key], this.#starts[key + 1])).join(''),
         );
       }
-      chunks.push(this.#tail());
-      yield { slot, text: chunks.join('') };
+      chunks.push(tail);
+      const whole = chunks.join('');
+      const keysText = whole.slice(head.length, whole.length - tail.length);
+      yield { slot, text: whole, keyCount: keys.length, keysText };
     }
   }
 

@@ -1,5 +1,5 @@
 /** Decides which requests of a connection run in lanes. All others go to one shard at a time. */
-import type { Division } from '../../../../lib/gateway-protocol/command-route.ts';
+import { type Division, setsValues } from '../../../../lib/gateway-protocol/command-route.ts';
 import { BLOCKING_COMMANDS, DIVIDED_COMMANDS } from '../../../../lib/gateway-protocol/route-table.ts';
 import { WHOLE_REQUEST_BYTES_MAX } from '../../limits.ts';
 import { hasSeveralSlotsAmong, type NamedRequest } from '../request-keys.ts';
@@ -36,7 +36,8 @@ export class LaneAdmission {
   /** The request must be outside of a transaction, and its connection must be able to change shards. */
   useOf(head: RequestHead, request: NamedRequest): LaneUse {
     const { connection, buffers, shards, budget } = this.#parts;
-    const division = shards.dividesCommands ? DIVIDED_COMMANDS.get(request.name) : undefined;
+    const known = shards.dividesCommands ? DIVIDED_COMMANDS.get(request.name) : undefined;
+    const division = shards.keepsAtomicity && setsValues(known) ? undefined : known;
     if ((division === undefined && !shards.ordersBySlot) || !isConcurrent(request)) return undefined;
     const { database = 0, replyMode = 'on', isCachingException = false } = connection.upstream.state.fields;
     const bytes = head.end - head.start + WORD_BYTES * head.wordCount;

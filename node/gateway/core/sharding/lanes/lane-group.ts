@@ -42,6 +42,7 @@ export class LaneGroup implements LaneOwner {
   #lastRequest = 0;
   /** The last `EVAL`. Until it has run, another shard may not find its script. */
   #script: LaneRequest | undefined;
+  #lastDivided: DividedCommand | undefined;
   #partBytes = 0;
   #replyBytes = 0;
   /** The pause before parts that were redirected more than once are sent again. */
@@ -86,6 +87,7 @@ export class LaneGroup implements LaneOwner {
 
   /** Whether the request may be added now. */
   takes({ name }: NamedRequest): boolean {
+    if (this.#lastDivided?.mayRepeat === true) return false;
     if (this.#script?.isDelivered === false && name.startsWith('evalsha')) return false;
     return this.#requestBytes() < this.#bytesMax();
   }
@@ -101,13 +103,19 @@ export class LaneGroup implements LaneOwner {
     const { upstream } = this.#context.connection;
     const { replyMode = 'on', isCachingException = false, tracking } = upstream.state.fields;
     const isCached = isCachingException && tracking?.[0] === 'optin';
-    const request = new DividedCommand(text, division, { isSilent: replyMode !== 'on', isCached });
+    const { confirmsReads } = this.#context.shards;
+    const request = new DividedCommand(text, division, {
+      isSilent: replyMode !== 'on',
+      isCached,
+      confirmsReads,
+    });
+    this.#lastDivided = request;
     if (replyMode === 'skipNext' || isCachingException)
       upstream.state = upstream.state.with({
         replyMode: replyMode === 'off' ? 'off' : 'on',
         isCachingException: false,
       });
-    this.#add(request, request.parts);
+    this.#add(request, request.takeParts());
     this.#context.observe({ kind: 'divided' });
   }
 
@@ -210,6 +218,7 @@ export class LaneGroup implements LaneOwner {
     if (this.#lastParts.get(part.slot)?.part === part) this.#lastParts.delete(part.slot);
     this.#partBytes -= OVERHEAD_BYTES + part.text.length;
     part.text = '';
+    this.#enqueue(request.takeParts());
   }
 
   push(text: string, after: LaneRequest | undefined): void {
@@ -244,6 +253,10 @@ export class LaneGroup implements LaneOwner {
     request.number = this.#lastRequest += 1;
     this.#requests.push(request);
     this.#replyBytes += request.replyBytes;
+    this.#enqueue(parts);
+  }
+
+  #enqueue(parts: Iterable<Part>): void {
     for (const part of parts) {
       this.#queued.push(part);
       this.#partBytes += OVERHEAD_BYTES + part.text.length;

@@ -21,6 +21,8 @@ export class Part {
   }
 }
 
+const NO_PARTS: readonly Part[] = [];
+
 export abstract class LaneRequest {
   /** Increases with each request of a connection. */
   number = 0;
@@ -38,6 +40,11 @@ export abstract class LaneRequest {
    * Takes the next piece of the reply to a part. `mayKeep` tells whether replies of some size fit in memory.
    */
   abstract receive(part: Part, piece: string, isLast: boolean, mayKeep: (bytes: number) => boolean): void;
+
+  /** Returns the parts that have become due since the last call. */
+  takeParts(): readonly Part[] {
+    return NO_PARTS;
+  }
 
   /** Returns the application's reply in pieces. The request must be answered. */
   abstract takeReply(): Iterable<string>;

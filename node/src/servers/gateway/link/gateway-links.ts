@@ -12,7 +12,7 @@ import type {
 import { LINK_ACCEPTED, type LinkRequest } from '../../../../lib/gateway-protocol/handshake.ts';
 import { STATUS_INTERVAL_MS } from '../../../../lib/gateway-protocol/limits.ts';
 import { agreedRules } from '../../../kv/rules/selection.ts';
-import { dividesCommands, ordersBySlot } from '../../../kv/state/settings.ts';
+import { dividesCommands, keepsAtomicity, ordersBySlot } from '../../../kv/state/settings.ts';
 import type { ReplicaStatus, RoutingApi } from '../../../replica/replica-api.ts';
 import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
 import { GatewayLink, type LinkOwner } from './gateway-link.ts';
@@ -58,8 +58,11 @@ export class GatewayLinks implements LinkOwner {
     host.sharding?.replication.onOwnershipChange(report);
     host.sharding?.directory.onChange(report);
     host.replica.definitions.onChange('setting', () => {
-      if (this.#links.size > 0 && !isDeepStrictEqual(this.#settings(), this.#sentSettings))
-        host.atEndOfTurn(report);
+      if (this.#links.size === 0) return;
+      const hasChanged =
+        !isDeepStrictEqual(this.#settings(), this.#sentSettings) ||
+        this.#keepsAtomicity() !== (this.#condition?.keepsAtomicity === true);
+      if (hasChanged) host.atEndOfTurn(report);
     });
   }
 
@@ -165,9 +168,10 @@ export class GatewayLinks implements LinkOwner {
     // A replica that is not serving may not know the users yet.
     const areMembersPublic = status.isServing && !this.host.needsPassword;
     for (const link of links) {
+      link.wantsCondition ||= condition.keepsAtomicity === true;
+      if (link.wantsCondition) link.sendCondition(condition);
       link.sendStatus(status, areMembersPublic);
       link.sendLocations(this.#locations);
-      if (link.wantsCondition) link.sendCondition(condition);
     }
     const term = status.role === 'primary' ? status.term : undefined;
     if (isDeepStrictEqual(term, this.#servedTerm)) return;
@@ -176,10 +180,19 @@ export class GatewayLinks implements LinkOwner {
   }
 
   #reviewCondition(status: ReplicaStatus): ReplicaCondition {
-    const condition = conditionOf(status, this.host.replica.staleness.ageMs, this.#routing);
+    const condition = {
+      ...conditionOf(status, this.host.replica.staleness.ageMs, this.#routing),
+      ...(this.#keepsAtomicity() && { keepsAtomicity: true }),
+    };
     if (this.#condition === undefined || !isDeepStrictEqual(condition, this.#condition))
       this.#condition = condition;
     return this.#condition;
+  }
+
+  #keepsAtomicity(): boolean {
+    const { replica, sharding } = this.host;
+    const isSharded = (sharding?.replication.ownership ?? null) !== null;
+    return isSharded && this.#settings().dividesCommands === true && keepsAtomicity(replica.definitions);
   }
 
   #settings(): SettingFlags {

@@ -3,9 +3,11 @@
  * if it was wrong. See docs/internals/gateway.md.
  */
 import { containsSlot, type Ownership } from '../../../../lib/sharding/ownership.ts';
+import { setsValues } from '../../../../lib/gateway-protocol/command-route.ts';
 import { DIVIDED_COMMANDS, mergeOf, shardOfCursor } from '../../../../lib/gateway-protocol/shard-rules.ts';
 import { SUBSCRIBE_COMMANDS } from '../../../kv/acl/other-commands.ts';
 import { CROSS_SLOT, NotOwned, SPLIT_PENDING } from '../../../kv/sharding/refusals.ts';
+import { keepsAtomicity } from '../../../kv/state/settings.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Outcome } from '../../../replica/replica-api.ts';
@@ -33,6 +35,9 @@ export interface StreamProgress {
 }
 
 const SPLITTING = 'a split of this shard has not finished';
+const UNDIVIDED_VALUES = new ErrorReply(
+  `${CROSS_SLOT.message}: give them one hash tag, or set cross-slot-commands to divide if the command need not be atomic`,
+);
 const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
 const OTHER_SUBSCRIPTIONS = new ErrorReply(
   'CROSSSLOT this connection has subscriptions at another shard: upgrade its gateway, or use a separate connection for this channel',
@@ -104,6 +109,8 @@ export class GatewaySlotCheck implements SlotCheck {
     // A replica that was behind may have dispatched the read before it knew of any shards.
     else if (!isLogged(route) && this.#lacksVisit(command, database, previousPosition))
       this.#redirect(previousPosition, 0);
+    else if (outcome === CROSS_SLOT && setsValues(DIVIDED_COMMANDS.get(command)) && this.#keepsAtomicity())
+      return UNDIVIDED_VALUES;
     else if (command === 'scan' && database === 0 && Array.isArray(outcome))
       return this.#awaitsSplit() ? undefined : withClusterCursor(outcome as readonly Reply[], ownership);
     else return outcome;
@@ -144,6 +151,10 @@ export class GatewaySlotCheck implements SlotCheck {
     const isPending = this.#parts.server.sharding?.replication.isSplitPending === true;
     if (isPending) this.#parts.connection.interrupt(SPLITTING);
     return isPending;
+  }
+
+  #keepsAtomicity(): boolean {
+    return keepsAtomicity(this.#parts.server.replica.definitions);
   }
 
   #lacksVisit(command: string, database: number, previous: number): boolean {
