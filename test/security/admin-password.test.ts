@@ -91,16 +91,16 @@ test('the admin port follows the users, and admits those who may change them', a
 
 test('shards without a secret relay messages after a password has been set', async (t) => {
   const cluster = await ShardedCluster.start(t);
-  const ports = [0, 1].map((shard) => cluster.address(shard).clusterPort);
-  const [publisher, subscriber] = [
-    await PushClient.open(t, ports[0] ?? 0),
-    await PushClient.open(t, ports[1] ?? 0),
-  ];
-  for (const client of [publisher, subscriber]) {
-    // The first request may already have reached both shards.
-    await client.ask(`AUTH default ${PASSWORD}`);
-    assert.equal(await client.ask(`CONFIG SET requirepass ${PASSWORD}`), 'OK');
-  }
+  assert.equal(
+    await askOnce(cluster.address(0).clusterPort, 'CONFIG', 'SET', 'requirepass', PASSWORD),
+    '+OK\r\n',
+  );
+  const logIn = async (shard: number): Promise<PushClient> => {
+    const client = await PushClient.open(t, cluster.address(shard).clusterPort);
+    assert.equal(await client.ask(`HELLO 3 AUTH default ${PASSWORD}`, 'PING'), 'PONG');
+    return client;
+  };
+  const [publisher, subscriber] = [await logIn(0), await logIn(1)];
   for (const shard of [0, 1])
     assert.equal(await statusOf(cluster.address(shard).adminPort, '/v1/backup'), 401);
   await subscriber.ask('SUBSCRIBE news');

@@ -53,7 +53,13 @@ test('an existing local cluster grows to four shards, although it crashes during
     await incrementSpreadKeys(portBase - 1_000, index + 2);
     assert.equal(await started.interrupt(), 0);
   }
-  assert.deepEqual(readdirSync(directory).toSorted(), ['replica-0', 'shard-1', 'shard-2', 'shard-3']);
+  assert.deepEqual(readdirSync(directory).toSorted(), [
+    'cluster-secret.local',
+    'replica-0',
+    'shard-1',
+    'shard-2',
+    'shard-3',
+  ]);
 
   const refused = launch('--shards=6');
   assert.equal(await refused.exitCode(), 2);

@@ -1,8 +1,9 @@
 /** Checks the credentials of each request to the admin port. */
-import type { RequestHandler } from 'express';
+import type { RequestHandler, Response } from 'express';
 import type { AdminCredentials } from '../../auth/admin-credentials.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
 import type { Observer } from '../../events/replica-events.ts';
+import type { ReplicaApi } from '../../replica/replica-api.ts';
 import { credentialsOf, refuseUnauthorized, secretOf } from '../http/transport/authorization.ts';
 import { sendProblem } from '../http/transport/problem.ts';
 
@@ -45,5 +46,25 @@ export function adminGuard({
       title: 'Forbidden',
       detail: `the standby secret only allows GET requests for ${[...READABLE].join(', ')}: use the cluster secret`,
     });
+  };
+}
+
+/**
+ * A request for data may wait, and would then get what was written after a password had closed the port, also
+ * on a replica that is behind. This middleware ends such requests as soon as the users change.
+ */
+export function endWhenRevoked(
+  credentials: AdminCredentials,
+  { definitions }: Pick<ReplicaApi, 'definitions'>,
+): RequestHandler {
+  const admitted = new Set<Response>();
+  definitions.onChange('user', () => {
+    for (const response of admitted)
+      if (!credentials.accepts(...credentialsOf(response.req))) response.destroy();
+  });
+  return (_request, response, next) => {
+    admitted.add(response);
+    response.once('close', () => admitted.delete(response));
+    next();
   };
 }

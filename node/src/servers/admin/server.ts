@@ -20,7 +20,7 @@ import type { ReplicaAdmin } from '../../replica/admin-api.ts';
 import type { ReplicaApi, ReplicationApi } from '../../replica/replica-api.ts';
 import type { Tls } from '../../../lib/tls/tls.ts';
 import { addBackupRoute } from './backup-route.ts';
-import { adminGuard } from './admin-guard.ts';
+import { adminGuard, endWhenRevoked } from './admin-guard.ts';
 import { BusyProbes } from './busy-probes.ts';
 import { Console, type ConsoleParts } from './console/console.ts';
 import { addContentCheckRoutes, type ContentChecking } from './content-check-routes.ts';
@@ -124,6 +124,8 @@ export class AdminServer {
         );
         this.#console.add(routes);
         routes.use(adminGuard({ credentials, standbySecrets: options.standbySecrets, open: OPEN, observer }));
+        if (!hasSecret)
+          routes.use(['/v1/backup', '/v1/log'], endWhenRevoked(credentials, options.console.replica));
         routes.use('/v1', addMemberIps(options.replica));
         routes.use(refuseWhileHalted(options.replica));
         addRoutes(routes, { ...options, logReaders: () => readers.recent() });
