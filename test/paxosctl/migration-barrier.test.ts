@@ -118,7 +118,7 @@ test('the user of one database cannot make the others refuse writes', async (t) 
   const cluster = await RealCluster.start(t, 1);
   const client = await connectTo(t, cluster.address(0).redisPort);
   await call(client, 'SELECT', '1');
-  await call(client, 'HSET', 'paxosctl-import:state', 'scope', 'all');
+  await call(client, 'HSET', 'paxosctl-import:state', 'databases', 'all');
   await assertRefused(client, 'SET order later');
   await call(client, 'SELECT', '0');
   assert.equal(await call(client, 'SET', 'order', 'later'), 'OK');
