@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { Draft } from '../../scripts/generate/draft.ts';
 import { renumberedFiles } from '../../scripts/generate/release-number.ts';
 
@@ -44,4 +45,11 @@ test('no manifest, chart or manual page names an image or a package of another r
 
 test('the changelog begins with this release', () => {
   assert.equal(/^## (.*)$/m.exec(read('CHANGELOG.md'))?.[1], version);
+});
+
+test('the notes of the cluster chart name the newest cluster version', () => {
+  assert.equal(
+    /\$version := (\d+)/.exec(read('charts/paxoskv-cluster/templates/NOTES.txt'))?.[1],
+    String(VERSION),
+  );
 });
