@@ -1,6 +1,7 @@
 /** Until a live migration has switched, the cluster refuses the writes of other clients. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
+import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { REDIS, startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
@@ -122,4 +123,22 @@ test('the user of one database cannot make the others refuse writes', async (t) 
   await assertRefused(client, 'SET order later');
   await call(client, 'SELECT', '0');
   assert.equal(await call(client, 'SET', 'order', 'later'), 'OK');
+});
+
+test('neither an export nor an import passes an unfinished copy on by default', NEEDS_REDIS, async (t) => {
+  const [cluster, target] = [await RealCluster.start(t, 1), await RealCluster.start(t, 1)];
+  await abandonCopy(t, cluster);
+  const file = path.join(cluster.directory, 'keys.jsonl');
+  const exporting = ['export', file, '--db', '0'];
+  for (const [from, command] of [
+    [cluster, exporting],
+    [target, ['import', file]],
+  ] as const) {
+    const { code, error } = await paxosctlAt(from, [0], command);
+    assert.notEqual(code, 0);
+    assert.match(error, /live migration/);
+    succeeded(await paxosctlAt(from, [0], [...command, '--allow-incomplete']));
+  }
+  succeeded(await paxosctlAt(target, [0], ['import', '--keep']));
+  assert.ok(Number(await call(await connectTo(t, target.address(0).redisPort), 'TTL', 'order')) <= 600);
 });

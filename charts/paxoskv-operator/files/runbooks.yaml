@@ -1344,8 +1344,8 @@ PaxosKVReplicasDiverged: |
      odd side as a separate cluster, and copy the writes that the other side lacks. If the odd side has the
      better data, move the clients to that new cluster instead.
   3. [Replace](docs/operate/operations.md#replacing-a-replica) each odd replica with one that starts from an empty
-     directory. With the operator, run `kubectl paxoskv replace demo POD`. `paxosctl verify` must then show
-     `same` for all replicas.
+     directory. With the operator, run `kubectl paxoskv replace demo POD -n shop`. `paxosctl verify` must then
+     show `same` for all replicas.
   4. Check the machine for memory and disk errors (`dmesg`, ECC), and report the problem with the backups.
 
   If only the replica's memory was wrong, you can delete the file `diverged` and restart the replica instead of

@@ -191,7 +191,7 @@ export const EXPORT: Command = {
     const prefix = parseKey(line, line.text('prefix') ?? '');
     const client = new RetryingClient(connections, signal);
     const chosen = await databasesToExport(line, client);
-    if (!line.has(DATABASE.name)) await requireSwitched(invocation);
+    await requireSwitched(invocation);
     const target = await openOutputFile(file);
     const progress = new Progress(output.streams, 'export');
     const exporter = new Exporter(client, format, (bytes) => target.write(bytes));

@@ -2,6 +2,7 @@
 import { createReadStream, statSync } from 'node:fs';
 import { counted } from '../../lib/counted.ts';
 import { InvalidInput } from '../../lib/errors.ts';
+import { IMPORT_STATE_KEY } from '../../src/kv/state/import-state.ts';
 import { appendOnlyOmission } from './append-only-files.ts';
 import type { SplitPolicy } from '../redis/batch-execution.ts';
 import { importCommands } from './command-importer.ts';
@@ -31,6 +32,9 @@ import { WriteBarrier } from '../migration/write-barrier.ts';
 import { STANDARD_STREAM } from '../../lib/cli/output-file.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
+
+const UNFINISHED_COPY =
+  'the file was made during a live migration, so its keys lack their real expiry times, and their database refuses writes until paxosctl import --keep';
 
 export async function runImport(invocation: Invocation): Promise<void> {
   const {
@@ -143,6 +147,10 @@ async function checkFile(file: ImportFile, invocation: Invocation): Promise<numb
   let highest = 0;
   for await (const item of file.items) {
     throwIfInterrupted(signal);
+    if (
+      'key' in item ? item.key === IMPORT_STATE_KEY : item.some(({ words }) => words[1] === IMPORT_STATE_KEY)
+    )
+      omissionPolicy(invocation, (message) => invocation.output.warn(message))(UNFINISHED_COPY);
     const used = 'key' in item ? [item.database ?? 0] : item.flatMap(({ words }) => databasesUsedBy(words));
     for (const database of used) highest = Math.max(highest, database);
   }

@@ -183,6 +183,10 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
     );
   }
 
+  get mayWriteLater(): boolean {
+    return !this.isKept && this.holder.refusal === undefined;
+  }
+
   get choice(): readonly string[] | undefined {
     return this.#writer.choiceAt(this.#position);
   }

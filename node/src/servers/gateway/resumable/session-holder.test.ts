@@ -33,9 +33,14 @@ for (const [index, kind] of ['new', 'moved'].entries()) {
       'EXISTS n\r\nINCR n\r\nEXISTS n\r\n',
       /^:0\r\n-CLUSTERDOWN the leader's disk is full.*\r\n:0\r\n$/,
     );
+    // The refusal would lapse while the rows are computed.
+    await ask(
+      'FT.AGGREGATE idx * SORTBY 1 @n WITHCURSOR\r\n',
+      /:0\r\n-CLUSTERDOWN the leader's disk is full.*\r\n$/,
+    );
     fullDisk.mock.restore();
     virtual.loop.advance(1000);
-    await ask('INCR n\r\n', /:0\r\n:1\r\n$/);
+    await ask('INCR n\r\n', /\r\n:1\r\n$/);
     assert.deepEqual(link.fieldsOf('detach'), []);
   });
 }

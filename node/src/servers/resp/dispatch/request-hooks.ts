@@ -52,6 +52,8 @@ export interface Resumption {
   readonly hasEmptyInput: boolean;
   /** Whether an earlier attempt has sent the current request through the log, which has kept its reply. */
   readonly isKept: boolean;
+  /** Whether the current request may enter the log in a later turn. Otherwise its outcome is known already. */
+  readonly mayWriteLater: boolean;
   /**
    * What has been chosen for the current request on all attempts: the ids of `XREAD`, or that of a session.
    */
@@ -76,6 +78,7 @@ export interface Resumption {
 export const NO_RESUMPTION: Resumption = {
   hasEmptyInput: false,
   isKept: false,
+  mayWriteLater: true,
   choice: undefined,
   begin() {},
   admits: () => true,

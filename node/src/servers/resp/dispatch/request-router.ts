@@ -53,8 +53,7 @@ export class RequestRouter {
       case 'data':
         if (isQueued) return this.#queue(entry, args);
         if (entry.isPubSub) return this.#publish(entry.name, entry.data, args);
-        // A kept reply is returned without computing the rows again.
-        if (!this.#resumption.isKept && entry.data.code === INTERNAL.aggregateInLog)
+        if (entry.data.code === INTERNAL.aggregateInLog && this.#resumption.mayWriteLater)
           return this.#openCursor(entry.name, args);
         return this.#execute(entry.name, entry.data, args, this.#caller.client.database);
       case 'local': {
