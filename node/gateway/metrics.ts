@@ -131,7 +131,7 @@ export const GATEWAY_METRICS: readonly GatewayMetric[] = [
   ),
   metric(
     'divided_commands_total',
-    'Commands such as MGET and DEL that were divided by hash slot, and were therefore not atomic.',
+    'Commands such as MGET and DEL that were divided by hash slot.',
     ({ counters }) => counters.dividedCommands,
   ),
   metric(

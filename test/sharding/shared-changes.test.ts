@@ -133,4 +133,17 @@ test('in a cluster with two shards', async (t) => {
     for (const reply of await askAll(cluster, 'GET a')) assert.match(reply, /NOAUTH/);
     await assertLogins('a-long-password', /^OK/);
   });
+
+  await t.test(
+    'shards without a secret keep reaching each other through quick changes of the password',
+    async () => {
+      let password = 'a-long-password';
+      for (const [index, port] of [second.clusterPort, first.redisPort, second.clusterPort].entries()) {
+        const next = `password-number-${index}`;
+        assert.equal(await ask(port, `AUTH ${password}|CONFIG SET requirepass ${next}`), 'OK');
+        password = next;
+      }
+      await assertLogins(password, /^OK/);
+    },
+  );
 });

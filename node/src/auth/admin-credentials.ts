@@ -43,6 +43,9 @@ export class AdminCredentials {
   constructor(replica: Parameters<typeof usersOf>[0], files: AdminCredentialFiles) {
     this.#replica = replica;
     this.#files = files;
+    // A password may be replaced before anyone has asked for its token.
+    if (this.requiredSecrets === undefined)
+      replica.definitions.onChange('user', () => this.#administrators());
   }
 
   /** Undefined unless the cluster secret is the only way in. */
