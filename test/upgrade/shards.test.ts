@@ -40,7 +40,7 @@ for (const release of releasesSupporting(5)) {
         for (const site of cluster.shards) load.add(site.cluster);
         await increment();
         for (const shard of order) {
-          await upgradeSite(cluster.shard(shard));
+          await upgradeSite(cluster.shard(shard), Math.max(6, release.version));
           await increment();
           await load.progress();
           for (const [index, client] of clients.entries()) {
