@@ -23,8 +23,8 @@ import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { MixedCluster } from './testing/mixed-cluster.ts';
 import { upgradeSite } from './testing/upgrade-site.ts';
 
-const RELEASE = releaseNamed('0.5.0');
-const NEEDS_VERSION_7 = ['CONFIG', 'SET', 'db0-unconfirmed-pops', 'return'];
+const RELEASE = releaseNamed('0.6.0');
+const NEEDS_VERSION_8 = ['CONFIG', 'SET', 'cross-slot-commands', 'auto'];
 
 const run = (cluster: RealCluster, ...args: string[]): Promise<Said> =>
   paxosctlAt(cluster, cluster.indexes, args);
@@ -71,10 +71,9 @@ describe(`from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
     await archiver.caughtUp();
     await archiver.stop('SIGTERM');
     const { error: notes } = await succeeds(() => run(cluster, 'status'));
-    assert.match(notes, /unfinished: .* version 6 instead of 7, so release 0\.5\.0 can still take over/);
-    assert.match(notes, /These fixes wait .* WATCH .* run paxosctl upgrade finish/);
-    assert.match(notes, /Some gateways are older than release 0\.6\.0/);
-    assert.match(String(await replyOf(cluster, NEEDS_VERSION_7)), /paxosctl upgrade finish/);
+    assert.match(notes, /unfinished: .* version 7 instead of 8, so release 0\.6\.0 can still take over/);
+    assert.match(notes, /These fixes wait .* cursors .* run paxosctl upgrade finish/);
+    assert.match(String(await replyOf(cluster, NEEDS_VERSION_8)), /paxosctl upgrade finish/);
 
     await restartAll(older.replica);
     const [directory, portBase] = [temporaryDirectory(t, 'paxoskv-upgrade'), await freePortBase(1)];
@@ -92,7 +91,7 @@ describe(`from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
       cluster.indexes.map((index) => cluster.pid(index)),
       pids,
     );
-    assert.equal(await replyOf(cluster, NEEDS_VERSION_7), 'OK');
+    assert.equal(await replyOf(cluster, NEEDS_VERSION_8), 'OK');
     assert.doesNotMatch((await succeeds(() => run(cluster, 'status'))).error, /unfinished/);
     await succeeds(() => run(cluster, 'verify'));
     assert.doesNotMatch(cluster.story(), /Z error |damage|corrupt|\bdiffer/i);
@@ -106,11 +105,11 @@ describe(`from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
     const id = (await cluster.status(2))?.id;
     for (const index of [0, 1]) await mixed.restart(index, REPLICA_PROGRAM);
     await mixed.makeLeader(0);
-    await assertBlocked(cluster, new RegExp(`replica ${id} does not support cluster version 7`), '--force');
+    await assertBlocked(cluster, new RegExp(`replica ${id} does not support cluster version 8`), '--force');
 
-    environment.PAXOSKV_MAX_CLUSTER_VERSION = '6';
+    environment.PAXOSKV_MAX_CLUSTER_VERSION = '7';
     await mixed.restart(2, REPLICA_PROGRAM);
-    await assertBlocked(cluster, new RegExp(`replica ${id} holds the cluster at version 6`), '--force');
+    await assertBlocked(cluster, new RegExp(`replica ${id} holds the cluster at version 7`), '--force');
 
     // The leader remembers that this member supports the version, but it may be stopped for a rollback.
     environment.PAXOSKV_MAX_CLUSTER_VERSION = '';
@@ -120,7 +119,7 @@ describe(`from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
     const { adminPort } = cluster.address(await cluster.leader());
     const direct = await fetch(`http://127.0.0.1:${adminPort}/v1/version`, {
       method: 'POST',
-      body: '{"version":7}',
+      body: '{"version":8}',
     });
     assert.equal(direct.status, 409);
     assert.match(await direct.text(), /is not connected/);
@@ -131,14 +130,14 @@ describe(`from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
     const archiver = await RunningArchiver.start(t, cluster, options, {}, older.paxosctl);
     await assertBlocked(
       cluster,
-      /the archiver at 127\.0\.0\.1 does not support cluster version 7[^]*--force/,
+      /the archiver at 127\.0\.0\.1 does not support cluster version 8[^]*--force/,
     );
     succeeded(await run(cluster, 'upgrade', 'finish', '--dry-run', '--force'));
-    assert.deepEqual(await versionsOf(cluster), [6]);
+    assert.deepEqual(await versionsOf(cluster), [7]);
     await archiver.stop('SIGTERM');
     await RunningArchiver.start(t, cluster, options);
     await mixed.finishUpgrade();
-    assert.match(succeeded(await run(cluster, 'upgrade', 'finish')).out, /already uses version 7/);
+    assert.match(succeeded(await run(cluster, 'upgrade', 'finish')).out, /already uses version 8/);
   });
 
   test('if the leader is killed while it raises the version, repeating the command finishes', async (t) => {
@@ -152,7 +151,7 @@ describe(`from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
     const before = await durable();
     for (const index of followers) cluster.signal(index, 'SIGSTOP');
     const url = `http://127.0.0.1:${cluster.address(leader).adminPort}/v1/version`;
-    const cutOff = assert.rejects(fetch(url, { method: 'POST', body: '{"version":7}' }));
+    const cutOff = assert.rejects(fetch(url, { method: 'POST', body: '{"version":8}' }));
     await poll('the leader has proposed the version', async () => (await durable()) > before);
     await cluster.kill(leader);
     await cutOff;
@@ -172,8 +171,8 @@ describe(`from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
     await cluster.kill(0, 1, 2);
     const start = new Start(t, ['--dir', directory, '--port-base', String(portBase)]);
     await start.line(/^The cluster is ready/);
-    await start.line(/^The cluster now uses version 7/);
-    assert.equal(await replyOf(cluster, NEEDS_VERSION_7), 'OK');
+    await start.line(/^The cluster now uses version 8/);
+    assert.equal(await replyOf(cluster, NEEDS_VERSION_8), 'OK');
     assert.equal(await start.interrupt(), 0);
   });
 
@@ -185,28 +184,28 @@ describe(`from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
     for (const { cluster } of sharded.shards) load.add(cluster);
     for (const programs of [undefined, older]) {
       for (const site of sharded.shards) {
-        await upgradeSite(site, 6, programs);
+        await upgradeSite(site, 7, programs);
         await post(site.cluster, 0, '/v1/snapshot');
         await load.progress();
       }
     }
     await upgradeSite(first);
-    await assertBlocked(first.cluster, /shard 1: replica \w+ does not support cluster version 7/);
+    await assertBlocked(first.cluster, /shard 1: replica \w+ does not support cluster version 8/);
     await upgradeSite(second);
     const split = await sharded.seedSplit(4);
     await upgradeSite(split.target);
     await assertBlocked(second.cluster, /shard \d: a split is in progress/, '--force');
-    assert.deepEqual(await versionsOf(first.cluster, second.cluster), [6]);
+    assert.deepEqual(await versionsOf(first.cluster, second.cluster), [7]);
     await split.startReplicator();
     await split.finish();
     load.add(split.target.cluster);
     await finishUpgrade(second.cluster);
-    assert.deepEqual(await versionsOf(first.cluster, second.cluster, split.target.cluster), [7]);
+    assert.deepEqual(await versionsOf(first.cluster, second.cluster, split.target.cluster), [8]);
     await load.assertLinearizable();
   });
 });
 
-test('a new cluster has version 7 from its first entry, even if its first replica is killed at once', async (t) => {
+test('a new cluster has version 8 from its first entry, even if its first replica is killed at once', async (t) => {
   const cluster = await RealCluster.startUnjoined(t, 3);
   const members = [];
   for (const index of cluster.indexes) {
@@ -217,9 +216,9 @@ test('a new cluster has version 7 from its first entry, even if its first replic
   await cluster.kill(0);
   cluster.restart(0);
   await cluster.allReady();
-  assert.deepEqual(await versionsOf(cluster), [7]);
+  assert.deepEqual(await versionsOf(cluster), [8]);
   const withPeers = await RealCluster.start(t, 3);
-  assert.deepEqual(await versionsOf(withPeers), [7]);
+  assert.deepEqual(await versionsOf(withPeers), [8]);
 });
 
 test('the route for the version names a bad request', async (t) => {

@@ -11,12 +11,15 @@ import { programsOf, releasesSupporting, sourcesMissing } from '../testing/relea
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { upgradeSite } from './testing/upgrade-site.ts';
 
+const ORDERS = [
+  [0, 1],
+  [1, 0],
+];
+
 for (const release of releasesSupporting(5)) {
   describe(`shards of ${release.name}`, { skip: sourcesMissing(release) }, () => {
-    for (const order of [
-      [0, 1],
-      [1, 0],
-    ]) {
+    // Gateways before release 0.5.0 cannot use upgraded shards.
+    for (const order of release.version < 6 ? [] : ORDERS) {
       test(`serve clients and both gateways if shard ${order[0]} is upgraded first`, async (t) => {
         const older = programsOf(release);
         const cluster = await ShardedCluster.start(t, { program: older.replica });
@@ -40,7 +43,7 @@ for (const release of releasesSupporting(5)) {
         for (const site of cluster.shards) load.add(site.cluster);
         await increment();
         for (const shard of order) {
-          await upgradeSite(cluster.shard(shard), Math.max(6, release.version));
+          await upgradeSite(cluster.shard(shard));
           await increment();
           await load.progress();
           for (const [index, client] of clients.entries()) {

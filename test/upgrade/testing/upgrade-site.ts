@@ -4,11 +4,12 @@ import type { ReleasePrograms } from '../../testing/releases.ts';
 import type { Site } from '../../testing/standby.ts';
 
 /**
- * Restarts the replicas with another release, by default the current one. It waits for `version`, which by
- * default is the last one that needs no request.
+ * Restarts the replicas with another release, by default the current one. It waits for the `given` version, which by
+ * default is the one that the site reaches without a request.
  */
-export async function upgradeSite(site: Site, version = 6, programs?: ReleasePrograms): Promise<void> {
+export async function upgradeSite(site: Site, given?: number, programs?: ReleasePrograms): Promise<void> {
   const { cluster } = site;
+  const version = given ?? Math.max(6, (await site.replication()).version);
   for (const index of cluster.indexes) {
     cluster.signal(index, 'SIGTERM');
     assert.equal(await cluster.ended(index), 'exit code 0');

@@ -26,6 +26,7 @@ import {
   LUA_INPUTS,
   repeatedInLua,
 } from '../testing/lua-work-cases.ts';
+import { INTERNAL } from '../wrappers/internal-codes.ts';
 
 const { commandByCode } = await import('./registry.ts');
 const { Caller } = await import('../testing/caller.ts');
@@ -44,10 +45,16 @@ interface Outcome<Measured> {
   readonly done: Measured;
 }
 
+/** These steps have the name of `FT.AGGREGATE`. */
+const STEP_NAMES = new Map<number, string>([
+  [INTERNAL.prepareCursor, 'prepareCursor'],
+  [INTERNAL.openCursor, 'openCursor'],
+]);
+
 const COMMANDS = new Map<string, Command>();
 for (let code = 0; code < 1024; code += 1) {
   const command = commandByCode(code);
-  if (command !== undefined) COMMANDS.set(command.name, command);
+  if (command !== undefined) COMMANDS.set(STEP_NAMES.get(code) ?? command.name, command);
 }
 
 const caller = new Caller();

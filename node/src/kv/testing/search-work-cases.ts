@@ -38,4 +38,6 @@ export const SEARCH_REQUESTS: readonly string[] = requests(`
   FT.AGGREGATE i * APPLY upper(format('%s%s',@t,@g)) AS u APPLY contains(@t,'a') AS c APPLY $TIMES AS d
   FT.AGGREGATE i * LOAD * WITHCURSOR COUNT 1; FT.CURSOR READ i 1 => not found; FT.CURSOR DEL i 1 => not exist
   FT.AGGREGATE i * APPLY split(@g) AS p GROUPBY 1 @p WITHCURSOR COUNT 1; kv.expirecursor
+  prepareCursor i * APPLY split(@g) AS p GROUPBY 1 @p WITHCURSOR COUNT 1; kv.stagerows i 0 '' $POLYGON $POLYGON
+  kv.stagerows i 1 rest => not opened; openCursor i 1 1 1 1 => not opened
   FT.DROPINDEX geo DD; DEL text:1; kv.purgeindex; FT.DROPINDEX wide; FT.DROPINDEX slow; FT.DROPINDEX i DD`);
