@@ -3,10 +3,11 @@
  * difference.
  */
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Reply } from '../../../node/lib/redis/reply.ts';
 import type * as Batches from '../../../node/src/codec/command-batch.ts';
-import { unpacked } from '../../../node/src/kv/replies/reply-packer.ts';
+import type * as Packers from '../../../node/src/kv/replies/reply-packer.ts';
 import type { SessionTag } from '../../../node/src/kv/wrappers/session-tag.ts';
 import type { Store } from '../../../node/src/kv/store.ts';
 import type { Configuration } from '../../../node/src/paxos/configuration.ts';
@@ -19,7 +20,11 @@ import type { Release } from '../../testing/releases.ts';
 import { codeOf, isKnown, isRead, multi, type Words } from './log-commands.ts';
 
 /** The modules of one release. What is used of them here has kept its types, except for the store. */
-export type Sources = typeof Batches & typeof Appliers & typeof Snapshots & Pick<Release, 'name' | 'version'>;
+export type Sources = typeof Batches &
+  typeof Appliers &
+  typeof Snapshots &
+  Partial<Pick<typeof Packers, 'unpacked'>> &
+  Pick<Release, 'name' | 'version'>;
 
 export async function loadSources(
   root: string,
@@ -36,6 +41,9 @@ export async function loadSources(
       'codec/snapshot.ts',
     ),
   ];
+  // Only its own release can unpack a reply.
+  const packer = path.join(sources, 'kv/replies/reply-packer.ts');
+  if (existsSync(packer)) files.push(packer);
   const modules = await Promise.all(files.map(async (file) => (await import(file)) as object));
   return Object.assign({ name, version }, ...modules) as Sources;
 }
@@ -127,7 +135,8 @@ class StateMachine {
 
   #newApplier(): Appliers.Applier {
     const settle = (_index: number, reply: unknown): void => {
-      this.#outcomes.push({ reply: replyText(reply), ...countersOf(this.#applier.store) });
+      const whole = this.sources.unpacked?.(reply as Reply) ?? reply;
+      this.#outcomes.push({ reply: replyText(whole), ...countersOf(this.#applier.store) });
     };
     return new this.sources.Applier(
       PROCESS,
@@ -138,7 +147,7 @@ class StateMachine {
 
 /** JSON with the class of each part: the two releases have their own classes of the same names. */
 function replyText(reply: unknown): string {
-  return JSON.stringify(unpacked(reply as Reply), (_name, part: unknown) => {
+  return JSON.stringify(reply, (_name, part: unknown) => {
     if (typeof part === 'bigint' || (typeof part === 'number' && !Number.isFinite(part))) return `(${part})`;
     if (typeof part !== 'object' || part === null || Array.isArray(part)) return part;
     return [part.constructor.name, ...(Object.values(part) as unknown[])];
