@@ -37,7 +37,7 @@ test('filters are exported and imported', async (t) => {
     await t.test(`with --format ${format}`, async () => {
       succeeded(await ctl(`export ${index} --format ${format}`));
       await run(client, 'FLUSHALL', 'BF.ADD large absent');
-      succeeded(await ctl(`import ${index}`));
+      succeeded(await ctl(`import ${index} --existing replace`));
       await assertFilters(client);
     });
 

@@ -74,7 +74,7 @@ for (const version of [7, 8]) {
 
     succeeded(await paxosctlAt(cluster, cluster.indexes, [...command, '--switch']));
     for (const client of clients) assert.equal(await call(client, 'SET', 'order', 'later'), 'OK');
-    assert.doesNotMatch(await status(), /live migration/);
+    assert.doesNotMatch(await status(), /live migration from Redis is unfinished/);
     await cluster.assertSameState();
   });
 

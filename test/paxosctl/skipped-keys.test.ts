@@ -25,7 +25,7 @@ test('an unsupported key stops the import of a file, unless it is to be skipped 
 
   // The second import continues the list.
   for (const _ of [1, 2]) {
-    const { error } = succeeded(await ctl('import dump.rdb --skip-unsupported list'));
+    const { error } = succeeded(await ctl('import dump.rdb --skip-unsupported list --existing replace'));
     assert.match(error, /list lists 2 skipped keys/);
   }
   assert.equal(

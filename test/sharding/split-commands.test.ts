@@ -28,7 +28,7 @@ test('paxosctl shards', async (t) => {
 
   await t.test('enables and disables sharding', async () => {
     assert.match(succeeded(await shards('status')).out, /not sharded/);
-    assertFails(await shards('split', to), 4, /shards enable first/);
+    assertFails(await shards('split', to), 4, /shards enable --endpoints=\S+ first/);
     succeeded(await shards('enable'));
     assert.match(succeeded(await shards('disable')).out, /no longer sharded/);
     assert.match(succeeded(await shards('enable')).out, /is now shard 0/);

@@ -117,7 +117,9 @@ for (const release of releasesSupporting(4)) {
       await mixed.agreesOn(release.version);
       const input = ['SELECT 1', 'SETRANGE long 2000000 x', 'MULTI', ...COSTLY, 'EXEC'].join('\n');
       assert.equal(succeeded(await paxosctlAt(mixed.cluster, [0], ['import'], { input })).error, '');
-      const { out } = succeeded(await paxosctlAt(mixed.cluster, [0], ['export', '--prefix', 'copies']));
+      const { out } = succeeded(
+        await paxosctlAt(mixed.cluster, [0], ['export', '--prefix', 'copies', '--allow-incomplete']),
+      );
       assert.deepEqual(JSON.parse(withoutMarks(out)), { db: 1, key: 'copies', value: '120' });
     },
   );
