@@ -152,6 +152,12 @@ class SickDisks {
     replicaOf(this.#leader).admin.remove(this.#witness.id ?? 0, (answer) => answers.push(answer));
     this.#await('a removal gets no answer', NOTICED_MS_MAX, () => answers.length > 0);
     const [answer] = answers;
+    // The owner may be finishing an upgrade at this moment.
+    if (answer?.kind === 'refused' && answer.code === 'change-under-way') {
+      const isOver = (): boolean => replicaOf(this.#leader).core.leadership?.changeUnderWay === false;
+      this.#await('a change of the configuration does not end', NOTICED_MS_MAX, isOver);
+      return this.#requireRefusedRemoval();
+    }
     const isRefused = answer?.kind === 'refused' && answer.code === 'quorum-at-risk';
     check(isRefused, 'a healthy voter may be removed, although a hung disk is then needed');
   }
