@@ -4,8 +4,6 @@ import { throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { ARCHIVE_FORMS, STORE_OPTIONS } from '../archive/destination-options.ts';
 import { TARGET_OPTIONS } from '../archive/restore-target.ts';
 import type { Command } from '../cli/command.ts';
-import { ALLOW_INCOMPLETE } from '../records/incomplete-copy.ts';
-import { ALLOW_INCOMPLETE_SEARCH } from '../search/incomplete-search.ts';
 import { requestOf, RESTORE_KEYS_OPTIONS } from '../restore-keys/request.ts';
 
 export const RESTORE_KEYS: Command = {
@@ -23,8 +21,6 @@ export const RESTORE_KEYS: Command = {
   options: [
     { name: 'from', value: 'SOURCE', help: `backup file or archive (${ARCHIVE_FORMS})` },
     ...RESTORE_KEYS_OPTIONS,
-    ALLOW_INCOMPLETE_SEARCH,
-    ALLOW_INCOMPLETE,
     ...TARGET_OPTIONS,
     ...STORE_OPTIONS,
   ],

@@ -7,6 +7,8 @@ import { InvalidInput } from '../../lib/errors.ts';
 import { Glob } from '../../lib/redis/glob.ts';
 import { DATABASES_MAX } from '../../src/kv/limits.ts';
 import { type RestoreTarget, targetOf } from '../archive/restore-target.ts';
+import { ALLOW_INCOMPLETE } from '../records/incomplete-copy.ts';
+import { ALLOW_INCOMPLETE_SEARCH } from '../search/incomplete-search.ts';
 
 /** The options that do not locate the source or choose a time in it. The kubectl plugin offers them too. */
 export const RESTORE_KEYS_OPTIONS: readonly OptionSpec[] = [
@@ -53,6 +55,8 @@ export const RESTORE_KEYS_OPTIONS: readonly OptionSpec[] = [
   },
   { name: 'ignore-quota', help: 'begin even if the keys do not seem to fit into a quota' },
   { name: 'yes', help: 'restore the keys, instead of showing a preview' },
+  ALLOW_INCOMPLETE_SEARCH,
+  ALLOW_INCOMPLETE,
 ];
 
 export type Existing = 'merge' | 'replace' | 'skip';
