@@ -11,6 +11,11 @@
 /** The newest version that this program supports. */
 export const VERSION = 8;
 /**
+ * The version of the previous release. Below it, a replica applies entries and serves no client, and its leader
+ * proposes nothing but the next version (invariant ServesOneVersion).
+ */
+export const VERSION_SERVED_MIN = 7;
+/**
  * A cluster rises to this version as soon as all members support it. It passes it only on request, because the
  * previous release cannot take over afterwards (invariant NoSilentRise).
  */
