@@ -24,6 +24,7 @@ import { DIVERGENCE } from './divergence.ts';
 import { HALT } from './halt.ts';
 import { LOG_READER } from './log-readers.ts';
 import { CLUSTER_ID, REPLICATION_STATUS } from './replication.ts';
+import { UPGRADE_PROGRESS } from './upgrade-progress.ts';
 
 const REPLICA_ID = /^[0-9a-f]{12}$/;
 const BALLOT = textMatching(/^\d+\.[0-9a-f]{12}$/);
@@ -102,6 +103,8 @@ const REPLICA_STATUS = object({
   /** The value of `--max-cluster-version`, if it is given. Releases before 0.6.0 do not report this. */
   versionMax: optional(number),
   id: textMatching(REPLICA_ID),
+  /** Only a leader reports this, while its upgrade is unfinished. Release 0.6.0 does not. */
+  upgrade: optional(UPGRADE_PROGRESS),
   /** The cluster ID, or undefined while the replica belongs to no cluster. */
   cluster: nullAsUndefined(textMatching(CLUSTER_ID)),
   role: oneOf(ROLES),

@@ -1,11 +1,6 @@
 /** Tells people that an upgrade is unfinished, in paxosctl, the console and the status of a PaxosCluster. */
-import {
-  fixesBetween,
-  firstReleaseWith,
-  GATEWAY_FIXES,
-  GATEWAY_RELEASE,
-  UNREPORTED_VERSION,
-} from './releases.ts';
+import type { UpgradeProgress } from '../admin-api/upgrade-progress.ts';
+import { fixesBetween, firstReleaseWith, GATEWAY_FIXES, GATEWAY_RELEASE } from './releases.ts';
 
 /** A cluster with a gateway on every node has too many to name them all. */
 const NAMED_GATEWAYS_MAX = 3;
@@ -20,14 +15,15 @@ export interface ReportedVersions {
   readonly version: number | undefined;
   readonly supports?: number | undefined;
   readonly replication?: { readonly role: string } | undefined;
+  readonly upgrade?: UpgradeProgress | undefined;
 }
 
-/** Returns undefined unless a version awaits a request. */
+/** Returns undefined unless a replica supports a later version than the cluster uses. */
 export function unfinishedUpgrade(replicas: readonly ReportedVersions[]): UnfinishedUpgrade | undefined {
   const joined = replicas.filter(({ version }) => version !== undefined);
   const from = Math.max(...joined.map(({ version = 0 }) => version));
   const to = Math.max(...joined.map(({ supports = 0 }) => supports));
-  return to > Math.max(from, UNREPORTED_VERSION) ? { from, to } : undefined;
+  return to > from ? { from, to } : undefined;
 }
 
 export function unfinishedText({ from, to }: UnfinishedUpgrade): string {
@@ -43,17 +39,31 @@ export function waitingFixesText({ from, to }: UnfinishedUpgrade): string {
     : `These fixes wait for the new version: ${fixes.join('; ')}.`;
 }
 
-export function finishAdvice({ to }: UnfinishedUpgrade, replicas: readonly ReportedVersions[]): string {
-  return replicas.some(({ replication }) => replication?.role === 'standby')
-    ? 'This standby takes the version of its primary, so finish the upgrade there.'
-    : `When you no longer need to roll back, run paxosctl upgrade finish, or on Kubernetes set spec.clusterVersion to ${to}.`;
+/** Says when the possibility of a rollback ends, or what delays that. `nowMs` is the time of the statuses. */
+export function finishAdvice(replicas: readonly ReportedVersions[], nowMs: number): string {
+  if (replicas.some(({ replication }) => replication?.role === 'standby'))
+    return 'This standby takes the version of its primary, when the upgrade finishes there.';
+  const progress = replicas.find(({ upgrade }) => upgrade !== undefined)?.upgrade;
+  if (progress === undefined)
+    return 'When all replicas run the new release and have a leader, a countdown starts, after which the upgrade finishes by itself.';
+  if (progress.finishesInMs === null)
+    return `The countdown after which it finishes by itself waits for these obstacles: ${progress.obstacles.join('; ')}.`;
+  return `It finishes by itself at ${minuteText(nowMs + progress.finishesInMs)}, and cannot be rolled back afterwards. To finish it now, run paxosctl upgrade finish. To prevent it, set --max-cluster-version (spec.engine.maxClusterVersion on Kubernetes).`;
+}
+
+/** Rounds down, so that a rollback is possible until the time that is shown: `2027-01-10 14:05 UTC`. */
+export function minuteText(timeMs: number): string {
+  return `${new Date(timeMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
 
 /** All of the above in one paragraph, or undefined unless an upgrade is unfinished. */
-export function unfinishedNote(replicas: readonly ReportedVersions[]): string | undefined {
+export function unfinishedNote(
+  replicas: readonly ReportedVersions[],
+  nowMs = Date.now(),
+): string | undefined {
   const upgrade = unfinishedUpgrade(replicas);
   return (
-    upgrade && `${unfinishedText(upgrade)} ${waitingFixesText(upgrade)} ${finishAdvice(upgrade, replicas)}`
+    upgrade && `${unfinishedText(upgrade)} ${finishAdvice(replicas, nowMs)} ${waitingFixesText(upgrade)}`
   );
 }
 

@@ -38,7 +38,7 @@ function unfinished(statuses: readonly ConsoleStatus[]): Finding[] {
       code: 'upgrade-unfinished',
       level: 'notice',
       sentence: unfinishedText(upgrade),
-      advice: `${waitingFixesText(upgrade)} ${finishAdvice(upgrade, statuses)}`,
+      advice: `${finishAdvice(statuses, Date.now())} ${waitingFixesText(upgrade)}`,
       document: 'operate/upgrades.md#finishing',
     },
   ];
