@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Failure, type ReplicaApi } from '../../src/replica/replica-api.ts';
-import { OLDER_BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';
+import { BASIC_BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';
 import { ClientIds } from '../../src/servers/resp/client/client-ids.ts';
 import { LoneReplica } from './testing/lone-replica.ts';
 
@@ -14,8 +14,8 @@ const failRead: ReplicaApi['read'] = (_code, _args, sink, token) =>
 test('a connection that begins with a request over a limit gets the error, and stays open', (t) => {
   const lone = new LoneReplica();
   const connection = lone.connect();
-  t.mock.method(lone.replica.clients, 'limitInputs', () => ({ version: 2, affordableBytes: 0 }));
-  const value = 'v'.repeat(OLDER_BULK_BYTES_MAX + 1);
+  t.mock.method(lone.replica.clients, 'limitInputs', () => ({ version: 7, affordableBytes: 0 }));
+  const value = 'v'.repeat(BASIC_BULK_BYTES_MAX + 1);
   let output = connection.send('*2', '$4', 'ECHO', `$${value.length}`, value);
   lone.pass(500);
   output += connection.read();

@@ -1,22 +1,11 @@
 /**
- * The size limits of a request on this replica. During an upgrade, the lower limits of the older release
- * apply, since all replicas must execute the same commands. A replica with little memory also has lower
- * limits, so that it can refuse a request before receiving all of it. When the request is applied, it is
- * checked against what the smallest member can afford.
+ * The size limits of a request on this replica. A replica with little memory has lower limits, so that it can
+ * refuse a request before receiving all of it. When the request is applied, it is checked against what the
+ * smallest member can afford.
  */
-import { type Command, keysNamed } from '../kv/declaration/command.ts';
-import {
-  COMMAND_KEYS_MAX,
-  OLDER_ARGUMENTS_MAX,
-  OLDER_COMMAND_KEYS_MAX,
-  TRANSACTION_COMMANDS_MAX,
-  VERSION_3_COMMAND_KEYS_MAX,
-} from '../kv/limits.ts';
-import { rulesOf } from '../kv/rules/selection.ts';
-import type { StoreRules } from '../kv/scope/store-scope.ts';
+import { COMMAND_KEYS_MAX, TRANSACTION_COMMANDS_MAX } from '../kv/limits.ts';
 import { ErrorReply } from '../../lib/redis/reply.ts';
-import { VERSION_OLDEST } from '../paxos/cluster-version.ts';
-import type { LimitInputs, ReplicaApi } from './replica-api.ts';
+import type { ReplicaApi } from './replica-api.ts';
 
 const MIB = 1024 * 1024;
 
@@ -27,11 +16,14 @@ export const BULK_BYTES_MAX = 256 * MIB;
 export const REQUEST_BYTES_MAX = 384 * MIB;
 
 /**
- * The two limits above for a request that must fit into one log entry or peer message: before cluster version
- * 4, and for commands whose arguments are not data.
+ * The basic limits hold on every replica, however little memory it has. These two also bound the commands
+ * whose arguments are not data, and must fit into one log entry or peer message.
  */
-export const OLDER_BULK_BYTES_MAX = 8 * MIB;
-export const OLDER_REQUEST_BYTES_MAX = 16 * MIB;
+export const BASIC_BULK_BYTES_MAX = 8 * MIB;
+export const BASIC_REQUEST_BYTES_MAX = 16 * MIB;
+export const BASIC_ARGUMENTS_MAX = 1_048_576;
+/** The basic limit on the keys of a request, and on the commands of a transaction. */
+export const BASIC_COUNT_MAX = 32_768;
 
 /** The arguments of one request: half of the entries that a map of V8 can hold. Redis allows 2^31 - 1. */
 export const ARGUMENTS_MAX = 8 * 1024 * 1024;
@@ -43,7 +35,6 @@ export interface Limit {
 }
 
 export interface RequestLimits {
-  readonly rules: StoreRules;
   readonly argumentBytes: Limit;
   readonly argumentCount: Limit;
   /** The size of a request or a transaction. */
@@ -67,51 +58,42 @@ const ARGUMENT_BYTES = 64;
  */
 const JSON_COST = 4;
 
-/** The limits at a cluster version, on a replica that can afford `memoryBytes` for one command. */
-export function requestLimits(version: number, memoryBytes: number): RequestLimits {
-  const rules = rulesOf(version);
-  const limit = (older: number, newest: number, affordable: number): Limit => {
-    const current = Math.max(older, Math.min(newest, Math.floor(affordable)));
-    if (!rules.acceptsLargeRequests && older < current)
-      return { max: older, text: `${older} (${current} when all replicas run this release)` };
-    return {
-      max: current,
-      text: current < newest ? `${current} (${newest} with more memory)` : `${current}`,
-    };
-  };
+/** The limits on a replica that can afford `memoryBytes` for one command. */
+export function requestLimits(memoryBytes: number): RequestLimits {
   return {
-    rules,
-    argumentBytes: limit(OLDER_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes),
-    argumentCount: limit(OLDER_ARGUMENTS_MAX, ARGUMENTS_MAX, memoryBytes / ARGUMENT_BYTES),
-    requestBytes: limit(OLDER_REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, memoryBytes),
-    jsonBytes: limit(OLDER_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes / JSON_COST),
-    keys: limit(rules.requestKeysMin, COMMAND_KEYS_MAX, memoryBytes / KEY_BYTES),
-    transactionCommands: limit(VERSION_3_COMMAND_KEYS_MAX, TRANSACTION_COMMANDS_MAX, memoryBytes / KEY_BYTES),
+    argumentBytes: limit(BASIC_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes),
+    argumentCount: limit(BASIC_ARGUMENTS_MAX, ARGUMENTS_MAX, memoryBytes / ARGUMENT_BYTES),
+    requestBytes: limit(BASIC_REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, memoryBytes),
+    jsonBytes: limit(BASIC_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes / JSON_COST),
+    keys: limit(BASIC_COUNT_MAX, COMMAND_KEYS_MAX, memoryBytes / KEY_BYTES),
+    transactionCommands: limit(BASIC_COUNT_MAX, TRANSACTION_COMMANDS_MAX, memoryBytes / KEY_BYTES),
   };
 }
 
-/** Computing the limits costs more than queueing a command. They change only in an upgrade or a resize. */
-const lastLimits = new WeakMap<ReplicaApi, LimitInputs & { readonly limits: RequestLimits }>();
-
-/** Callers skip this for requests that are within the limits of every version. */
-export function requestLimitsOf(replica: ReplicaApi): RequestLimits {
-  const { version = VERSION_OLDEST, affordableBytes } = replica.limitInputs();
-  const last = lastLimits.get(replica);
-  if (last?.version === version && last.affordableBytes === affordableBytes) return last.limits;
-  const limits = requestLimits(version, affordableBytes);
-  lastLimits.set(replica, { version, affordableBytes, limits });
-  return limits;
+function limit(basic: number, highest: number, affordable: number): Limit {
+  const max = Math.max(basic, Math.min(highest, Math.floor(affordable)));
+  return { max, text: max < highest ? `${max} (${highest} with more memory)` : `${max}` };
 }
 
-/** Returns how many keys of a command count towards the limit, at the version of the replica's cluster. */
-export function countedKeysOf(command: Command, args: readonly string[], replica: ReplicaApi): number {
-  if (command.countKeys === undefined) return keysNamed(command, args.length);
-  return requestLimitsOf(replica).rules.keysCounted(command, args);
+/** Computing the limits costs more than queueing a command. They change only in a resize. */
+const lastLimits = new WeakMap<
+  ReplicaApi,
+  { readonly affordableBytes: number; readonly limits: RequestLimits }
+>();
+
+/** Callers skip this for requests that are within the basic limits. */
+export function requestLimitsOf(replica: ReplicaApi): RequestLimits {
+  const { affordableBytes } = replica.limitInputs();
+  const last = lastLimits.get(replica);
+  if (last?.affordableBytes === affordableBytes) return last.limits;
+  const limits = requestLimits(affordableBytes);
+  lastLimits.set(replica, { affordableBytes, limits });
+  return limits;
 }
 
 /** The error if there are too many keys; `what` is the text before their number, such as `'del' names`. */
 export function refuseKeyCount(what: string, keys: number, replica: ReplicaApi): ErrorReply | undefined {
-  if (keys <= OLDER_COMMAND_KEYS_MAX) return undefined;
+  if (keys <= BASIC_COUNT_MAX) return undefined;
   const { max, text } = requestLimitsOf(replica).keys;
   if (keys <= max) return undefined;
   return new ErrorReply(`ERR too many keys: ${what} ${keys}, the limit is ${text}: use several requests`);

@@ -5,7 +5,6 @@
 import assert from 'node:assert/strict';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { DUMP_FORMAT_SETTING, DUMP_FORMATS } from '../dump/dump-format.ts';
-import type { Rules } from '../keyspace/keyspace.ts';
 import { type ReadonlyDefinitions, settingsReader } from './definitions.ts';
 import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import {
@@ -41,7 +40,7 @@ import {
   WORK_BUDGET_MIN,
   WORK_BUDGET_SETTING,
 } from '../limits.ts';
-import { enablesJsonAndSearch, JSON_AND_SEARCH_SETTING } from './json-and-search.ts';
+import { JSON_AND_SEARCH_SETTING } from './json-and-search.ts';
 
 export interface Setting {
   /**
@@ -52,11 +51,6 @@ export interface Setting {
   /** The first cluster version of each value that was added later than the setting. */
   readonly laterValues?: ReadonlyMap<string, number>;
   readonly initial: string;
-  /**
-   * The value that is in effect before `since`, if the upgrade replaces it with `initial`. CONFIG SET refuses
-   * both until then, because one would not last, and the other would not take effect.
-   */
-  readonly untilUpgrade?: string;
   /** Returns the value as CONFIG GET shows it, or the rule that the text violates. */
   readonly parse: (text: string) => string | { readonly rule: string };
 }
@@ -135,10 +129,7 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ]),
   ...settingsSince(SINCE.gatewaySettings, [
     [PIPELINE_ORDER_SETTING, oneOf(...PIPELINE_ORDERS)],
-    [
-      CROSS_SLOT_SETTING,
-      { ...oneOf(...CROSS_SLOT_POLICIES), laterValues: LATER_POLICIES, untilUpgrade: 'refuse' },
-    ],
+    [CROSS_SLOT_SETTING, { ...oneOf(...CROSS_SLOT_POLICIES), laterValues: LATER_POLICIES }],
   ]),
   ...settingsSince(SINCE.documents, [[JSON_AND_SEARCH_SETTING, oneOf('auto', 'yes', 'no')]]),
   ...settingsSince(SINCE.extendedSearch, [[DIALECT_SETTING, integer(1, 1, 4)]]),
@@ -253,10 +244,8 @@ export function ordersBySlot(definitions: ReadonlyDefinitions): boolean {
   return definitions.get('setting', PIPELINE_ORDER_SETTING) === 'slot';
 }
 
-/** Gateways divide no command until the cluster version lets users forbid it. */
-export function dividesCommands(definitions: ReadonlyDefinitions, rules: Rules | undefined): boolean {
-  const isAgreed = rules?.supports(SETTINGS.get(CROSS_SLOT_SETTING) as Setting) === true;
-  return isAgreed && definitions.get('setting', CROSS_SLOT_SETTING) !== 'refuse';
+export function dividesCommands(definitions: ReadonlyDefinitions): boolean {
+  return definitions.get('setting', CROSS_SLOT_SETTING) !== 'refuse';
 }
 
 /**
@@ -266,12 +255,6 @@ export function dividesCommands(definitions: ReadonlyDefinitions, rules: Rules |
 export function keepsAtomicity(definitions: ReadonlyDefinitions): boolean {
   return (
     settingOf(definitions, CROSS_SLOT_SETTING) === 'auto' && evictionPolicyOf(definitions, 0) === 'noeviction'
-  );
-}
-
-export function offersJsonAndSearch(definitions: ReadonlyDefinitions, rules: Rules): boolean {
-  return (
-    rules.supports(SETTINGS.get(JSON_AND_SEARCH_SETTING) as Setting) && enablesJsonAndSearch(definitions)
   );
 }
 

@@ -30,7 +30,7 @@ export function dataStatus({ state, quota, databases }: Store): DataStatus {
     isBudgetEnforced: !isExemptFromBudget(state),
     libraries: state.definitions.all('library').size,
     searchDialect: Number(settingOf(state.definitions, DIALECT_SETTING)),
-    managedSettings: state.rules.hasManagedSettings ? managedSettingsOf(state.definitions) : undefined,
+    managedSettings: managedSettingsOf(state.definitions),
     diskFull: state.growth.diskFull,
     importedDatabases: LiveImports.of(databases)?.databases,
   };

@@ -10,8 +10,7 @@ import { onlyMethods } from '../http/transport/routes.ts';
 import type { SettingsMode } from '../../kv/commands/internal/settings.ts';
 import { QUOTA_SETTING } from '../../kv/state/eviction-settings.ts';
 import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
-import { findSetting, settingNamesOf, settingOf } from '../../kv/state/settings.ts';
-import { agreedRules } from '../../kv/rules/selection.ts';
+import { settingNamesOf, settingOf } from '../../kv/state/settings.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
@@ -77,9 +76,6 @@ function describe(replica: ReplicaApi, name: string): Record<string, string> {
   const value = settingOf(definitions, name);
   if (managedSettingsOf(definitions).has(name)) return { name, value, source: 'managed' };
   if (definitions.get('setting', name) !== undefined) return { name, value, source: 'set' };
-  const setting = findSetting(name);
-  if (setting?.untilUpgrade !== undefined && agreedRules(replica.limitInputs())?.supports(setting) === false)
-    return { name, value: setting.untilUpgrade, source: 'default' };
   if (name !== QUOTA_SETTING) return { name, value, source: 'default' };
   const bytes = replica.status().data.configuredQuotaBytes;
   return { name, value: String(bytes), source: bytes === 0 ? 'default' : 'flag' };

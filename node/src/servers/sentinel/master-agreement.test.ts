@@ -10,7 +10,6 @@ const IDS = [1, 2, 3];
 class Cluster {
   leader = 1;
   unready = 0;
-  version = 5;
   #nowMs = 0;
   readonly #nodes = new Map<number, { replica: StoreReplica; agreement: MasterAgreement }>();
   readonly #handlers = new Map<string, QueryHandler>();
@@ -41,8 +40,8 @@ class Cluster {
     for (const [id, { replica }] of this.#nodes) {
       const member = replica.status().members[0] as PeerStatus;
       const members = IDS.map((each) => ({ ...member, id: each }));
-      const { leader, version } = this;
-      replica.statusChanges = { id, members, leader, version, ready: id !== this.unready };
+      const { leader } = this;
+      replica.statusChanges = { id, members, leader, ready: id !== this.unready };
     }
     for (let round = 0; round < 30; round += 1) {
       this.#nowMs += 100;
@@ -80,10 +79,4 @@ test('a master and a leader that name each other come to an agreement', () => {
   cluster.leader = 2;
   cluster.start(1);
   assert.deepEqual(cluster.masters(), [2, 2, 2]);
-});
-
-test('no replica takes the role of a slave while a member may run an older release', () => {
-  const cluster = new Cluster();
-  cluster.version = 4;
-  assert.deepEqual(cluster.masters(), ['standalone', 'standalone', 'standalone']);
 });

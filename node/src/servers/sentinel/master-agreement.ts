@@ -6,10 +6,9 @@
  * master, which alone knows when it is no longer ready. No safety property depends on this agreement, so it
  * stays out of the log.
  */
-import { agreedRules } from '../../kv/rules/selection.ts';
-import { findSetting, settingOf, TOPOLOGY_SETTING } from '../../kv/state/settings.ts';
+import { settingOf, TOPOLOGY_SETTING } from '../../kv/state/settings.ts';
 import type { PeerQueryApi, ReplicaApi, ReplicaStatus } from '../../replica/replica-api.ts';
-import { type Arrangement, STANDALONE } from '../resp/replication-roles.ts';
+import type { Arrangement } from '../resp/replication-roles.ts';
 import { adoptedMaster, type Endpoint, fixedMaster, type NamedMaster, nextMaster } from './named-master.ts';
 
 /** The answer to this query is the id of the master, or nothing. */
@@ -50,9 +49,6 @@ export class MasterAgreement {
   readonly arrange = (status: ReplicaStatus): Arrangement => {
     const kind = this.#wanted();
     if (kind !== 'single-master') return { kind };
-    // A replica of an older release always claims to be a master.
-    const setting = findSetting(TOPOLOGY_SETTING);
-    if (setting === undefined || agreedRules(status)?.supports(setting) !== true) return STANDALONE;
     const named = this.#named;
     // The successor of a lost master takes the role before any Sentinel sends clients to it.
     const isHealthy = named !== undefined && named.unhealthySinceMs === undefined;

@@ -5,7 +5,6 @@
  */
 import { SUBSCRIBE_COMMANDS } from '../../kv/acl/other-commands.ts';
 import { SCRIPT_NAMES } from '../../kv/commands/client-commands.ts';
-import { agreedRules } from '../../kv/rules/selection.ts';
 import { sha1 } from '../../kv/scripts/compiled-chunks.ts';
 import { CROSS_DATABASE, CROSS_SLOT } from '../../kv/sharding/refusals.ts';
 import { dividesCommands, keepsAtomicity, ordersBySlot } from '../../kv/state/settings.ts';
@@ -147,10 +146,7 @@ export class ShardReadinessCounter {
   #noteConflict(entry: CommandEntry, args: readonly string[], conflict: ErrorReply): void {
     const { replica } = this.#parts.server;
     const isAlone = this.#isRedisPort && conflict === CROSS_SLOT && !this.#isWrapped(entry);
-    const isDivided =
-      isAlone &&
-      DIVIDED_COMMANDS.has(entry.name) &&
-      dividesCommands(replica.definitions, agreedRules(replica.limitInputs()));
+    const isDivided = isAlone && DIVIDED_COMMANDS.has(entry.name) && dividesCommands(replica.definitions);
     if (isDivided && setsValues(DIVIDED_COMMANDS.get(entry.name)) && keepsAtomicity(replica.definitions))
       return this.#add('dividedValues', entry, args);
     // A gateway also subscribes to the channels of each hash slot separately.

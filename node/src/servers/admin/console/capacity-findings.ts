@@ -18,7 +18,7 @@ const REFUSALS: Readonly<Record<RefusalCause, Pick<Finding, 'code' | 'document'>
  * lack of memory stops writes only on the affected replica.
  */
 export function refusedWrites(view: ClusterView): Finding[] {
-  const shared = refusalOf(leadingStatus(view));
+  const shared = leadingStatus(view).writesRefused;
   const ofCluster = shared === undefined || shared.cause === 'memory' ? [] : [refusalFinding(shared)];
   const ofReplicas = view.replicas.flatMap(({ id, status }) =>
     status?.writesRefused?.cause === 'memory'
@@ -33,29 +33,12 @@ function refusalFinding({ cause, message }: WritesRefused): Finding {
   return { ...REFUSALS[cause], level: 'critical', sentence: message, advice };
 }
 
-/** A release before 0.3.0 reports neither usage nor refusals, only the limits that the cluster agreed on. */
-function refusalOf({ usage, writesRefused, data }: ConsoleStatus): WritesRefused | undefined {
-  if (usage !== undefined) return writesRefused;
-  if (data.diskFull)
-    return {
-      cause: 'disk',
-      message:
-        'Writes that add data are refused, because the disk of the leader, or of too many followers, is full.',
-    };
-  if (data.quotaBytes > 0 && data.bytes > data.quotaBytes)
-    return {
-      cause: 'quota',
-      message: 'Writes that add data are refused, because the data has reached its quota.',
-    };
-  return undefined;
-}
-
 export function quotaNearlyReached(view: ClusterView): Finding[] {
   const status = leadingStatus(view);
   const { bytes, evictableBytes = 0, quotaBytes } = status.data;
   // A cache is meant to be full.
   const share = quotaBytes === 0 ? 0 : (bytes - evictableBytes) / quotaBytes;
-  if (share < QUOTA_SHARE_NOTABLE || (share > 1 && refusalOf(status)?.cause === 'quota')) return [];
+  if (share < QUOTA_SHARE_NOTABLE || (share > 1 && status.writesRefused?.cause === 'quota')) return [];
   return [
     {
       code: 'quota-nearly-used-up',

@@ -154,20 +154,6 @@ const CASES: readonly (readonly [string, World, Finding['level'], string, string
     'shop-2 is 3,000 slots behind the leader.',
   ],
   [
-    "the disk of an older release's leader is full",
-    withAsked(answer(A, { data: { bytes: 10, quotaBytes: 0, diskFull: true } })),
-    'critical',
-    'disk-full',
-    'Writes that add data are refused, because the disk of the leader, or of too many followers, is full.',
-  ],
-  [
-    'the quota is used up at the leader of an older release',
-    withAsked(answer(A, { data: { bytes: 101, quotaBytes: 100, diskFull: false } })),
-    'critical',
-    'quota-used-up',
-    'Writes that add data are refused, because the data has reached its quota.',
-  ],
-  [
     'the quota is nearly used up by keys that cannot be evicted',
     withAsked(answer(A, { data: { bytes: 100, evictableBytes: 7, quotaBytes: 100, diskFull: false } })),
     'warning',
@@ -292,7 +278,7 @@ test('a disk hangs when one write takes longer than 5 s, and each such disk is a
 test('the worst finding comes first, and each replica has one', () => {
   const { here, asked } = withAsked(
     [C, SILENT],
-    answer(A, { data: { bytes: 10, quotaBytes: 0, diskFull: true } }),
+    answer(A, { writesRefused: { cause: 'disk', message: 'The disk is full.' } }),
   );
   assert.deepEqual(
     findingsOf(viewWith(here, asked)).map((finding) => finding.code),

@@ -279,26 +279,16 @@ test('a stream that gets no credit while reply memory is needed is detached, so 
   assert.deepEqual([link.fieldsOf('detach').length, link.fieldsOf('end')], [1, []]);
 });
 
-test('gateways learn of a changed setting at once, and divide no command before cluster version 6', () => {
+test('gateways learn of a changed setting at once', () => {
   const world = new VirtualPort();
   const link = world.connect();
   const flags = (): unknown[] => [link.statuses.at(-1)?.ordersBySlot, link.statuses.at(-1)?.dividesCommands];
-  assert.deepEqual(flags(), [undefined, undefined]);
-  world.routing.clusterVersion = 6;
-  idle(world, link, 1);
   assert.deepEqual(flags(), [undefined, true]);
   assert.equal(
     world.connect('CONFIG SET pipeline-order slot cross-slot-commands refuse\r\n').text,
     '+OK\r\n',
   );
   assert.deepEqual(flags(), [true, undefined]);
-  assert.ok(link.statuses.every(({ canLocate }) => canLocate));
-});
-
-test('before cluster version 6, CONFIG GET shows that commands are refused', () => {
-  const world = new VirtualPort();
-  world.replica.store.state.agreedVersion = 5;
-  assert.match(world.connect('CONFIG GET cross-slot-commands\r\n').text, /refuse/);
 });
 
 test('a slowed gateway is listed for 15 seconds, unless no client has authenticated on its link', () => {

@@ -11,7 +11,6 @@ import type {
 } from '../../../../lib/gateway-protocol/frames.ts';
 import { LINK_ACCEPTED, type LinkRequest } from '../../../../lib/gateway-protocol/handshake.ts';
 import { STATUS_INTERVAL_MS } from '../../../../lib/gateway-protocol/limits.ts';
-import { agreedRules } from '../../../kv/rules/selection.ts';
 import { dividesCommands, keepsAtomicity, ordersBySlot } from '../../../kv/state/settings.ts';
 import type { ReplicaStatus, RoutingApi } from '../../../replica/replica-api.ts';
 import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
@@ -199,7 +198,7 @@ export class GatewayLinks implements LinkOwner {
     const { replica } = this.host;
     return {
       ordersBySlot: ordersBySlot(replica.definitions),
-      dividesCommands: dividesCommands(replica.definitions, agreedRules(replica.limitInputs())),
+      dividesCommands: dividesCommands(replica.definitions),
     };
   }
 

@@ -16,7 +16,7 @@ export interface StreamConnection {
 }
 
 export interface LinkHost extends Pick<ServerContext, 'sharding'> {
-  readonly replica: Pick<ReplicaApi, 'status' | 'staleness' | 'definitions' | 'limitInputs'>;
+  readonly replica: Pick<ReplicaApi, 'status' | 'staleness' | 'definitions'>;
   readonly loop: EventLoop;
   readonly observer: Observer | undefined;
   readonly memory: { readonly limitBytes: number };

@@ -54,7 +54,7 @@ test('an encoding that is not known gets 415, which names those that are, and no
 
 test('a value too large when decompressed gets 413, and content that is not in its encoding 400', async (t) => {
   const { url, replica } = await runHttpServer(t);
-  replica.statusChanges = { version: 3 };
+  replica.statusChanges = { scriptMemory: { ...replica.status().scriptMemory, affordableBytes: 0 } };
   const put = (body: Uint8Array<ArrayBuffer>) =>
     fetch(url('/v1/kv/k'), { method: 'PUT', headers: { 'Content-Encoding': 'gzip' }, body });
   const bomb = new Uint8Array(gzipSync(Buffer.alloc(BODY_BYTES_MAX + 1)));

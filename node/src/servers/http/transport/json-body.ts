@@ -1,7 +1,7 @@
 /** Parses a JSON request body, in memory that is a small multiple of its size. */
 import { isUtf8 } from 'node:buffer';
 import { InvalidInput } from '../../../../lib/errors.ts';
-import { OLDER_BULK_BYTES_MAX } from '../../../replica/request-limits.ts';
+import { BASIC_BULK_BYTES_MAX } from '../../../replica/request-limits.ts';
 
 /**
  * The limit for the elements and members of all arrays and objects. Each takes up to a hundred bytes of
@@ -23,7 +23,7 @@ export function parseJsonBody(body: Buffer, example: string): unknown {
     throw invalid(`must have at most ${ITEMS_MAX} elements and members`);
   // Decoding replaces each invalid byte with a character of three bytes. Short bodies may contain invalid
   // bytes, because they have always been accepted.
-  if (body.length > OLDER_BULK_BYTES_MAX && !isUtf8(body)) throw invalid('must be valid UTF-8');
+  if (body.length > BASIC_BULK_BYTES_MAX && !isUtf8(body)) throw invalid('must be valid UTF-8');
   try {
     return JSON.parse(body.toString('utf8'));
   } catch (cause) {

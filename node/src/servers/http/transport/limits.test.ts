@@ -24,9 +24,9 @@ async function exchange(port: number, request: string): Promise<string> {
   return Buffer.concat(chunks).toString('latin1');
 }
 
-test('before version 4, a value of 8 MiB is stored, and one byte more is refused with 413', async (t) => {
+test('with little memory, a value of 8 MiB is stored, and one byte more is refused with 413', async (t) => {
   const { url, replica } = await runHttpServer(t);
-  replica.statusChanges = { version: 3 };
+  replica.statusChanges = { scriptMemory: { ...replica.status().scriptMemory, affordableBytes: 0 } };
   const value = Buffer.alloc(BODY_BYTES_MAX + 1, 'v');
   const stored = await fetch(url('/v1/kv/k'), { method: 'PUT', body: value.subarray(1) });
   assert.equal(stored.status, 201);
@@ -39,7 +39,7 @@ test('before version 4, a value of 8 MiB is stored, and one byte more is refused
 
 test('content of unannounced length is bounded too', async (t) => {
   const { url, replica } = await runHttpServer(t);
-  replica.statusChanges = { version: 3 };
+  replica.statusChanges = { scriptMemory: { ...replica.status().scriptMemory, affordableBytes: 0 } };
   let left = BODY_BYTES_MAX / 65_536 + 1;
   const body = new ReadableStream<Uint8Array>({
     pull(controller) {

@@ -7,7 +7,7 @@
  *     list · after id · filter              lines · [the id after which the next page begins]
  *     lines · id ...                        lines
  *     kill · filter                         number of clients, or nothing if none matches
- *     kill-aged · filter with an age        the same; release 0.4.0 would ignore the age in a `kill`
+ *     kill-aged · filter with an age        the same
  *     unblock · id · `timeout` or `error`   number of clients, or nothing if the client is not there
  *     delay-jobs                            nothing
  */

@@ -38,8 +38,6 @@ import {
   type Subcommand,
 } from './connection-command.ts';
 import { CATEGORIES } from '../../../kv/declaration/categories.ts';
-import type { ServerContext } from '../server-context.ts';
-import { hasBloomFilters } from './modules.ts';
 import { type Arguments } from '../../../kv/declaration/syntax.ts';
 
 type Table = ReadonlyMap<string, CommandEntry>;
@@ -64,7 +62,7 @@ export function aclCommand(table: Table): ConnectionCommand {
       subcommand({
         syntax: 'CAT [category]',
         summary: 'List the categories, or the commands of one',
-        run: ({ server }, args) => cat(table, args, server),
+        run: (_caller, args) => cat(table, args),
       }),
       subcommand({
         syntax: 'DRYRUN user command [arg ...]',
@@ -179,20 +177,17 @@ function fieldsOf(selector: SelectorRecord): [string, string][] {
   ];
 }
 
-function cat(table: Table, [given, category, ...more]: readonly string[], server: ServerContext): Reply {
+function cat(table: Table, [given, category, ...more]: readonly string[]): Reply {
   if (more.length > 0)
     return new ErrorReply(
       `ERR unknown subcommand or wrong number of arguments for '${given}'. Try ACL HELP.`,
     );
-  const hasFilters = hasBloomFilters(server);
-  const categories = CATEGORIES.filter((known) => hasFilters || known !== 'bloom');
-  if (category === undefined) return categories;
-  if (!categories.some((known) => known === category.toLowerCase()))
+  if (category === undefined) return CATEGORIES;
+  if (!CATEGORIES.some((known) => known === category.toLowerCase()))
     return new ErrorReply(`ERR Unknown category '${quotable(category)}'`);
   return commandsIn(category).filter((name) => {
     const [container = '', own] = name.split('|');
     const entry = table.get(container);
-    if (!hasFilters && entry?.data?.group === 'bloom') return false;
     // The table does not list the subcommands that the store executes.
     return own === undefined || entry?.run === undefined
       ? entry !== undefined

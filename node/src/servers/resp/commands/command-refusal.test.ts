@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { COMMAND_KEYS_MAX, OLDER_COMMAND_KEYS_MAX } from '../../../kv/limits.ts';
+import { COMMAND_KEYS_MAX } from '../../../kv/limits.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { commandEntry } from './command-table.ts';
 import { refusalOf } from './command-refusal.ts';
@@ -51,35 +51,15 @@ test('a command with too many keys is refused, and the error names the limit', (
   assert.ok(refusal('MSET', [...pairs, 'one more', 'v']) !== undefined);
 });
 
-test('keys after numkeys or STREAMS count towards the limit, once all replicas are upgraded', () => {
+test('keys after numkeys or STREAMS count towards the limit', () => {
   const keys = Array.from({ length: COMMAND_KEYS_MAX }, () => 'k');
   const count = String(keys.length);
   assert.equal(refusal('ZUNION', [count].concat(keys)), undefined);
-  const older = new StoreReplica();
-  older.statusChanges = { version: 3 };
   for (const [name, args] of [
     ['ZUNIONSTORE', ['one more', count].concat(keys)],
     ['EVAL', ['return', String(keys.length + 1), 'one more'].concat(keys)],
     ['XREAD', ['STREAMS', 'one more'].concat(keys, '0', keys)],
   ] as const) {
     assert.match(refusal(name, args)?.message ?? '', /^ERR too many keys: '\w+' names 2097153,/);
-    const entry = commandEntry(name);
-    assert.ok(entry !== undefined);
-    assert.equal(refusalOf(entry, args, true, older), undefined);
   }
-});
-
-test('the lower limit of an older release holds until all replicas are upgraded, and the error says so', () => {
-  const replica = new StoreReplica();
-  replica.statusChanges = { version: 2 };
-  const entry = commandEntry('DEL');
-  assert.ok(entry !== undefined);
-  const keys = Array.from({ length: OLDER_COMMAND_KEYS_MAX }, (_, number) => `k${number}`);
-  assert.equal(refusalOf(entry, keys, true, replica), undefined);
-  assert.match(
-    refusalOf(entry, [...keys, 'one more'], true, replica)?.message ?? '',
-    /^ERR too many keys: 'del' names 3001, the limit is 3000 \(2097152 when all replicas run this release\)/,
-  );
-  replica.statusChanges = { version: 3 };
-  assert.equal(refusalOf(entry, [...keys, 'one more'], true, replica), undefined);
 });

@@ -1,6 +1,5 @@
 /** Why a request is refused before it is executed or queued. */
-import { OLDER_COMMAND_KEYS_MAX } from '../../../kv/limits.ts';
-import { wrongArity, fitsArity } from '../../../kv/declaration/command.ts';
+import { wrongArity, fitsArity, keysCounted } from '../../../kv/declaration/command.ts';
 import type { Command } from '../../../kv/declaration/command.ts';
 import { asKeyword } from '../../../kv/declaration/keyword.ts';
 import { refuseLongKey } from '../../../kv/declaration/command-keys.ts';
@@ -12,9 +11,9 @@ import type { Client } from '../client/client.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { MISSING_COMMANDS } from './missing-commands.ts';
 import {
-  OLDER_BULK_BYTES_MAX,
-  OLDER_REQUEST_BYTES_MAX,
-  countedKeysOf,
+  BASIC_BULK_BYTES_MAX,
+  BASIC_REQUEST_BYTES_MAX,
+  BASIC_COUNT_MAX,
   refuseKeyCount,
 } from '../../../replica/request-limits.ts';
 
@@ -59,14 +58,14 @@ export function refuseLargeRequest(
   args: readonly string[],
   bytes: number,
 ): ErrorReply | undefined {
-  if (bytes <= OLDER_BULK_BYTES_MAX || TAKES_LARGE_VALUES.has(name)) return undefined;
+  if (bytes <= BASIC_BULK_BYTES_MAX || TAKES_LARGE_VALUES.has(name)) return undefined;
   if (data !== undefined && !isPubSub && data.blockingWrite === undefined && data.blockingRead === undefined)
     return undefined;
-  if (bytes <= OLDER_REQUEST_BYTES_MAX && args.every((arg) => arg.length <= OLDER_BULK_BYTES_MAX))
+  if (bytes <= BASIC_REQUEST_BYTES_MAX && args.every((arg) => arg.length <= BASIC_BULK_BYTES_MAX))
     return undefined;
   return new ErrorReply(
-    `ERR '${name}' is too large: the limit of this command is ${OLDER_BULK_BYTES_MAX} bytes for an argument ` +
-      `and ${OLDER_REQUEST_BYTES_MAX} in all; this request was not executed`,
+    `ERR '${name}' is too large: the limit of this command is ${BASIC_BULK_BYTES_MAX} bytes for an argument ` +
+      `and ${BASIC_REQUEST_BYTES_MAX} in all; this request was not executed`,
   );
 }
 
@@ -92,7 +91,7 @@ export function refuseData(
   args: readonly string[],
   replica: ReplicaApi,
 ): ErrorReply | undefined {
-  const refusal = args.length <= OLDER_COMMAND_KEYS_MAX ? undefined : refuseManyKeys(command, args, replica);
+  const refusal = args.length <= BASIC_COUNT_MAX ? undefined : refuseManyKeys(command, args, replica);
   return refusal ?? refuseLongKey(command, args);
 }
 
@@ -101,11 +100,7 @@ function refuseManyKeys(
   args: readonly string[],
   replica: ReplicaApi,
 ): ErrorReply | undefined {
-  return refuseKeyCount(
-    `'${command.name.toLowerCase()}' names`,
-    countedKeysOf(command, args, replica),
-    replica,
-  );
+  return refuseKeyCount(`'${command.name.toLowerCase()}' names`, keysCounted(command, args), replica);
 }
 
 /** The number of argument bytes that the unknown-command error quotes, as in Redis. */

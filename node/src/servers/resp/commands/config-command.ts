@@ -4,22 +4,15 @@
  * it.
  */
 import { CONFIGURE } from '../../../kv/commands/internal/settings.ts';
-import type { Rules } from '../../../kv/keyspace/keyspace.ts';
-import { CURRENT_RULES } from '../../../kv/rules/current.ts';
-import { agreedRules } from '../../../kv/rules/selection.ts';
-import type { ReadonlyDefinitions } from '../../../kv/state/definitions.ts';
 import { parseDatabaseSettingName } from '../../../kv/state/database-settings.ts';
 import { evictionPolicyOf, POLICY_SETTING, QUOTA_SETTING } from '../../../kv/state/eviction-settings.ts';
 import { managedSettingsOf } from '../../../kv/state/managed-settings.ts';
-import { VERSION_TOO_LOW } from '../../../paxos/cluster-version.ts';
 import {
   findSetting,
-  olderValueOf,
   settingNamesOf,
   SETTING_ALIASES,
   settingName,
   settingOf,
-  UNSET,
 } from '../../../kv/state/settings.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../../pubsub/limits.ts';
 import { Glob } from '../../../../lib/redis/glob.ts';
@@ -29,7 +22,6 @@ import { configSetFailed, quotable } from '../../../kv/error-replies.ts';
 import { type Command, wrongArity } from '../../../kv/declaration/command.ts';
 import { ErrorReply, MapReply, OK } from '../../../../lib/redis/reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
-import type { ServerContext } from '../server-context.ts';
 import type { Caller } from '../client/caller.ts';
 import type { ConnectionCommand } from './connection-command.ts';
 import { containerCommand, subcommand } from './connection-command.ts';
@@ -103,7 +95,6 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
   const { definitions } = server.replica;
   const status = server.topology.status();
   const { data, details } = status;
-  const rules = agreedRules(status) ?? CURRENT_RULES;
   const { master } = server.topology.roles(status);
   const readOnly = isInPrimary(status) ? 'no' : 'yes';
   const masterAddress = master === undefined ? '' : `${master.host} ${master.port}`;
@@ -132,20 +123,12 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
     ['stream-node-max-bytes', '0'],
     ['tcp-keepalive', String(KEEP_ALIVE_DELAY_MS / 1000)],
     ...[...settingNamesOf(definitions), ...SETTING_ALIASES.keys()].map(
-      (name) => [name, shownValue(definitions, settingName(name), rules)] as const,
+      (name) => [name, settingOf(definitions, settingName(name))] as const,
     ),
     [QUOTA_SETTING, String(data.quotaBytes)],
     // Programs check this to learn whether their own keys can be evicted.
     [POLICY_SETTING, evictionPolicyOf(definitions, client.database)],
   ]);
-}
-
-function shownValue(definitions: ReadonlyDefinitions, name: string, rules: Rules): string {
-  const setting = findSetting(name);
-  const isAgreed = setting === undefined || rules.supports(setting);
-  return (
-    (isAgreed ? undefined : (setting.untilUpgrade ?? olderValueOf(name))) ?? settingOf(definitions, name)
-  );
 }
 
 function get(caller: Caller, args: readonly string[]): ClientReply {
@@ -172,16 +155,9 @@ function get(caller: Caller, args: readonly string[]): ClientReply {
 function delegate(caller: Caller, args: readonly string[]): Command | undefined {
   if (setsPassword(caller, args)) return knownCommand(INTERNAL.setUser);
   if (refuseChanges(caller, args) !== undefined) return undefined;
-  const { replica } = caller.server;
-  // Until the upgrade completes, a new setting has a fixed value, and setting that needs no write.
-  const rules = agreedRules(replica.status());
-  const isNeeded = changesOf(withoutShownPolicy(caller, args)).some(([given, value]) => {
-    const name = settingName(given);
-    const setting = findSetting(name);
-    if (setting === undefined) return false;
-    if (rules?.supports(setting) === true || setting.untilUpgrade !== undefined) return true;
-    return name !== QUOTA_SETTING && setting.parse(value) !== (olderValueOf(name) ?? setting.initial);
-  });
+  const isNeeded = changesOf(withoutShownPolicy(caller, args)).some(
+    ([given]) => findSetting(settingName(given)) !== undefined,
+  );
   return isNeeded ? CONFIGURE : undefined;
 }
 
@@ -202,8 +178,7 @@ export function withoutShownPolicy({ server, client }: Caller, args: readonly st
 /** The passwords of a password file cannot be replaced, and a user cannot change together with a setting. */
 function setsPassword({ server, client }: Caller, args: readonly string[]): boolean {
   if (args.length !== 3 || args[1]?.toLowerCase() !== REQUIREPASS) return false;
-  const hasUsers = agreedRules(server.replica.status())?.supports(knownCommand(INTERNAL.setUser)) === true;
-  return hasUsers && server.passwords === undefined && client.transaction.queuedCommands < 0;
+  return server.passwords === undefined && client.transaction.queuedCommands < 0;
 }
 
 function changesOf(args: readonly string[]): (readonly [name: string, value: string])[] {
@@ -237,15 +212,6 @@ function refuseChanges(caller: Caller, args: readonly string[]): ErrorReply | un
     if (parsed === undefined && satisfied === undefined && present.get(name) !== value.toLowerCase()) {
       return configSetFailed(given, "can't set immutable config");
     }
-    if (name === QUOTA_SETTING && !maySetQuota(caller.server, parsed))
-      return configSetFailed(given, VERSION_TOO_LOW);
   }
   return undefined;
-}
-
-/** Until the upgrade completes, the quota comes from the flag, and only a value that keeps it is accepted. */
-function maySetQuota(server: ServerContext, value: string | undefined): boolean {
-  const status = server.topology.status();
-  if (value === UNSET || value === String(status.data.quotaBytes)) return true;
-  return agreedRules(status)?.hasQuotaSetting === true;
 }

@@ -26,12 +26,9 @@ async function assertHidden(client: RawClient): Promise<void> {
   assert.match(await replyTo(client, 'multi\r\njson.set a $ 1\r\nexec'), /unknown command.*EXECABORT/s);
 }
 
-test('a cluster that has had no keys offers JSON and search from version 6 on, unless it opts out', async (t) => {
+test('a cluster that has had no keys offers JSON and search, unless it opts out', async (t) => {
   const replica = new StoreReplica();
   const client = await RawClient.open((await runServer(t, replica)).port);
-  replica.store.state.agreedVersion = 5;
-  await assertHidden(client);
-  replica.store.state.agreedVersion = 6;
   await assertOffered(client);
   await client.ask('config set json-and-search no\r\n', '+OK\r\n');
   await assertHidden(client);
@@ -42,7 +39,7 @@ test('a cluster that had keys before version 6 offers them only after it opts in
   const client = await RawClient.open((await runServer(t, replica)).port);
   replica.store.state.agreedVersion = 5;
   await client.ask('set a 1\r\ndel a\r\n', '+OK\r\n:1\r\n');
-  replica.store.state.agreedVersion = 6;
+  replica.store.state.agreedVersion = 7;
   await assertHidden(client);
   await client.ask('config set json-and-search yes\r\nft._list\r\n', '+OK\r\n*0\r\n');
   await assertOffered(client);
@@ -50,17 +47,10 @@ test('a cluster that had keys before version 6 offers them only after it opts in
   await assertHidden(client);
 });
 
-test('Bloom filters exist from version 7 on, even without JSON and search', async (t) => {
+test('Bloom filters exist even without JSON and search', async (t) => {
   const replica = new StoreReplica();
   const client = await RawClient.open((await runServer(t, replica)).port);
   await client.ask('config set json-and-search no\r\n', '+OK\r\n');
-  replica.store.state.agreedVersion = 6;
-  await client.ask('module list\r\ncommand info bf.add\r\n', '*0\r\n*1\r\n$-1\r\n');
-  assert.doesNotMatch(await replyTo(client, 'command list\r\nacl cat\r\nacl cat write'), /bf\.|bloom/);
-  for (const request of ['BF.ADD k a', 'BF.EXISTS k a'])
-    assert.match(await replyTo(client, request), /^-ERR unknown command 'BF\.\w+': .* cluster version 7/);
-
-  replica.store.state.agreedVersion = 7;
   await assertHidden(client);
   for (const probe of ['module list', 'hello'])
     assert.match(await replyTo(client, probe), /\nbf\r\n\$3\r\nver/);

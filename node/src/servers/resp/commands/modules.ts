@@ -4,9 +4,7 @@
  */
 import { ErrorReply, mapOf, type Reply } from '../../../../lib/redis/reply.ts';
 import type { CommandGroup } from '../../../kv/declaration/categories.ts';
-import { JSON_AND_SEARCH_SETTING } from '../../../kv/state/json-and-search.ts';
-import { offersJsonAndSearch } from '../../../kv/state/settings.ts';
-import { SINCE } from '../../../paxos/cluster-version.ts';
+import { enablesJsonAndSearch, JSON_AND_SEARCH_SETTING } from '../../../kv/state/json-and-search.ts';
 import type { ServerContext } from '../server-context.ts';
 
 interface Module {
@@ -17,7 +15,6 @@ interface Module {
 }
 
 const BLOOM: Module = { name: 'bf', version: 20_802, group: 'bloom' };
-const BLOOM_FEATURE = { since: SINCE.bloomFilters } as const;
 
 const MODULES: readonly Module[] = [
   BLOOM,
@@ -29,14 +26,9 @@ export function moduleNameOf(group: CommandGroup): string | undefined {
   return MODULES.find((each) => each.group === group)?.name;
 }
 
-export function hasBloomFilters({ replica }: ServerContext): boolean {
-  return replica.appliedRules.supports(BLOOM_FEATURE);
-}
-
 /** Whether the commands of the module with this name exist in the cluster. */
 export function hasModuleCommands(server: ServerContext, module: string): boolean {
-  const { definitions, appliedRules } = server.replica;
-  return module === BLOOM.name ? hasBloomFilters(server) : offersJsonAndSearch(definitions, appliedRules);
+  return module === BLOOM.name || enablesJsonAndSearch(server.replica.definitions);
 }
 
 /** A sharded database has documents but no search. It reports neither: Redis OM infers search from JSON. */
@@ -55,13 +47,9 @@ export function moduleList(server: ServerContext, database: number): Reply[] {
 }
 
 /** It begins like the error for any unknown command, which programs look for. */
-export function disabledCommand(name: string, module: string): ErrorReply {
-  if (module === BLOOM.name)
-    return new ErrorReply(
-      `ERR unknown command '${name}': Bloom filters need cluster version ${SINCE.bloomFilters}. Upgrade all members, and finish the upgrade`,
-    );
+export function disabledCommand(name: string): ErrorReply {
   return new ErrorReply(
-    `ERR unknown command '${name}': JSON and search are disabled in this cluster. They need cluster version 6. ` +
+    `ERR unknown command '${name}': JSON and search are disabled in this cluster. ` +
       `To enable them, read the upgrade notes and run CONFIG SET ${JSON_AND_SEARCH_SETTING} yes`,
   );
 }

@@ -28,7 +28,6 @@ const SWAP_IN_CLUSTER_MODE = new ErrorReply('ERR SWAPDB is not allowed in cluste
 /**
  * Returns the reply, or undefined if the store must decide. The number of databases may have been raised, and
  * a replica that is behind must not refuse an index: some clients ignore the error, and go on in database 0.
- * For the same reason an index is accepted before version 4, and the writes that follow are refused instead.
  */
 export function selectAtOnce(caller: Caller, text: string): ClientReply | undefined {
   const index = parseInteger(text);

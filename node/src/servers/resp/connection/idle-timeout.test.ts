@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CONFIGURE } from '../../../kv/commands/internal/settings.ts';
-import { versionNeeded } from '../../../kv/execution/version-needed.ts';
 import { StoreReplica } from '../../../replica/testing/store-replica.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
@@ -22,9 +20,4 @@ test('a client is closed only after it has been idle for the whole timeout', asy
   t.mock.timers.tick(60_000);
   active.send('CONFIG SET timeout -1\n');
   await active.expectMatch(/must be between 0 and 2147483647/);
-});
-
-test('a timeout needs cluster version 4, except for the 0 that older releases accept', () => {
-  assert.equal(versionNeeded(CONFIGURE.code, ['SET', 'TIMEOUT', '1']), 4);
-  assert.equal(versionNeeded(CONFIGURE.code, ['SET', 'timeout', '0', 'slowlog-max-len', '5']), 3);
 });

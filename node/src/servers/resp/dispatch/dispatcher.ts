@@ -112,7 +112,7 @@ export class Dispatcher {
     if (refusal !== undefined) return this.#refuse(entry, refusal);
     if (!this.#mayRun(entry, args)) return false;
     if (entry.module !== undefined && !hasModuleCommands(server, entry.module))
-      return this.#refuse(entry, disabledCommand(name, entry.module));
+      return this.#refuse(entry, disabledCommand(name));
     client.lastCommand = fullName(entry, args);
     if (access.needsChecks || entry.guarded) {
       const verdict = access.check(entry, args, this.responder.arrivedMs);

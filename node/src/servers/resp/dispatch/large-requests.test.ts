@@ -13,21 +13,18 @@ import { REAL_LOOP } from '../../../flow/event-loop.ts';
 const MIB = 2 ** 20;
 const LARGE = 'v'.repeat(2 * MIB);
 
-function texts(version: number, memoryBytes: number): string[] {
-  const { argumentBytes, transactionCommands } = requestLimits(version, memoryBytes);
+function texts(memoryBytes: number): string[] {
+  const { argumentBytes, transactionCommands } = requestLimits(memoryBytes);
   return [argumentBytes.text, transactionCommands.text];
 }
 
-test('the limits depend on the cluster version and on the memory, and say how to raise them', () => {
-  assert.deepEqual(texts(4, 1024 * MIB), ['268435456', '1048576']);
-  assert.deepEqual(texts(4, 16 * MIB), [
+test('the limits depend on the memory, and say how to raise them', () => {
+  assert.deepEqual(texts(1024 * MIB), ['268435456', '1048576']);
+  assert.deepEqual(texts(16 * MIB), [
     '16777216 (268435456 with more memory)',
     '65536 (1048576 with more memory)',
   ]);
-  assert.deepEqual(texts(3, 1024 * MIB), [
-    '8388608 (268435456 when all replicas run this release)',
-    '32768 (1048576 when all replicas run this release)',
-  ]);
+  assert.deepEqual(texts(0), ['8388608 (268435456 with more memory)', '32768 (1048576 with more memory)']);
 });
 
 test('no request of a connection is in flight together with a large one', async (t) => {
@@ -129,7 +126,6 @@ test('a blocked client with a large request frees its memory when it leaves', as
 });
 
 test('the number of arguments follows the memory', () => {
-  const limits = [32, 128, 1024].map((mebibytes) => requestLimits(5, mebibytes * MIB).argumentCount.max);
+  const limits = [32, 128, 1024].map((mebibytes) => requestLimits(mebibytes * MIB).argumentCount.max);
   assert.deepEqual(limits, [1_048_576, 2_097_152, 8_388_608]);
-  assert.equal(requestLimits(3, 1024 * MIB).argumentCount.max, 1_048_576);
 });

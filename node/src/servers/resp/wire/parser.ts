@@ -20,12 +20,12 @@ import {
   UNAUTHENTICATED_BULK_BYTES_MAX,
 } from '../limits.ts';
 import {
-  OLDER_BULK_BYTES_MAX,
-  OLDER_REQUEST_BYTES_MAX,
+  BASIC_ARGUMENTS_MAX,
+  BASIC_BULK_BYTES_MAX,
+  BASIC_REQUEST_BYTES_MAX,
   type Limit,
   type RequestLimits,
 } from '../../../replica/request-limits.ts';
-import { OLDER_ARGUMENTS_MAX } from '../../../kv/limits.ts';
 import { nameAt, wordAt } from './request-words.ts';
 import { readSmallRequest } from './small-request.ts';
 
@@ -62,7 +62,7 @@ const DIGITS_MAX = 15;
  */
 export type Parsed = 'request' | 'tooLarge' | 'more' | 'error';
 
-/** Without `argumentCount`, the limit of older releases applies. */
+/** Without `argumentCount`, the basic limit applies. */
 type ParserLimits = Pick<RequestLimits, 'argumentBytes' | 'requestBytes'> & {
   readonly argumentCount?: Limit;
 };
@@ -108,7 +108,7 @@ export class RequestParser {
 
   readonly #limits: () => ParserLimits;
 
-  /** `limits` is called only for a request that exceeds the limits of an older release. */
+  /** `limits` is called only for a request that exceeds the basic limits. */
   constructor(limits: () => ParserLimits) {
     this.#limits = limits;
   }
@@ -196,7 +196,7 @@ export class RequestParser {
   }
 
   #measureCount(count: number): void {
-    const alwaysAllowed = this.unauthenticated ? UNAUTHENTICATED_ARGUMENTS_MAX : OLDER_ARGUMENTS_MAX;
+    const alwaysAllowed = this.unauthenticated ? UNAUTHENTICATED_ARGUMENTS_MAX : BASIC_ARGUMENTS_MAX;
     if (count <= alwaysAllowed) return;
     const limit = this.unauthenticated ? undefined : this.#limits().argumentCount;
     if (limit === undefined || count > limit.max)
@@ -287,8 +287,8 @@ export class RequestParser {
    * Notes which limit the request exceeds with an argument of this length, and drops the arguments before it.
    */
   #measure(length: number): void {
-    const alwaysAllowed = this.unauthenticated ? UNAUTHENTICATED_BULK_BYTES_MAX : OLDER_BULK_BYTES_MAX;
-    if (length <= alwaysAllowed && this.bytes <= OLDER_REQUEST_BYTES_MAX) return;
+    const alwaysAllowed = this.unauthenticated ? UNAUTHENTICATED_BULK_BYTES_MAX : BASIC_BULK_BYTES_MAX;
+    if (length <= alwaysAllowed && this.bytes <= BASIC_REQUEST_BYTES_MAX) return;
     const { argumentBytes, requestBytes } = this.#limits();
     const { max, text } = this.unauthenticated ? { max: alwaysAllowed, text: alwaysAllowed } : argumentBytes;
     if (length > max) {

@@ -10,7 +10,7 @@ const STAR = 42;
 const DOLLAR = 36;
 const ZERO = 48;
 
-/** Their product is below `OLDER_REQUEST_BYTES_MAX`. */
+/** Their product is below `BASIC_REQUEST_BYTES_MAX`. */
 const WORDS_MAX = 256;
 const WORD_BYTES_MAX = 32 * 1024;
 

@@ -24,7 +24,7 @@ export const LINK_REQUEST = encodeLinkRequest({ key: '0'.repeat(32), name: 'test
 export class VirtualPort {
   readonly loop = new VirtualLoop();
   readonly routing = {
-    clusterVersion: 5,
+    clusterVersion: 7,
     servesGateways: true,
     expectsOpeningFlags: true,
     hasQuorum: true,

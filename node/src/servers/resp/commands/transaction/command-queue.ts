@@ -3,12 +3,12 @@
  * which the log carries them.
  */
 import type { Command } from '../../../../kv/declaration/command.ts';
-import { DECODED_ARGUMENT_BYTES, VERSION_3_COMMAND_KEYS_MAX } from '../../../../kv/limits.ts';
+import { DECODED_ARGUMENT_BYTES } from '../../../../kv/limits.ts';
 import { INTERNAL } from '../../../../kv/wrappers/internal-codes.ts';
 import { CommandPacker, type QueuedCommand as LogEntry, unpack } from '../../../../kv/wrappers/multi-exec.ts';
 import type { Run } from '../connection-command.ts';
 import { QUEUED_COMMAND_BYTES } from '../../limits.ts';
-import { OLDER_REQUEST_BYTES_MAX } from '../../../../replica/request-limits.ts';
+import { BASIC_COUNT_MAX, BASIC_REQUEST_BYTES_MAX } from '../../../../replica/request-limits.ts';
 import { isPublish } from '../../../../kv/commands/pubsub/publish.ts';
 
 /** A command that can be queued: the replica executes `data`, the connection calls `run`. */
@@ -78,13 +78,9 @@ export class CommandQueue implements Iterable<Queued> {
     }
   }
 
-  /**
-   * A transaction within the limits of cluster version 3 keeps the encoding of that version. Older replicas
-   * must understand it, and a session recognizes a retried transaction by its encoding, even after an
-   * upgrade.
-   */
+  /** These bounds must not change, because a session recognizes a retried transaction by its encoding. */
   #isLong(): boolean {
-    return this.#commands.length > VERSION_3_COMMAND_KEYS_MAX || this.bytes > OLDER_REQUEST_BYTES_MAX;
+    return this.#commands.length > BASIC_COUNT_MAX || this.bytes > BASIC_REQUEST_BYTES_MAX;
   }
 
   #pack(code: number, args: readonly string[]): boolean {

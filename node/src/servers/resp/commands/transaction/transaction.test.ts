@@ -181,12 +181,12 @@ test('an EXEC with unknown outcome returns UNKNOWNOUTCOME', async (context) => {
 
 test('a queue has a limit, and a command beyond it makes EXEC fail', async (context) => {
   const { replica, client } = await clients(context);
-  replica.statusChanges = { version: 3 };
+  replica.statusChanges = { scriptMemory: { ...replica.status().scriptMemory, affordableBytes: 0 } };
   const set = request('SET', 'k', 'v'.repeat(4 * 2 ** 20));
   await client.ask(`multi\r\n${set.repeat(3)}`, `+OK\r\n${'+QUEUED\r\n'.repeat(3)}`);
   client.send(set);
   await client.expectMatch(
-    /^-ERR the transaction is too large: the limit is 16777216 \(402653184 when all .*\r\n$/,
+    /^-ERR the transaction is too large: the limit is 16777216 \(402653184 with more memory\).*\r\n$/,
   );
   await client.ask('exec\r\n', '-EXECABORT Transaction discarded because of previous errors.\r\n');
 });

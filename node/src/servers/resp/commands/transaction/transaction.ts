@@ -3,7 +3,6 @@
  * revisions of the watched keys: it has the same result on any leader.
  */
 import type { Request } from '../../../../kv/acl/selector.ts';
-import { VERSION_3_COMMAND_KEYS_MAX } from '../../../../kv/limits.ts';
 import { keysOfRequest } from '../../../../kv/declaration/command-keys.ts';
 import { isRerouted, isShardRefusal } from '../../../../kv/sharding/refusals.ts';
 import { INTERNAL, runsScript } from '../../../../kv/wrappers/internal-codes.ts';
@@ -15,9 +14,10 @@ import type { ReplicaApi } from '../../../../replica/replica-api.ts';
 import type { ClientReply, CommandResult } from '../../wire/client-reply.ts';
 import type { Caller } from '../../client/caller.ts';
 import { CommandQueue, type QueuedCommand } from './command-queue.ts';
+import { keysCounted } from '../../../../kv/declaration/command.ts';
 import {
-  countedKeysOf,
-  OLDER_REQUEST_BYTES_MAX,
+  BASIC_COUNT_MAX,
+  BASIC_REQUEST_BYTES_MAX,
   refuseKeyCount,
   requestLimitsOf,
 } from '../../../../replica/request-limits.ts';
@@ -138,7 +138,7 @@ export class Transaction {
 
   /** Queues the command, or returns an error if a limit would be exceeded. */
   queue(entry: QueuedCommand, args: readonly string[], bytes: number): ErrorReply | undefined {
-    const keys = entry.data === undefined ? 0 : countedKeysOf(entry.data, args, this.#replica);
+    const keys = entry.data === undefined ? 0 : keysCounted(entry.data, args);
     const refusal =
       this.#refuseCommand() ??
       refuseKeyCount('the transaction names', this.#queueKeys + keys, this.#replica) ??
@@ -151,7 +151,7 @@ export class Transaction {
   }
 
   #refuseCommand(): ErrorReply | undefined {
-    if (this.#queue.length < VERSION_3_COMMAND_KEYS_MAX) return undefined;
+    if (this.#queue.length < BASIC_COUNT_MAX) return undefined;
     const { max, text } = requestLimitsOf(this.#replica).transactionCommands;
     if (this.#queue.length < max) return undefined;
     return new ErrorReply(
@@ -161,7 +161,7 @@ export class Transaction {
 
   #refuseBytes(furtherBytes: number): ErrorReply | undefined {
     const bytes = this.#queue.bytes + this.watches.requestBytes + furtherBytes;
-    if (bytes <= OLDER_REQUEST_BYTES_MAX) return undefined;
+    if (bytes <= BASIC_REQUEST_BYTES_MAX) return undefined;
     const { max, text } = requestLimitsOf(this.#replica).requestBytes;
     if (bytes <= max) return undefined;
     return new ErrorReply(
@@ -240,7 +240,7 @@ export class Transaction {
     if (!this.open) return new ErrorReply('ERR EXEC without MULTI');
     const queue = this.#queue;
     const refused = this.#failed || this.#watchFailed;
-    const { watches, storeRevision } = this.watches.forExec(this.#replica.appliedRules.listsDeletions);
+    const { watches, storeRevision } = this.watches.forExec();
     const hasLostWatches = this.watches.areLost;
     this.reset();
     if (refused) return EXEC_ABORT;

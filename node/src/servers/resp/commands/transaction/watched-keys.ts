@@ -85,13 +85,13 @@ export class WatchedKeys {
     this.requestBytes = 0;
   }
 
-  /** Unless `isExact`, all absent keys count as watched from the moment at which the first of them was. */
-  forExec(isExact: boolean): { readonly watches: Watch[]; readonly storeRevision: number } {
+  /** An absent key counts as watched from `storeRevision` on, unless it has its own `absentAt`. */
+  forExec(): { readonly watches: Watch[]; readonly storeRevision: number } {
     let storeRevision = Number.MAX_SAFE_INTEGER;
     for (const [, , revision, watchedAt] of this.#byKey.values())
       if (revision === 0) storeRevision = Math.min(storeRevision, watchedAt);
     const watches = Array.from(this.#byKey.values(), ([key, database, revision, absentAt]) =>
-      isExact && revision === 0 && absentAt > storeRevision
+      revision === 0 && absentAt > storeRevision
         ? { key, revision, database, absentAt }
         : { key, revision, database },
     );
