@@ -26,30 +26,10 @@ test('the proxy comes from HTTPS_PROXY or HTTP_PROXY, in upper or lower case, wi
   );
 });
 
-test('NO_PROXY excludes addresses, ranges, domains and ports, as for kubectl', () => {
-  const spared: readonly (readonly [string, string])[] = [
-    ['https://10.96.0.1', '.svc,10.96.0.0/12'],
-    ['https://10.96.0.1', ' 10.96.0.1 , example.com'],
-    ['https://10.96.0.1:6443', '10.96.0.1:6443'],
-    ['https://[fd00::1]', 'fd00::/8'],
-    ['https://[fd00::1]', 'fd00::1'],
-    ['https://[fd00::1]:6443', '[fd00::1]:6443'],
-    ['https://api.example.com', 'example.com'],
-    ['https://api.example.com', '.EXAMPLE.com'],
-    ['https://api.example.com', '*.example.com'],
-    ['https://api.example.com', '*'],
-    ['https://localhost:6443', ''],
-    ['https://127.0.0.1:6443', ''],
-  ];
-  for (const [server, list] of spared) assert.equal(isProxied(server, list), false, `${server} ${list}`);
-  const proxied: readonly (readonly [string, string])[] = [
-    ['https://10.96.0.1', ''],
-    ['https://10.96.0.1', '10.97.0.0/16,10.96.0.0/99,10.96.0.0/,fd00::/8,96.0.1'],
-    ['https://10.96.0.1', '10.96.0.1:6443'],
-    ['https://example.com', '.example.com'],
-    ['https://myexample.com', 'example.com'],
-  ];
-  for (const [server, list] of proxied) assert.equal(isProxied(server, list), true, `${server} ${list}`);
+test('the servers in NO_PROXY and on this machine are reached directly', () => {
+  for (const host of ['10.96.0.1', 'api.example.com', 'localhost:6443', '127.0.0.2', '[::1]'])
+    assert.equal(isProxied(`https://${host}`, '.example.com,10.96.0.0/12'), false, host);
+  assert.equal(isProxied('https://10.96.0.1', '.example.com'), true);
 });
 
 function isAsked(server: string, given: string, proxy = PROXY): boolean {

@@ -1,12 +1,9 @@
-/**
- * Chooses the proxy for a request by `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Node.js makes the tunnel,
- * but its own reading of `NO_PROXY` lacks the address blocks that such lists usually have.
- */
+/** Chooses the proxy for a request by `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Node.js makes the tunnel. */
 import http from 'node:http';
 import https from 'node:https';
-import { BlockList, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { InvalidInput } from '../../../lib/errors.ts';
+import { bypassesProxy } from '../../../lib/net/no-proxy.ts';
 import { type Environment, variable, withoutKeys } from './environment.ts';
 
 /** Servers close idle connections a little later. */
@@ -38,18 +35,17 @@ class TunnelAgent extends https.Agent {
 
 export class Proxies {
   readonly #byProtocol: Readonly<Record<string, Proxy | undefined>>;
-  readonly #exceptions: readonly string[];
+  readonly #exceptions: string;
 
   /** Throws `InvalidInput`. */
   constructor(environment: Environment) {
     this.#byProtocol = { 'https:': proxyOf(environment, 'https'), 'http:': proxyOf(environment, 'http') };
-    const list = variable(environment, 'no_proxy', 'NO_PROXY')?.value ?? '';
-    this.#exceptions = list.toLowerCase().match(/[^\s,]+/g) ?? [];
+    this.#exceptions = variable(environment, 'no_proxy', 'NO_PROXY')?.value ?? '';
   }
 
   /** Undefined for a direct connection. */
   proxyFor(url: URL): Proxy | undefined {
-    return this.#exceptions.some((entry) => covers(entry, url)) ? undefined : this.#byProtocol[url.protocol];
+    return bypassesProxy(url, this.#exceptions) ? undefined : this.#byProtocol[url.protocol];
   }
 }
 
@@ -68,25 +64,4 @@ function proxyOf(environment: Environment, scheme: 'http' | 'https'): Proxy | un
     origin: url.origin,
     agent: scheme === 'https' ? new TunnelAgent(options) : new http.Agent(options),
   };
-}
-
-/** An entry is `*`, an address block, or an address or a domain with an optional port. */
-function covers(entry: string, url: URL): boolean {
-  if (entry === '*') return true;
-  const host = url.hostname.replaceAll(/[[\]]/g, '');
-  const [, network = '', bits] = /^(.+)\/(\d+)$/.exec(entry) ?? [];
-  if (bits !== undefined) return isInBlock(host, network, Number(bits));
-  const port = url.port || (url.protocol === 'https:' ? '443' : '80');
-  const domain = entry.replace(/^\*?\./, '');
-  const names = [host, `${url.hostname}:${port}`];
-  return names.some((name) => name === domain || (isIP(host) === 0 && name.endsWith(`.${domain}`)));
-}
-
-function isInBlock(host: string, network: string, bits: number): boolean {
-  const version = isIP(host);
-  if (version === 0 || isIP(network) !== version || bits > (version === 4 ? 32 : 128)) return false;
-  const family = version === 4 ? 'ipv4' : 'ipv6';
-  const block = new BlockList();
-  block.addSubnet(network, bits, family);
-  return block.check(host, family);
 }
