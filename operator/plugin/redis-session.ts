@@ -3,13 +3,13 @@ import type { Socket } from 'node:net';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../node/lib/cli/failure.ts';
 import type { Output } from '../../node/lib/cli/output.ts';
-import { encodeCommands } from '../../node/lib/redis/encode-commands.ts';
+import { RespClient } from '../../node/lib/net/resp-client.ts';
 import { splitInlineCommand } from '../../node/lib/redis/inline-command.ts';
 import { PORTS } from '../src/desired/ports.ts';
 import { connectToPod, noAnswer, type Route } from './pod-socket.ts';
-import { type Reply, ReplyReader } from './reply-reader.ts';
 import { json, raw, readable } from './reply-text.ts';
 import { SelectedDatabase } from './selected-database.ts';
+import { type Reply, TYPED_REPLIES } from './typed-reply.ts';
 
 /** One character per byte. */
 export type Words = readonly string[];
@@ -43,15 +43,13 @@ export interface Session extends Pick<
 
 export class RedisSession {
   readonly pod: string;
-  readonly #socket: Socket;
-  readonly #reader: ReplyReader;
+  readonly #client: RespClient<Reply>;
   readonly #database = new SelectedDatabase();
   inTransaction = false;
 
   private constructor(pod: string, socket: Socket) {
     this.pod = pod;
-    this.#socket = socket;
-    this.#reader = new ReplyReader(socket);
+    this.#client = new RespClient(socket, TYPED_REPLIES);
   }
 
   /** `login` is the first command to send. Throws `CommandFailure`. */
@@ -85,7 +83,7 @@ export class RedisSession {
   }
 
   get isOpen(): boolean {
-    return this.#socket.writable && this.#socket.readable;
+    return this.#client.isOpen;
   }
 
   /** Sends a command and returns its first reply. Throws `CommandFailure`. */
@@ -95,7 +93,7 @@ export class RedisSession {
         EXIT.unreachable,
         `the connection to ${this.pod} was closed: the command was not sent`,
       );
-    this.#socket.write(encodeCommands([words]), 'latin1');
+    this.#client.write([words]);
     const reply = await this.#next();
     this.#database.note(words, reply);
     return reply;
@@ -132,12 +130,13 @@ export class RedisSession {
   }
 
   close(): void {
-    this.#socket.destroy();
+    this.#client.close();
   }
 
   async #next(): Promise<Reply> {
     try {
-      return await this.#reader.next();
+      const [reply] = await this.#client.read(1);
+      return reply as Reply;
     } catch (cause) {
       this.close();
       throw new CommandFailure(

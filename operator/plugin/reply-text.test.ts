@@ -1,18 +1,20 @@
 import assert from 'node:assert/strict';
-import { Readable } from 'node:stream';
 import { test } from 'node:test';
+import { RespReader } from '../../node/lib/redis/resp-reader.ts';
 import * as fc from '../../node/lib/testing/fast-check.ts';
 import { bytesOf, wordsOf } from './redis-session.ts';
-import { type Reply, ReplyReader } from './reply-reader.ts';
 import { json, raw, readable } from './reply-text.ts';
+import { type Reply, TYPED_REPLIES } from './typed-reply.ts';
 
-/** Feeds the parser one byte at a time. A space stands for a line ending. */
-function read(wire: string): Promise<Reply> {
+/** A space stands for a line ending. */
+function read(wire: string): Reply {
   const bytes = Buffer.from(`${wire} `.replaceAll(' ', '\r\n'), 'latin1');
-  return new ReplyReader(Readable.from([...bytes].map((byte) => Buffer.of(byte)))).next();
+  return (
+    new RespReader(TYPED_REPLIES).read({ buffer: bytes, at: 0 }) ?? assert.fail('the reply is incomplete')
+  );
 }
 
-test('replies of both protocols are shown for people, for pipes and as JSON', async () => {
+test('replies of both protocols are shown for people, for pipes and as JSON', () => {
   const forms = {
     ':9223372036854775807': ['(integer) 9223372036854775807', '9223372036854775807', '9223372036854775807'],
     '*2 *2 $1 a $-1 *0': ['1) 1) "a"\n   2) (nil)\n2) (empty array)', 'a\n\n', '[["a",null],[]]'],
@@ -22,10 +24,9 @@ test('replies of both protocols are shown for people, for pipes and as JSON', as
     '-ERR': ['(error) ERR', 'ERR', '{"error":"ERR"}'],
   };
   for (const [wire, expected] of Object.entries(forms)) {
-    const reply = await read(wire);
+    const reply = read(wire);
     assert.deepEqual([readable(reply), raw(reply), json(reply)], expected);
   }
-  await assert.rejects(read('*2 :1'), /closed/);
 });
 
 test('any string is shown without control characters, and can be typed again', async () => {

@@ -1,6 +1,6 @@
 /** Formats replies as human-readable text, as raw output for pipes, or as JSON. */
 import { isUtf8 } from 'node:buffer';
-import type { Reply } from './reply-reader.ts';
+import type { Reply } from './typed-reply.ts';
 
 const ESCAPES: Readonly<Record<string, string>> = {
   '\n': '\\n',

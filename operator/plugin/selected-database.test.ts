@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Reply } from './reply-reader.ts';
+import type { Reply } from './typed-reply.ts';
 import { SelectedDatabase } from './selected-database.ts';
 
 const OK: Reply = { type: 'status', text: 'OK' };

@@ -1,5 +1,5 @@
 /** Follows the database of a connection through its commands and replies, so that a new one can select it. */
-import type { Reply } from './reply-reader.ts';
+import type { Reply } from './typed-reply.ts';
 
 export class SelectedDatabase {
   index = 0;

@@ -7,9 +7,9 @@ import { connect as connectSecurely } from 'node:tls';
 import { transferMs } from '../../client/transfer-time.ts';
 import { lookupWithOwnPod } from '../../lib/admin-api/own-pod-lookup.ts';
 import { isPlaintextServer } from '../../lib/admin-api/plaintext-server.ts';
-import { encodeCommands } from '../../lib/redis/encode-commands.ts';
+import { RespClient } from '../../lib/net/resp-client.ts';
 import { ErrorReply, type Reply, Status } from '../../lib/redis/reply.ts';
-import { InvalidResp, RespReader, type ValueBuilder } from '../../lib/redis/resp-reader.ts';
+import { InvalidResp, type ValueBuilder } from '../../lib/redis/resp-reader.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
 import type { Connections } from '../client/connections.ts';
 import { readable } from '../keys/json-bytes.ts';
@@ -38,10 +38,7 @@ export class RedisConnection {
   readonly #connections: Connections;
   readonly #endpoint: ClientEndpoint;
   readonly #port: number;
-  #socket: Socket | undefined;
-  #replies: Reply[] = [];
-  #expected = 0;
-  #settle: ((replies: Reply[] | undefined) => void) | undefined;
+  #client: RespClient<Reply> | undefined;
 
   constructor(connections: Connections, endpoint: ClientEndpoint, port = endpoint.addresses.redisPort) {
     this.#port = port;
@@ -51,17 +48,11 @@ export class RedisConnection {
 
   /** Connects and authenticates, unless already connected. Returns the reason for a failure, or undefined. */
   async open(): Promise<string | undefined> {
-    if (this.#socket !== undefined) return undefined;
+    if (this.#client?.isOpen === true) return undefined;
     const socket = await this.#connect(this.#endpoint.http.startsWith('https:'));
     if (socket === undefined) return 'no connection';
-    this.#socket = socket;
+    this.#client = new RespClient(socket, REPLIES);
     this.database = 0;
-    const reader = new RespReader(REPLIES);
-    socket.on('data', (chunk: Buffer) => this.#receive(reader, chunk));
-    socket.once('close', () => {
-      this.#socket = undefined;
-      this.#settle?.(undefined);
-    });
     const password = this.#connections.secretFor('client');
     if (password === undefined) return undefined;
     const replies = await this.send([['AUTH', password]]);
@@ -72,32 +63,34 @@ export class RedisConnection {
 
   /** Returns a reply for each command, or undefined if the connection was lost. */
   async send(commands: readonly RedisCommand[]): Promise<Reply[] | undefined> {
-    if (this.#socket === undefined) return undefined;
-    this.#replies = [];
-    this.#expected = commands.length;
-    const text = encodeCommands(commands);
+    const client = this.#client;
+    if (client?.isOpen !== true) return undefined;
+    const bytes = client.write(commands);
     // The replica sends nothing while it executes a transaction, and executing a command takes far longer
     // than transferring it.
-    this.#socket.setTimeout(
-      this.#connections.timeoutMs + transferMs(text.length + COMMAND_BYTES * commands.length),
+    client.socket.setTimeout(
+      this.#connections.timeoutMs + transferMs(bytes + COMMAND_BYTES * commands.length),
     );
-    this.#socket.write(text, 'latin1');
-    return await new Promise((resolve) => {
-      this.#settle = resolve;
-    });
+    try {
+      return await client.read(commands.length);
+    } catch (error) {
+      if (!(error instanceof InvalidResp)) return undefined;
+      // The port belongs to another kind of server, so a retry would not help.
+      return commands.map(() => new ErrorReply(`ERR ${error.message}`));
+    }
   }
 
   /**
    * Hands the socket over to a caller that reads other data than replies. It is undefined if it has closed.
    */
   detach(): Socket | undefined {
-    const socket = this.#socket;
-    this.#socket = undefined;
-    return socket?.pause().removeAllListeners('data');
+    const client = this.#client;
+    this.#client = undefined;
+    return client?.isOpen === true ? client.detach() : undefined;
   }
 
   close(): void {
-    this.#socket?.destroy();
+    this.#client?.close();
   }
 
   async #connect(isSecure: boolean): Promise<Socket | undefined> {
@@ -118,20 +111,5 @@ export class RedisConnection {
     });
     if (isConnected) return socket;
     return allowsPlaintext && isPlaintextServer(failure) ? await this.#connect(false) : undefined;
-  }
-
-  #receive(reader: RespReader<Reply>, chunk: Buffer): void {
-    const cursor = { buffer: chunk, at: 0 };
-    try {
-      for (let reply = reader.read(cursor); reply !== undefined; reply = reader.read(cursor))
-        this.#replies.push(reply);
-    } catch (error) {
-      if (!(error instanceof InvalidResp)) throw error;
-      // The port belongs to another kind of server, so a retry would not help.
-      while (this.#replies.length < this.#expected)
-        this.#replies.push(new ErrorReply(`ERR ${error.message}`));
-      this.close();
-    }
-    if (this.#replies.length >= this.#expected) this.#settle?.(this.#replies);
   }
 }

@@ -7,7 +7,7 @@ import type { Output } from '../../../node/lib/cli/output.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { asFailure } from '../kubectl.ts';
 import type { RedisPort, RedisSession, Session, Words } from '../redis-session.ts';
-import type { Reply } from '../reply-reader.ts';
+import type { Reply } from '../typed-reply.ts';
 import { scopeOf } from './command-scope.ts';
 import { hasSeveralShards, shardOfPod } from './shards.ts';
 
