@@ -3,13 +3,13 @@
  * lost. Each client writes its own keys with ascending numbers, so that it knows the possible values.
  */
 import { randomBytes, randomInt } from 'node:crypto';
+import { createHistogram, type Histogram } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 import { counted } from '../../lib/counted.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { clientEndpoints } from '../client/client-endpoint.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
-import { Latencies } from '../load/latencies.ts';
 import { LoadClient, type LoadOutcome } from '../load/load-client.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 
@@ -17,6 +17,7 @@ import { Progress } from '../../lib/cli/progress.ts';
 const REFUSED_PAUSE_MS = 50;
 /** The number of attempts to read each key in the final check. */
 const CHECK_ATTEMPTS = 100;
+const NS_PER_MS = 1e6;
 
 /** A key that only one client writes. */
 interface Register {
@@ -27,8 +28,9 @@ interface Register {
 }
 
 class Run {
-  readonly reads = new Latencies();
-  readonly writes = new Latencies();
+  /** Latencies in nanoseconds. */
+  readonly reads = createHistogram();
+  readonly writes = createHistogram();
   readonly errors = new Map<string, number>();
   readonly registers: Register[] = [];
   /** Messages about acknowledged writes that a read did not return. */
@@ -126,12 +128,12 @@ async function drive(
   run.registers.push(...registers);
   while (!options.isOver()) {
     const register = registers[randomInt(keys)] as Register;
-    const startedMs = performance.now();
+    const startedNs = process.hrtime.bigint();
     const isRead = Math.random() < readShare;
     const outcome = isRead ? await client.get(register.key) : await write(client, register, valueBytes);
     run.count(outcome);
     if (outcome.kind === 'ok') {
-      (isRead ? run.reads : run.writes).add(performance.now() - startedMs);
+      (isRead ? run.reads : run.writes).record(process.hrtime.bigint() - startedNs);
       if (isRead) judge(run, register, outcome.value);
     } else await pause(REFUSED_PAUSE_MS);
   }
@@ -177,13 +179,13 @@ async function check(clients: readonly LoadClient[], run: Run, keep: boolean): P
 }
 
 function report({ output }: Invocation, run: Run, seconds: number, unread: number): void {
-  const summary = (latencies: Latencies) => ({
+  const summary = (latencies: Histogram) => ({
     requests: latencies.count,
     perSecond: Math.round(latencies.count / seconds),
-    p50Ms: rounded(latencies.percentileMs(0.5)),
-    p90Ms: rounded(latencies.percentileMs(0.9)),
-    p99Ms: rounded(latencies.percentileMs(0.99)),
-    maxMs: rounded(latencies.maxMs),
+    p50Ms: rounded(latencies.percentile(50) / NS_PER_MS),
+    p90Ms: rounded(latencies.percentile(90) / NS_PER_MS),
+    p99Ms: rounded(latencies.percentile(99) / NS_PER_MS),
+    maxMs: rounded(latencies.max / NS_PER_MS),
   });
   const [reads, writes] = [summary(run.reads), summary(run.writes)];
   const errors = Object.fromEntries(run.errors);

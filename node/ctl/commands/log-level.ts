@@ -13,7 +13,11 @@ export const LOG_LEVEL: Command = {
   name: 'log-level',
   operands: [{ name: 'LEVEL', optional: true }],
   summary: 'Show or change the log level of all replicas, or of one',
-  notes: `LEVEL: ${LEVELS.slice(0, -1).join(', ')} or ${LEVELS.at(-1)}. It applies until the replica restarts.`,
+  // A getter, so that only the help loads the locale data.
+  get notes() {
+    const levels = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(LEVELS);
+    return `LEVEL: ${levels}. It applies until the replica restarts.`;
+  },
   options: [{ name: 'replica', value: 'ID', help: 'only this replica (ID or ID prefix)' }],
   async run({ line, operands, connections, output, signal }: Invocation): Promise<ExitCode> {
     const [level] = operands;

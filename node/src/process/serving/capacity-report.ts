@@ -109,7 +109,7 @@ function nameOf({ members }: Status, id: ReplicaId): string {
   return member === undefined ? `replica ${replicaText(id)}` : memberName(member.addresses);
 }
 
-/** Not `Intl.ListFormat`, whose locale data takes a tenth of a replica's startup time to load. */
+/** The format is created on demand, because loading its locale data would slow the start of a replica. */
 function listText(names: readonly string[]): string {
-  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+  return new Intl.ListFormat('en-GB').format(names);
 }
