@@ -2,6 +2,7 @@
 import type { SecureContextOptions } from 'node:tls';
 import { trustAnchors } from '../../node/lib/trust-anchors.ts';
 import { refused } from '../../node/lib/cli/failure.ts';
+import { decodeText } from '../../node/lib/config-files/decode-text.ts';
 import { firstSecret } from '../src/desired/cluster-secret.ts';
 import { trustedSecretName } from '../src/desired/tls-settings.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
@@ -9,14 +10,7 @@ import type { Kubectl } from './kubectl.ts';
 
 export async function readSecret(kubectl: Kubectl, name: string): Promise<Map<string, string>> {
   const { data = {} } = await kubectl.json<{ data?: Record<string, string> }>(['get', 'secret', name]);
-  return new Map(
-    Object.entries(data).map(([key, value]) => [
-      key,
-      Buffer.from(value, 'base64')
-        .toString()
-        .replace(/^\uFEFF/, ''),
-    ]),
-  );
+  return new Map(Object.entries(data).map(([key, value]) => [key, decodeText(Buffer.from(value, 'base64'))]));
 }
 
 /** Returns the password with one character per byte. During a rotation, returns the first of the two. */

@@ -13,16 +13,13 @@ export interface FileName {
   readonly value: string;
 }
 
-/**
- * Returns the first secret in a file, with one character per byte. A byte order mark is kept, because older
- * releases treat it as part of the secret and newer ones ignore it. Throws `InvalidInput`.
- */
+/** Returns the first secret in a file, with one character per byte. Throws `InvalidInput`. */
 export function readSecret(named: FileName | undefined, noun: string): string | undefined {
   if (named === undefined) return undefined;
   const { field, value } = named;
   const [first] = secretLines(field, value, read(named).bytes);
   if (first === undefined) throw new InvalidInput(field, value, `must name a file that contains a ${noun}`);
-  return first.written;
+  return first.text;
 }
 
 /** Throws `InvalidInput`. */

@@ -12,11 +12,14 @@ function read(t: TestContext, content: string | Buffer): string[] {
 }
 
 test('a file lists the same addresses in every layout, encoding and style of line ends', (t) => {
-  const texts = ['a:1,b,[::1]:3', 'a:1\nb\n[::1]:3\n', '# Zürich, west\n\n\ta:1 , b, # two\n[::1]:3  \n\n']
-    .flatMap((text) => ['\n', '\r\n', '\r'].map((end) => text.replaceAll('\n', end)))
-    .flatMap((text) => [text, `\uFEFF${text}`]);
+  const texts = [
+    'a:1,b,[::1]:3',
+    'a:1\nb\n[::1]:3\n',
+    '# Zürich, west\n\n\ta:1 , b, # two\n[::1]:3  \n\n',
+  ].flatMap((text) => ['\n', '\r\n', '\r'].map((end) => text.replaceAll('\n', end)));
   for (const text of texts) {
-    for (const content of [text, Buffer.from(text, 'utf16le'), Buffer.from(text, 'utf16le').swap16()])
+    const utf16 = Buffer.from(`\uFEFF${text}`, 'utf16le');
+    for (const content of [text, `\uFEFF${text}`, utf16, Buffer.from(utf16).swap16()])
       assert.deepEqual(read(t, content), ['a:1', 'b', '[::1]:3'], JSON.stringify(content));
   }
   assert.deepEqual(read(t, Buffer.from('a # Zürich', 'latin1')), ['a']);
@@ -26,11 +29,15 @@ test('a file with only comments or white space lists nothing', (t) => {
   for (const content of ['', '\uFEFF\r\n', '# later\n']) assert.deepEqual(read(t, content), []);
 });
 
+test('UTF-16 without a byte order mark is refused', (t) => {
+  assert.throws(() => read(t, Buffer.from('a:1', 'utf16le')), /line 1.* or UTF-16 with a byte order mark/);
+});
+
 test('a line that would be misread is refused with its number', (t) => {
   for (const content of [
     ...['b 6379', 'b;c', '"b"', 'b\u200B'].map((line) => `a\n${line}`),
     Buffer.from('a\nzürich', 'latin1'),
-    Buffer.from('a\nbc', 'utf16le').subarray(0, -1),
+    Buffer.from('\uFEFFa\nbc', 'utf16le').subarray(0, -1),
   ])
     assert.throws(() => read(t, content), /--list \(line 2\) must be addresses separated by commas/);
 });

@@ -1,5 +1,6 @@
 /** Splits a list of addresses, from an option or from a file. The caller validates each address. */
 import { InvalidInput } from '../errors.ts';
+import { decodeText, ENCODINGS } from './decode-text.ts';
 import { LINE_END, readSmallFile } from './small-files.ts';
 
 /** This holds a few hundred of the longest DNS names. */
@@ -10,7 +11,7 @@ const FILE_BYTES_MAX = 64 * 1024;
  * `HOST PORT` would be misread as two hosts. Throws `InvalidInput`.
  */
 export function readAddressFile(option: string, name: string): string[] {
-  const lines = decode(readSmallFile(option, name, FILE_BYTES_MAX)).split(LINE_END);
+  const lines = decodeText(readSmallFile(option, name, FILE_BYTES_MAX)).split(LINE_END);
   return lines.flatMap((line, index) => {
     const list = line.replace(/#.*/s, '');
     const addresses = splitAddresses(list).filter((address) => address !== '');
@@ -18,7 +19,7 @@ export function readAddressFile(option: string, name: string): string[] {
       throw new InvalidInput(
         `${option} (line ${index + 1})`,
         list,
-        'must be addresses separated by commas, in UTF-8 or UTF-16, without quotes or invisible characters',
+        `must be addresses separated by commas, without quotes or invisible characters, in ${ENCODINGS}`,
       );
     return addresses;
   });
@@ -26,12 +27,4 @@ export function readAddressFile(option: string, name: string): string[] {
 
 export function splitAddresses(list: string): string[] {
   return list.split(',').map((address) => address.trim());
-}
-
-/** Windows PowerShell writes UTF-16. Without a byte order mark, the zero byte of an ASCII character tells. */
-function decode(bytes: Buffer): string {
-  const isBigEndian = bytes[0] === 0xfe || bytes[0] === 0;
-  const isLittleEndian = bytes[0] === 0xff || bytes[1] === 0;
-  if (isBigEndian) return new TextDecoder('utf-16be').decode(bytes);
-  return new TextDecoder(isLittleEndian ? 'utf-16le' : 'utf-8').decode(bytes);
 }

@@ -1,16 +1,9 @@
-/**
- * Reads small files that people edit: secrets, certificates, lists. A byte order mark and the line ends of
- * any system are not part of the content. Text that is not UTF-8 is refused, since it would be misread.
- */
-import { isUtf8 } from 'node:buffer';
+/** Reads small files that people edit: secrets, certificates, lists. */
 import { readFileSync, statSync } from 'node:fs';
 import { InvalidInput } from '../errors.ts';
+import { decodeText, ENCODINGS, REPLACEMENT_CHARACTER } from './decode-text.ts';
 
-/** U+FEFF in UTF-8, one character per byte. */
-export const BYTE_ORDER_MARK = '\u00ef\u00bb\u00bf';
 export const LINE_END = /\r\n|\r|\n/;
-
-const SAVE_AGAIN = 'save it again as UTF-8';
 
 /**
  * Throws `InvalidInput` that names the option unless the file is a regular file of at most `bytesMax` bytes.
@@ -33,36 +26,30 @@ export function unreadable(option: string, name: string, cause: unknown): Invali
   return new InvalidInput(option, name, `must be a readable file (${errorCode(cause)})`, { cause });
 }
 
-/** Returns the text without a byte order mark. Throws `InvalidInput`, which never quotes the content. */
+/** Throws `InvalidInput`, which never quotes the content. */
 export function readTextFile(option: string, name: string, bytesMax: number): string {
-  const bytes = readSmallFile(option, name, bytesMax);
-  requireUtf8(option, name, bytes);
-  return bytes.toString('utf8').replace(/^\uFEFF/, '');
+  return requireText(option, name, readSmallFile(option, name, bytesMax));
 }
 
-/** Throws `InvalidInput` with the line and `remedy` unless the bytes are text in UTF-8. */
-export function requireUtf8(option: string, name: string, bytes: Buffer, remedy = SAVE_AGAIN): void {
-  refuseUtf16(option, name, bytes);
-  if (isUtf8(bytes)) return;
-  const line = bytes
-    .toString('latin1')
-    .split(LINE_END)
-    .findIndex((text) => !isUtf8(Buffer.from(text, 'latin1')));
-  throw new InvalidInput(
-    option,
-    name,
-    `must be text in UTF-8, but line ${line + 1} has another encoding (Windows-1252?): ${remedy}`,
-  );
-}
-
-/** Rejects UTF-16, which some editors call "Unicode". */
-export function refuseUtf16(option: string, name: string, bytes: Buffer): void {
-  const isMarked = bytes.length >= 2 && [0xfffe, 0xfeff].includes(bytes.readUInt16BE(0));
-  // In UTF-16, every other byte of ASCII text is zero.
-  const zeros = bytes.reduce((count, byte) => count + (byte === 0 ? 1 : 0), 0);
-  if (isMarked || (zeros > 0 && zeros >= Math.floor(bytes.length / 2) - 1)) {
-    throw new InvalidInput(option, name, `must be text in UTF-8, not UTF-16: ${SAVE_AGAIN}`);
+/** Throws `InvalidInput` with the line and `remedy` if the text would be misread. */
+export function requireText(
+  option: string,
+  name: string,
+  bytes: Buffer,
+  remedy = 'save it again as UTF-8',
+): string {
+  const refusal = (cause: string) =>
+    new InvalidInput(option, name, `must be text in ${ENCODINGS}, but ${cause}: ${remedy}`);
+  let text: string;
+  try {
+    text = decodeText(bytes, { fatal: true });
+  } catch {
+    const lines = decodeText(bytes).split(LINE_END);
+    const number = 1 + lines.findIndex((line) => line.includes(REPLACEMENT_CHARACTER));
+    throw refusal(`line ${number} has another encoding`);
   }
+  if (text.includes('\0')) throw refusal('it contains zero bytes, as UTF-16 without the mark does');
+  return text;
 }
 
 /** Returns the system's error code, such as `ENOENT`. */

@@ -4,7 +4,8 @@
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { InvalidInput } from '../errors.ts';
-import { BYTE_ORDER_MARK, LINE_END, refuseUtf16 } from '../config-files/small-files.ts';
+import { decodeText } from '../config-files/decode-text.ts';
+import { LINE_END, requireText } from '../config-files/small-files.ts';
 
 /** A file's name, as it was given, and its content. */
 export interface NamedBytes {
@@ -27,14 +28,16 @@ function pemText({ field, name, bytes }: NamedBytes, noun: string): string {
     throw new InvalidInput(field, name, `must contain ${noun} in PEM, but it ${what}`);
   };
   if (bytes.length === 0) refuse('is empty');
-  refuseUtf16(field, name, bytes);
-  const text = bytes
-    .toString('latin1')
+  // The text around the PEM blocks may have any encoding.
+  const text = decodeText(bytes)
     .split(LINE_END)
-    .map((line) => line.replace(BYTE_ORDER_MARK, '').trim())
+    .map((line) => line.trim())
     .join('\n');
   if (text.includes('-----BEGIN ')) return text;
-  if (bytes[0] !== SEQUENCE) refuse('has no line that begins with -----BEGIN');
+  if (bytes[0] !== SEQUENCE) {
+    requireText(field, name, bytes);
+    refuse('has no line that begins with -----BEGIN');
+  }
   return refuse(
     'is binary: "openssl x509 -inform der -in FILE" writes a certificate as PEM, "openssl pkey -inform der -in FILE" a key, ' +
       '"openssl pkcs12 -nodes -in FILE" the content of a .pfx file',
@@ -60,7 +63,7 @@ export function certificatesOf(file: NamedBytes): { certificates: X509Certificat
       throw new InvalidInput(field, name, `must contain valid certificates (${reason})`, { cause });
     }
   });
-  return { certificates, pem: Buffer.from(text, 'latin1') };
+  return { certificates, pem: Buffer.from(text) };
 }
 
 /**
@@ -77,7 +80,7 @@ export function keyOf(file: NamedBytes): { key: KeyObject; pem: Buffer } {
   }
   if (!text.includes('PRIVATE KEY-----'))
     throw new InvalidInput(field, name, `${rule} it contains ${contentOf(text)}`);
-  const pem = Buffer.from(text, 'latin1');
+  const pem = Buffer.from(text);
   try {
     return { key: createPrivateKey(pem), pem };
   } catch {

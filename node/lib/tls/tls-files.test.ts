@@ -81,8 +81,8 @@ test(
         /, but it is binary: "openssl x509 -inform der -in FILE" writes a certificate as PEM/,
       ],
       [
-        { certificate: file('utf16', Buffer.from(`\uFEFF${pem}`, 'utf16le')) },
-        /must be text in UTF-8, not UTF-16/,
+        { certificate: file('utf16', Buffer.from(pem, 'utf16le')) },
+        /contains zero bytes, as UTF-16 without the mark does/,
       ],
       [{ certificate: file('broken', broken) }, /^--tls-cert-file must contain valid certificates \(/],
       [

@@ -74,7 +74,7 @@ export class Pod {
         },
         random: () => this.#random.next(),
         timing,
-        secrets: secret && { linking: [secret], onChange: () => undefined },
+        secrets: secret && { current: [secret], onChange: () => undefined },
         transport: network.transportOf(this.host, { ip, process: this.process }),
         tls: undefined,
       },

@@ -54,8 +54,8 @@ export class AdminCredentials {
   }
 
   /** What this replica shows to the admin ports of others, in the order in which it tries them. */
-  get linking(): readonly Secret[] {
-    const secrets = this.#files.secrets?.linking ?? [];
+  get current(): readonly Secret[] {
+    const secrets = this.#files.secrets?.current ?? [];
     if (this.requiredSecrets !== undefined) return secrets;
     return [...secrets, ...this.#administrators().tokens.slice(0, TRIED_TOKENS_MAX), ...this.#earlierTokens];
   }

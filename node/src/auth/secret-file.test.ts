@@ -59,6 +59,8 @@ test('a secret is what its author sees, however the editor has saved the file', 
     'first\rsecond',
     `${mark}first\n${mark}second`,
     `${mark}# of 2026\r\nfirst\r\n#\r\n  \r\nsecond`,
+    Buffer.from(`${mark}first\r\nsecond`, 'utf16le'),
+    Buffer.from(`${mark}first\r\nsecond`, 'utf16le').swap16(),
   ]) {
     const { file } = secretsOf(t, [text]);
     assert.equal(file.current.length, 2, JSON.stringify(text));
@@ -77,17 +79,12 @@ test('a secret is known with what a shell reads along with it from a file of Win
     assert.equal(file.match(given), secret);
 });
 
-test('a file that is not UTF-8 is refused by encoding and line, and never quoted', (t) => {
+test('a file in another encoding is refused with the cause, and never quoted', (t) => {
   const cases: [Buffer, RegExp][] = [
-    [
-      Buffer.from('\uFEFFhush', 'utf16le'),
-      /must be text in UTF-8, not UTF-16: save it again as UTF-8: it is/,
-    ],
-    [Buffer.from('\uFEFFhush', 'utf16le').swap16(), /not UTF-16/],
-    [Buffer.from('hush\r\n', 'utf16le'), /not UTF-16/],
+    [Buffer.from('hush\r\n', 'utf16le'), /contains zero bytes, as UTF-16 without the mark does/],
     [
       Buffer.from('hush\nhush p\u00e4ss', 'latin1'),
-      /line 2 has another encoding \(Windows-1252\?\): save it again .* "A secret in another encoding" in docs\/operate\/security\.md/,
+      /line 2 has another encoding: save it again .* "A secret in another encoding" in docs\/operate\/security\.md/,
     ],
   ];
   for (const [bytes, rule] of cases) {
@@ -117,17 +114,6 @@ test('a line that begins with # is a comment if a blank follows, and otherwise i
     secrets.file.current.map((secret) => secret.reveal()),
     ['a#b'],
   );
-});
-
-test('links are proven with a secret that is known to a replica that takes marks for a part of it', (t) => {
-  const mark = '\uFEFF';
-  const texts = (...lines: string[]) =>
-    secretsOf(t, lines).file.linking.map((secret) => Buffer.from(secret.reveal(), 'latin1').toString());
-  assert.deepEqual(texts('a', 'b'), ['a', 'b']);
-  assert.deepEqual(texts('a'), ['a']);
-  assert.deepEqual(texts(`${mark}a`), ['a', `${mark}a`]);
-  assert.deepEqual(texts(`${mark}a`, 'b'), ['a', 'b']);
-  assert.deepEqual(texts(`${mark}a`, `${mark}b`), ['a', `${mark}b`]);
 });
 
 test('a secret does not show in JSON, in inspections or in texts', (t) => {

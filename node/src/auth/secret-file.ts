@@ -31,21 +31,16 @@ export interface SecretFileOptions {
   readonly pollIntervalMs?: number;
 }
 
-interface Secrets {
-  readonly current: readonly Secret[];
-  readonly linking: readonly Secret[];
-}
-
 export class SecretFile {
-  readonly #files: FileReloader<Secrets>;
+  readonly #files: FileReloader<readonly Secret[]>;
 
   /** Throws `InvalidInput`, which quotes the file's name and never its content. */
   constructor(options: SecretFileOptions) {
     const { option, name, noun, report, pollIntervalMs } = options;
-    this.#files = new FileReloader<Secrets>({
+    this.#files = new FileReloader<readonly Secret[]>({
       names: [name],
       read: (previous) => secretsOf(readLines(options), previous),
-      describe: ({ current }) => `${counted(current.length, noun)} of ${name}`,
+      describe: (secrets) => `${counted(secrets.length, noun)} of ${name}`,
       report: (text, isValid) => report(`${option} ${text}`, isValid),
       ...(pollIntervalMs === undefined ? {} : { pollIntervalMs }),
     });
@@ -53,15 +48,7 @@ export class SecretFile {
 
   /** At least one, in the order of the file. */
   get current(): readonly Secret[] {
-    return this.#files.value.current;
-  }
-
-  /**
-   * The secrets for peer connections, at most two. Older releases treat a byte order mark as part of the
-   * secret, so one of the two includes the mark to let them connect.
-   */
-  get linking(): readonly Secret[] {
-    return this.#files.value.linking;
+    return this.#files.value;
   }
 
   /** Finds the secret with the given text, one character per byte, in constant time. */
@@ -71,7 +58,7 @@ export class SecretFile {
 
   /** The listener is called with the new secrets after each reload. */
   onChange(listener: (current: readonly Secret[]) => void): void {
-    this.#files.onChange(({ current }) => listener(current));
+    this.#files.onChange(listener);
   }
 
   close(): void {
@@ -80,18 +67,8 @@ export class SecretFile {
 }
 
 /** A secret that stays valid keeps its object, so that callers can compare objects. */
-function secretsOf(lines: readonly SecretLine[], previous: Secrets | undefined): Secrets {
-  const known = [...(previous?.current ?? []), ...(previous?.linking ?? [])];
-  const secretOf = (text: string): Secret => {
-    const found = matchingSecret(known, text) ?? new Secret(text);
-    known.push(found);
-    return found;
-  };
-  return {
-    current: lines.map(({ text }) => secretOf(text)),
-    // The first secret as this release reads it, and the last secret as older releases read it.
-    linking: [...new Set([lines[0]?.text ?? '', lines.at(-1)?.written ?? ''])].map(secretOf),
-  };
+function secretsOf(lines: readonly SecretLine[], previous: readonly Secret[] = []): Secret[] {
+  return lines.map(({ text }) => matchingSecret(previous, text) ?? new Secret(text));
 }
 
 function readLines({ option, name, noun, bytesMin }: SecretFileOptions): SecretLine[] {

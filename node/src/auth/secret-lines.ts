@@ -1,29 +1,26 @@
 /** Reads the lines of a secret file, for replicas and paxosctl. Texts have one character per byte. */
-import { BYTE_ORDER_MARK, LINE_END, requireUtf8 } from '../../lib/config-files/small-files.ts';
+import { LINE_END, requireText } from '../../lib/config-files/small-files.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 
 export interface SecretLine {
   /** The line number, starting at 1. */
   readonly number: number;
   readonly text: string;
-  /** The text including any byte order mark, which older releases treat as part of the secret. */
-  readonly written: string;
 }
 
-/** Earlier releases read any other line with a leading `#` as a secret, so it can be neither skipped nor used. */
+/** Any other line with a leading `#` could be a secret, so it can be neither skipped nor used. */
 const COMMENT = /^#(?:[ \t]|$)/;
 
-/** Earlier releases accepted such a secret, so a cluster may still use it. */
+/** Clients may still send the secret in its old encoding. */
 const REPLACE =
   'save it again as UTF-8. This changes the secret: if replicas or clients still use it, first read "A secret in another encoding" in docs/operate/security.md';
 
 /** Without comments and empty lines. Throws `InvalidInput`, which never quotes the content. */
 export function secretLines(field: string, name: string, bytes: Buffer): SecretLine[] {
-  requireUtf8(field, name, bytes, REPLACE);
-  const lines = bytes
+  const lines = Buffer.from(requireText(field, name, bytes, REPLACE))
     .toString('latin1')
     .split(LINE_END)
-    .map((written, index) => ({ number: index + 1, text: withoutMark(written), written }))
+    .map((text, index) => ({ number: index + 1, text }))
     .filter(({ text }) => text.trim() !== '' && !COMMENT.test(text));
   const doubtful = lines.find(({ text }) => text.startsWith('#'));
   if (doubtful === undefined) return lines;
@@ -34,13 +31,9 @@ export function secretLines(field: string, name: string, bytes: Buffer): SecretL
 }
 
 /**
- * Removes the byte order mark and carriage return that a shell may read from a Windows file. No secret
- * contains them.
+ * Removes the byte order mark and carriage return that a client, such as a shell script, may read from a
+ * Windows file and send. No secret contains them.
  */
 export function givenSecret(text: string): string {
-  return withoutMark(text).replace(/\r$/, '');
-}
-
-function withoutMark(text: string): string {
-  return text.startsWith(BYTE_ORDER_MARK) ? text.slice(BYTE_ORDER_MARK.length) : text;
+  return text.replaceAll(/^\xEF\xBB\xBF|\r$/g, '');
 }

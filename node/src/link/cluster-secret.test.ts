@@ -93,13 +93,10 @@ test('replicas that share a secret link up, and pass frames in both directions',
   assert.equal([one, two, three].map(refusals).join('').trim(), '');
 });
 
-test('a replica that takes the mark before a secret for a part of it links up with one that does not', async (context) => {
-  const marked = `\uFEFF${SECRET}`;
-  const old = new Secret(Buffer.from(marked).toString('latin1'));
-  const ofOldRelease = { linking: [old], current: [old], onChange: () => undefined } as unknown as SecretFile;
-  const one = await start(context, { id: 1, secrets: secretFile(context, marked) });
-  const two = await start(context, { id: 2, secrets: secretFile(context, marked) });
-  const three = await start(context, { id: 3, secrets: ofOldRelease });
+test('a byte order mark in the file of one replica is no part of its secret', async (context) => {
+  const one = await start(context, { id: 1, secrets: secretFile(context, `\uFEFF${SECRET}`) });
+  const two = await start(context, { id: 2, secrets: secretFile(context, OTHER_SECRET, `\uFEFF${SECRET}`) });
+  const three = await start(context, { id: 3, secrets: secretFile(context, SECRET) });
   introduce(one, two, three);
   await eventually('linked', () => linked(one, two, three));
   assert.equal([one, two, three].map(refusals).join('').trim(), '');

@@ -81,7 +81,7 @@ export interface WebSocketLinksOptions {
   /** The share of the memory budget from which the bound of each send queue is derived. */
   readonly logBytes?: number;
   /** The cluster secrets. If undefined, any program that reaches the peer port may connect. */
-  readonly secrets: Pick<SecretFile, 'linking' | 'onChange'> | undefined;
+  readonly secrets: Pick<SecretFile, 'current' | 'onChange'> | undefined;
   /** See `Hello.isSecretOptional`. */
   readonly isSecretOptional?: true | undefined;
   readonly transport: Transport;
@@ -134,7 +134,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerPortOwner {
   }
 
   get secrets(): readonly Secret[] {
-    return this.#options.secrets?.linking ?? [];
+    return this.#options.secrets?.current ?? [];
   }
 
   /** Opens the peer port and calls `done` with its number. Call this before any other method. */

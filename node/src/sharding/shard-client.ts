@@ -13,7 +13,7 @@ const IDLE_SOCKETS_MAX = 2;
 const QUOTED_BYTES_MAX = 300;
 
 export interface ShardCredentials {
-  readonly secrets: Pick<SecretFile, 'linking'> | undefined;
+  readonly secrets: Pick<SecretFile, 'current'> | undefined;
   readonly tls: Tls | undefined;
 }
 
@@ -43,7 +43,7 @@ export class ShardClient {
     const { secrets, tls } = this.#credentials;
     const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(address) ?? [];
     if (host === undefined) throw new Error('the address must have the form HOST:PORT');
-    const target = { host, port: Number(port), tls, secrets: secrets?.linking };
+    const target = { host, port: Number(port), tls, secrets: secrets?.current };
     const accepted = await sendToPeer(this.#http, target, request);
     if (accepted === undefined)
       throw new Error(

@@ -48,7 +48,7 @@ test("a user's binding appears when the replicas know the user, and always has o
   assert.equal(await uriAfter('old', ''), undefined);
   assert.equal(await uriAfter('old', 'old'), 'redis://shop:old@demo-gateway.shop.svc:6379/2');
   assert.equal(await uriAfter('n/w\r\nold\r\n', 'old'), 'redis://shop:old@demo-gateway.shop.svc:6379/2');
-  const { read } = await reconcile(0, '\uFEFFn/w\r\nold\r\n', 'n/w');
+  const { read } = await reconcile(0, 'n/w\r\nold\r\n', 'n/w');
   assert.partialDeepStrictEqual(read('demo-binding-shop'), {
     password: 'n/w',
     database: '2',

@@ -1,5 +1,5 @@
 /** Finds the passwords for the bindings of one cluster, and those that its replicas must accept. */
-import { passwordsIn, userPasswordsIn } from '../desired/cluster-secret.ts';
+import { secretsIn, userPasswordsIn } from '../desired/cluster-secret.ts';
 import type {
   Binding,
   DesiredStateInput,
@@ -123,5 +123,5 @@ export class LiveBindings {
 
 function givenPasswordsOf(user: string, given: ReadonlyMap<string, UserPassword>): string[] {
   const text = given.get(user)?.password;
-  return user === DEFAULT_USER ? passwordsIn(text) : userPasswordsIn(text);
+  return user === DEFAULT_USER ? secretsIn(text) : userPasswordsIn(text);
 }

@@ -23,7 +23,7 @@ const users = [
   { name: 'audit', rules: '+ttl', secretName: 'demo-user-old' },
 ];
 const userPasswords = new Map([
-  ['shop', { password: '\uFEFFnew\r\n# until May\nold\n' }],
+  ['shop', { password: 'new\r\n# until May\nold\n' }],
   ['audit', { lacking: 'it does not exist' }],
 ]);
 const input = { ...inputExample({ users }), userPasswords };

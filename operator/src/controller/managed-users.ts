@@ -3,7 +3,7 @@
  * to their log unless something has changed.
  */
 import { createHash } from 'node:crypto';
-import { passwordsIn, userPasswordsIn } from '../desired/cluster-secret.ts';
+import { secretsIn, userPasswordsIn } from '../desired/cluster-secret.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import { userBindingName, userSecretName } from '../desired/names.ts';
 import { DEFAULT_USER, passwordSources } from '../desired/password-sources.ts';
@@ -40,7 +40,7 @@ export async function applyUsers(
     // Without a password nobody can authenticate as this user.
     const rules = ['on', ...database, user.rules, 'resetpass', ...hashes].join(' ');
     const doubt =
-      passwordsIn(password).length > hashes.length
+      secretsIn(password).length > hashes.length
         ? `a line of the Secret ${secretName} begins with # and is not accepted as a password: add a space after the # of a comment, or replace the password`
         : undefined;
     const fault =

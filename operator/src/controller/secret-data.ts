@@ -1,4 +1,5 @@
 /** Reads and writes the data of Secrets as text. */
+import { decodeText } from '../../../node/lib/config-files/decode-text.ts';
 import { base64 } from '../desired/cluster-secret.ts';
 import type { OwnedObject } from '../desired/owned-object.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
@@ -11,7 +12,7 @@ export type SecretData = Readonly<Record<string, string>>;
 export function dataOf(secret: LooseObject | undefined): SecretData | undefined {
   if (secret === undefined) return undefined;
   const entries = Object.entries((secret['data'] ?? {}) as SecretData).filter(([, value]) => value !== '');
-  return Object.fromEntries(entries.map(([key, value]) => [key, Buffer.from(value, 'base64').toString()]));
+  return Object.fromEntries(entries.map(([key, value]) => [key, decodeText(Buffer.from(value, 'base64'))]));
 }
 
 /** Says which of the keys a Secret lacks. Returns undefined if it has all of them. */

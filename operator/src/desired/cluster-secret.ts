@@ -21,20 +21,15 @@ export function clusterSecret(
 }
 
 /** Replicas ignore these lines. */
-const COMMENT = /^\uFEFF?#(?:[ \t]|$)/;
+const COMMENT = /^#(?:[ \t]|$)/;
 
-export function secretsIn(text: string): string[] {
+export function secretsIn(text = ''): string[] {
   return text.split(/\r\n|\r|\n/).filter((line) => line.trim() !== '' && !COMMENT.test(line));
-}
-
-/** The passwords in a Secret as the replicas read them, which ignore a byte order mark. */
-export function passwordsIn(text = ''): string[] {
-  return secretsIn(text.replace(/^\uFEFF/, ''));
 }
 
 /** For `spec.users`. Replicas refuse a file with a line such as `#production`, but never see these Secrets. */
 export function userPasswordsIn(text?: string): string[] {
-  return passwordsIn(text).filter((line) => !line.startsWith('#'));
+  return secretsIn(text).filter((line) => !line.startsWith('#'));
 }
 
 /**

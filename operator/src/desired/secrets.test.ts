@@ -55,7 +55,6 @@ test('firstSecret() reads the file as replicas do, one character per byte', () =
     ['\r\n# of 2026\r\none\r\ntwo', 'one'],
     ['#one', '#one'],
     ['\u00fc\n', '\u00c3\u00bc'],
-    ['\uFEFFone', '\u00ef\u00bb\u00bfone'],
     ['\n# nothing\n', undefined],
   ];
   for (const [text, shown] of cases) assert.equal(firstSecret(text), shown, JSON.stringify(text));

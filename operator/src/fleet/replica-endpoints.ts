@@ -1,4 +1,5 @@
 /** Finds the admin ports of a cluster's replicas, and the credentials for them. */
+import { decodeText } from '../../../node/lib/config-files/decode-text.ts';
 import type { CachedObjects, LooseObject } from '../controller/cluster-objects.ts';
 import { isReady, podAddress } from '../controller/read-objects.ts';
 import { CLUSTER_SECRET_KEY, firstSecret } from '../desired/cluster-secret.ts';
@@ -97,5 +98,5 @@ function rankOf(pod: LooseObject): number {
 }
 
 function decoded(base64: string): string {
-  return Buffer.from(base64, 'base64').toString('utf8');
+  return decodeText(Buffer.from(base64, 'base64'));
 }

@@ -109,9 +109,9 @@ function invalidText(leaf: X509Certificate | undefined): string {
     : `the certificate is valid only from ${leaf.validFrom} to ${leaf.validTo}`;
 }
 
-/** Replicas accept indented lines and a byte order mark, too. */
+/** Replicas accept indented lines, too. */
 function unindented(pem: string): string {
-  return pem.replaceAll(/^[ \t\uFEFF]+/gm, '');
+  return pem.replaceAll(/^[ \t]+/gm, '');
 }
 
 function parsed<Value>(parse: () => Value): Value | undefined {

@@ -1,6 +1,7 @@
 /** Reads the options, environment variables and files that configure access to an object store. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { CommandLine } from '../../../lib/cli/command-line.ts';
+import { decodeText } from '../../../lib/config-files/decode-text.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
 import type { FileName } from '../../client/access-files.ts';
 
@@ -22,7 +23,7 @@ export function given(line: CommandLine, option: string): FileName | undefined {
 
 /** Empty if the file does not exist. */
 export function textIn(file: string): string {
-  return existsSync(file) ? readFileSync(file, 'utf8') : '';
+  return existsSync(file) ? decodeText(readFileSync(file)) : '';
 }
 
 /** Throws `InvalidInput`. */

@@ -39,7 +39,7 @@ async function ask(
 ): Promise<ReplicaFindings | { readonly problem: string }> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   try {
-    const target = { host, port, tls, secrets: credentials.linking };
+    const target = { host, port, tls, secrets: credentials.current };
     const response = (await sendToPeer(http, target, { path: FINDINGS_ROUTE, signal }))?.response;
     if (response?.status === 200) return parseReplicaFindings(JSON.parse(response.body.toString('utf8')));
     const status = response?.status ?? 401;

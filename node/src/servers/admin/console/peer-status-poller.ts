@@ -67,7 +67,7 @@ export class PeerStatusPoller {
 
   async #fetchStatus(member: MemberStatus, polled: PolledMember): Promise<Asked> {
     const { host, adminPort: port } = member.addresses;
-    const secrets = this.#options.credentials.linking.toSorted(
+    const secrets = this.#options.credentials.current.toSorted(
       (a, b) => Number(b === polled.secret) - Number(a === polled.secret),
     );
     const target = { host, port, tls: this.#options.tls, secrets };
