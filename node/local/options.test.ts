@@ -52,7 +52,7 @@ test('parseLocalOptions() refuses bad values by option, value and rule', () => {
   refuses(['--port-base', '80'], '--port-base must be a whole number from 2100 to 62000: it is "80"');
   refuses(
     ['--crash-every', 'often'],
-    '--crash-every must be a time such as 500ms, 10s or 2m (units: ms, s, m), at most 24 days: it is "often"',
+    '--crash-every must be a time such as 500ms, 10s or 2m (units: ms, s, m, h), at most 24 days: it is "often"',
   );
   refuses(
     ['--no-restarts'],

@@ -93,15 +93,16 @@ test('CommandLine integer() refuses texts that are not whole numbers in the rang
   }
 });
 
-test('CommandLine durationMs() knows milliseconds, seconds and minutes', () => {
+test('CommandLine durationMs() knows milliseconds, seconds, minutes and hours', () => {
   assert.equal(parse('--every', '250ms').durationMs('every'), 250);
   assert.equal(parse('--every', '10s').durationMs('every'), 10_000);
   assert.equal(parse('--every', '2m').durationMs('every'), 120_000);
+  assert.equal(parse('--every', '24h').durationMs('every'), 86_400_000);
   assert.equal(parse().durationMs('every'), undefined);
-  for (const text of ['10', '0s', 's', '-1s', '99999m', '1h']) {
+  for (const text of ['10', '0s', 's', '-1s', '99999m', '1d']) {
     refuses(
       () => parse('--every', text).durationMs('every'),
-      `--every must be a time such as 500ms, 10s or 2m (units: ms, s, m), at most 24 days: it is "${text}"`,
+      `--every must be a time such as 500ms, 10s or 2m (units: ms, s, m, h), at most 24 days: it is "${text}"`,
     );
   }
 });

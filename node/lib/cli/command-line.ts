@@ -31,7 +31,7 @@ export const HELP_OPTIONS: readonly OptionSpec[] = [
   { name: 'help', short: 'h', help: 'print this help' },
 ];
 
-const DURATION_UNITS_MS = { ms: 1, s: 1_000, m: 60_000 };
+const DURATION_UNITS_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 /** The longest delay of a Node.js timer. A timer with a longer delay fires immediately. */
 const DURATION_MAX_MS = 2 ** 31 - 1;
 
@@ -124,15 +124,16 @@ export class CommandLine {
   durationMs(name: string, min = 1, max = DURATION_MAX_MS): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
-    const [, amount, unit] = /^(\d+)(ms|s|m)$/.exec(text) ?? [];
+    const [, amount, unit] = /^(\d+)(ms|s|m|h)$/.exec(text) ?? [];
     const milliseconds =
       Number(amount) * (DURATION_UNITS_MS[unit as keyof typeof DURATION_UNITS_MS] ?? Number.NaN);
     if (!(milliseconds >= min && milliseconds <= max)) {
       const limit = max === DURATION_MAX_MS ? '24 days' : `${max / DURATION_UNITS_MS.m}m`;
+      const least = min > 1 ? `at least ${min}ms and ` : '';
       throw new InvalidInput(
         `--${name}`,
         text,
-        `must be a time such as 500ms, 10s or 2m (units: ms, s, m), at most ${limit}`,
+        `must be a time such as 500ms, 10s or 2m (units: ms, s, m, h), ${least}at most ${limit}`,
       );
     }
     return milliseconds;
