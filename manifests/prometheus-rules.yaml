@@ -142,12 +142,12 @@ groups:
           runbook_url: docs/runbooks/PaxosKVVersionsDiffer.md
       - alert: PaxosKVUpgradeUnfinished
         expr: max by (namespace, job, paxoskv_dev_cluster) (max_over_time(paxoskv_supported_cluster_version[30m])) > max by (namespace, job, paxoskv_dev_cluster) (max_over_time(paxoskv_cluster_version[30m]) > 0)
-        for: 14d
+        for: 3d
         labels:
           severity: warning
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.job }} has an unfinished upgrade'
-          description: The replicas have supported cluster version {{ $value }} for 14 days, but the cluster still uses an earlier one. The fixes that need the new version are not in effect.
+          description: The replicas have supported cluster version {{ $value }} for 3 days, but an obstacle keeps the upgrade from finishing by itself. The fixes that need the new version are not in effect.
           runbook: 'Read docs/runbooks/PaxosKVUpgradeUnfinished.md in a checkout of PaxosKV, or run: cat "$(npm root --global)/paxoskv/docs/runbooks/PaxosKVUpgradeUnfinished.md"'
           runbook_url: docs/runbooks/PaxosKVUpgradeUnfinished.md
       - alert: PaxosKVDiskNearlyFull

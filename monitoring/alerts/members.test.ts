@@ -101,12 +101,12 @@ testAlerts('members', [
   {
     name: 'PaxosKVUpgradeUnfinished',
     series: [
-      { series: ofReplica(0, 'paxoskv_cluster_version'), well: 6 },
-      { series: ofReplica(0, 'paxoskv_supported_cluster_version'), well: 6, fault: { is: 7 } },
+      { series: ofReplica(0, 'paxoskv_cluster_version'), well: 7 },
+      { series: ofReplica(0, 'paxoskv_supported_cluster_version'), well: 7, fault: { is: 8 } },
     ],
     labels: CLUSTER_LABELS,
     summary: 'shop/demo-peers has an unfinished upgrade',
     description:
-      'The replicas have supported cluster version 7 for 14 days, but the cluster still uses an earlier one. The fixes that need the new version are not in effect.',
+      'The replicas have supported cluster version 8 for 3 days, but an obstacle keeps the upgrade from finishing by itself. The fixes that need the new version are not in effect.',
   },
 ]);

@@ -71,11 +71,12 @@ export const MEMBER_ALERTS: readonly Alert[] = [
   {
     name: 'PaxosKVUpgradeUnfinished',
     severity: 'warning',
-    for: '14d',
-    // A restart of all replicas must not start the 14 days again.
+    // This leaves time for the rollout, and for the day after which an upgrade finishes by itself.
+    for: '3d',
+    // A restart of all replicas must not start the 3 days again.
     expr: 'max by (namespace, job, paxoskv_dev_cluster) (max_over_time(paxoskv_supported_cluster_version[30m])) > max by (namespace, job, paxoskv_dev_cluster) (max_over_time(paxoskv_cluster_version[30m]) > 0)',
     summary: `${CLUSTER} has an unfinished upgrade`,
     description:
-      'The replicas have supported cluster version {{ $value }} for 14 days, but the cluster still uses an earlier one. The fixes that need the new version are not in effect.',
+      'The replicas have supported cluster version {{ $value }} for 3 days, but an obstacle keeps the upgrade from finishing by itself. The fixes that need the new version are not in effect.',
   },
 ];

@@ -598,7 +598,7 @@ PaxosKVVersionsDiffer: |
 
   ## Impact
 
-  Clients are not affected. The upgrade cannot be finished until all members run the newer release.
+  Clients are not affected. The upgrade cannot finish until all members run the newer release.
 
   ## Diagnosis
 
@@ -622,7 +622,7 @@ PaxosKVVersionsDiffer: |
 PaxosKVUpgradeUnfinished: |
   # PaxosKVUpgradeUnfinished
 
-  **Warning**, fires after 14d.
+  **Warning**, fires after 3d.
   The [commands](docs/reference/alerts.md#commands-in-the-runbooks) use the cluster `shop/demo`.
 
   ```promql
@@ -631,30 +631,31 @@ PaxosKVUpgradeUnfinished: |
 
   ## Meaning
 
-  The replicas have run a new release for 14 days, but nobody has
-  [finished the upgrade](docs/operate/upgrades.md#finishing), so the cluster still uses the earlier cluster
-  version.
+  An upgrade [finishes by itself](docs/operate/upgrades.md#finishing) after 24 hours without an obstacle. A replica
+  has run the new release for 3 days, so an obstacle persists, or keeps restarting that countdown.
 
   ## Impact
 
   Clients are served as before, and the previous release can still take over. The fixes that need the new
-  version are not in effect, and some of them prevent the loss of jobs.
+  version are not in effect.
 
   ## Diagnosis
 
-  The condition lists the fixes that wait. The dry run names anything that is in the way:
+  The status names the obstacles, or the time at which the upgrade finishes:
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="UpgradeFinished")].message}{"\n"}'
-  kubectl -n shop exec demo-0 -- paxosctl upgrade finish --dry-run
+  kubectl -n shop exec demo-0 -- paxosctl status
   ```
+
+  If that time keeps moving, look for restarts of replicas, and for the event `upgrade-blocked` in their logs.
 
   ## Mitigation
 
-  - If you no longer need to roll back, set `spec.clusterVersion` to the version that the alert names. Without
-    the operator, run `paxosctl upgrade finish`. Neither restarts anything.
-  - For a standby, finish the upgrade of its primary.
-  - To stay at the earlier version on purpose, silence the alert.
+  - Remove the obstacle. The upgrade then finishes 24 hours later.
+  - To finish without that wait, set `spec.clusterVersion` to the version that the alert names. Without the
+    operator, run `paxosctl upgrade finish`. Neither restarts anything, and you cannot roll back afterwards.
+  - For a standby, look at its primary.
+  - If you have pinned the version on purpose, silence the alert.
 PaxosKVDiskNearlyFull: |
   # PaxosKVDiskNearlyFull
 
@@ -1261,8 +1262,7 @@ PaxosKVDigestsDiffer: |
   ## Impact
 
   Clients may read different data from different replicas. The replicas normally find such a difference by
-  themselves, and the one that differs from a quorum stops. They cannot do that while a voter runs a release
-  before 0.6.0.
+  themselves, and the one that differs from a quorum stops.
 
   The test option `--debug-falsify-digests` also triggers this alert, because it makes a replica report wrong
   digests for correct data. It stops no replica.
@@ -1314,8 +1314,7 @@ PaxosKVReplicasDiverged: |
   the third may be the only one that still has them. Neither the operator nor `paxosctl heal` replaces it.
 
   A diverged replica neither votes nor serves clients, so the cluster tolerates one failure less. It keeps its
-  directory and its admin port. The file `diverged` in that directory keeps it stopped after a restart. Older
-  releases ignore this file, so do not roll such a replica back.
+  directory and its admin port. The file `diverged` in that directory keeps it stopped after a restart.
 
   While replicas that differ keep serving, clients may read different data from each of them.
 
@@ -2251,7 +2250,6 @@ PaxosKVArchiverDown: |
 
   - *A Secret, claim or ServiceAccount is missing:* create it.
   - *The pod runs out of memory or exceeds a ResourceQuota:* change `spec.backup.resources`.
-  - *The pod's log says that `archive` is an unknown command:* the image is too old. Upgrade `spec.image`.
   - *The pod is ready, but the alert still fires:* allow the operator to reach port 9479 of the pod.
 PaxosKVBackupsNotReady: |
   # PaxosKVBackupsNotReady
