@@ -1,4 +1,4 @@
-/** With no option set, an upgrade can be rolled back until its owner finishes it. */
+/** With no option set, an upgrade can be rolled back for a day, unless its owner finishes it earlier. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { describe, test } from 'node:test';
@@ -72,7 +72,7 @@ describe(`from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
     await archiver.stop('SIGTERM');
     const { error: notes } = await succeeds(() => run(cluster, 'status'));
     assert.match(notes, /unfinished: .* version 7 instead of 8, so release 0\.6\.0 can still take over/);
-    assert.match(notes, /These fixes wait .* cursors .* run paxosctl upgrade finish/);
+    assert.match(notes, /These fixes wait .* cursors/);
     assert.match(String(await replyOf(cluster, NEEDS_VERSION_8)), /paxosctl upgrade finish/);
 
     await restartAll(older.replica);
@@ -159,6 +159,17 @@ describe(`from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
     mixed.launch(leader, REPLICA_PROGRAM);
     await mixed.finishUpgrade();
     assert.deepEqual(await execute(cluster, ['INCR afterwards']), [1]);
+  });
+
+  test('a cluster of that release at version 6 rises to 7, from which a rolling upgrade starts', async (t) => {
+    const environment = { PAXOSKV_MAX_CLUSTER_VERSION: '6' };
+    const { replica } = programsOf(RELEASE);
+    const mixed = await MixedCluster.start(t, 1, replica, { environment });
+    await assertBlocked(mixed.cluster, /holds the cluster at version 6/);
+    environment.PAXOSKV_MAX_CLUSTER_VERSION = '';
+    await mixed.restart(0, replica);
+    assert.match((await finishUpgrade(mixed.cluster)).out, /uses version 7, and needs release 0\.6\.0/);
+    assert.deepEqual(await versionsOf(mixed.cluster), [7]);
   });
 
   test('npm start finishes the upgrade of its directory by itself', async (t) => {

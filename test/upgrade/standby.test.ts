@@ -7,17 +7,15 @@ import { replyOf } from '../standby/testing/single-requests.ts';
 import { finishUpgrade } from '../testing/finish-upgrade.ts';
 import { type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { programsOf, type Release, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { Site, startStandby } from '../testing/standby.ts';
 import { upgradeSite } from './testing/upgrade-site.ts';
 
-async function startPair(
-  t: TestContext,
-  release: Release,
-  environment: Readonly<Record<string, string>> = {},
-): Promise<[primary: Site, standby: Site]> {
-  const older = programsOf(release);
-  const choices = { program: older.replica, environment };
+const RELEASE = releaseNamed('0.6.0');
+
+async function startPair(t: TestContext): Promise<[primary: Site, standby: Site]> {
+  const older = programsOf(RELEASE);
+  const choices = { program: older.replica };
   const primary = new Site(t, await RealCluster.start(t, 1, choices));
   primary.paxosctlChoices = { program: older.paxosctl };
   const standby = await startStandby(t, primary.argumentsAs('primary'), 1, choices, primary.paxosctlChoices);
@@ -27,9 +25,9 @@ async function startPair(
   return [primary, standby];
 }
 
-async function upgrade(site: Site, version?: number): Promise<void> {
+async function upgrade(site: Site): Promise<void> {
   await site.killReplicator();
-  await upgradeSite(site, version);
+  await upgradeSite(site);
   site.startReplicator();
 }
 
@@ -42,93 +40,66 @@ const finish = (site: Site): Promise<Said> => site.paxosctl(['upgrade', 'finish'
 const switchOver = (from: Site, to: Site): Promise<Said> =>
   from.paxosctl(['switchover', ...to.argumentsAs('to')]);
 
-for (const release of releasesSupporting(5)) {
-  describe(`a pair of ${release.name}`, { skip: sourcesMissing(release) }, () => {
-    test('an upgraded standby follows, and takes over once the primary is upgraded too', async (t) => {
-      const [primary, standby] = await startPair(t, release);
-      await upgrade(standby);
-      await assertFollows(standby, primary);
-      if (release.version < 6)
-        assertFails(await switchOver(primary, standby), 4, /has cluster version 5, but/);
-      await upgrade(primary);
-      await assertFollows(standby, primary);
-      succeeded(await switchOver(primary, standby));
-      await assertFollows(primary, standby);
-    });
-
-    test('a standby stops if the upgrade of its primary is finished by force, and continues after its own upgrade', async (t) => {
-      const [primary, standby] = await startPair(t, release);
-      await upgrade(primary);
-      await finishUpgrade(primary.cluster, ['--force']);
-      assert.equal(await replyOf(primary.cluster, ['SET', 'key', 'newer']), 'OK');
-      await assertStops(standby, 'version', /upgrade/i);
-      await upgrade(standby);
-      await assertFollows(standby, primary);
-      await standby.until('the standby has the version of its primary', ({ version }) => version === VERSION);
-      await standby.until('the problem has ended', ({ problem }) => problem === null);
-    });
-
-    test('with a held version, the two releases switch over in both directions', async (t) => {
-      const [primary, standby] = await startPair(t, release, {
-        PAXOSKV_MAX_CLUSTER_VERSION: String(release.version),
-      });
-      await upgrade(standby, release.version);
-      for (const [from, to] of [
-        [primary, standby],
-        [standby, primary],
-      ] as const) {
-        await assertFollows(to, from);
-        succeeded(await switchOver(from, to));
-      }
-      await assertFollows(standby, primary);
-    });
+describe(`a pair of ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, () => {
+  test('a standby stops if the upgrade of its primary is finished by force, and continues after its own upgrade', async (t) => {
+    const [primary, standby] = await startPair(t);
+    await upgrade(primary);
+    await finishUpgrade(primary.cluster, ['--force']);
+    assert.equal(await replyOf(primary.cluster, ['SET', 'key', 'newer']), 'OK');
+    await assertStops(standby, 'version', /upgrade/i);
+    await upgrade(standby);
+    await assertFollows(standby, primary);
+    await standby.until('the standby has the version of its primary', ({ version }) => version === VERSION);
+    await standby.until('the problem has ended', ({ problem }) => problem === null);
   });
-}
 
-for (const release of releasesSupporting(6)) {
-  const skip = sourcesMissing(release);
-  test(
-    `a primary of ${release.name} is upgraded first, and its standby follows unattended`,
-    { skip },
-    async (t) => {
-      const [primary, standby] = await startPair(t, release);
-      const { cluster: id } = await standby.replication();
-      await upgrade(primary);
-      await assertFollows(standby, primary);
-      assertFails(await finish(primary), 4, new RegExp(`standby ${id} has not reported that it supports`));
-      // The replicas alone are not enough, because the older replicator could not read the log.
-      await upgradeSite(standby);
-      await assertFollows(standby, primary);
-      assertFails(await finish(primary), 4, new RegExp(`standby ${id} has not reported that it supports`));
-      await standby.killReplicator();
-      standby.startReplicator();
-      succeeded(await switchOver(primary, standby));
-      await assertFollows(primary, standby);
-      assertFails(await finish(primary), 4, /this cluster is a standby.*finish the upgrade of the primary/);
-      succeeded(await switchOver(standby, primary));
-      assert.equal((await primary.replication()).version, release.version);
+  test('the two releases switch over in both directions', async (t) => {
+    const [primary, standby] = await startPair(t);
+    await upgrade(standby);
+    for (const [from, to] of [
+      [primary, standby],
+      [standby, primary],
+    ] as const) {
+      await assertFollows(to, from);
+      succeeded(await switchOver(from, to));
+    }
+    await assertFollows(standby, primary);
+  });
 
-      await finishUpgrade(primary.cluster);
-      await assertFollows(standby, primary);
-      assert.equal((await standby.replication()).version, VERSION);
-      succeeded(await switchOver(primary, standby));
-      await assertFollows(primary, standby);
-      assert.doesNotMatch(standby.replicatorLines.join('\n'), /newer cluster version/);
-    },
-  );
+  test('a primary is upgraded first, and its standby follows when the upgrade is finished', async (t) => {
+    const [primary, standby] = await startPair(t);
+    const { cluster: id } = await standby.replication();
+    await upgrade(primary);
+    await assertFollows(standby, primary);
+    assertFails(await finish(primary), 4, new RegExp(`standby ${id} has not reported that it supports`));
+    // The replicas alone are not enough, because the older replicator could not read the log.
+    await upgradeSite(standby);
+    await assertFollows(standby, primary);
+    assertFails(await finish(primary), 4, new RegExp(`standby ${id} has not reported that it supports`));
+    await standby.killReplicator();
+    standby.startReplicator();
+    succeeded(await switchOver(primary, standby));
+    await assertFollows(primary, standby);
+    assertFails(await finish(primary), 4, /this cluster is a standby.*finish the upgrade of the primary/);
+    succeeded(await switchOver(standby, primary));
+    assert.equal((await primary.replication()).version, RELEASE.version);
 
-  test(
-    `a standby from a backup of ${release.name} reaches the version of its primary`,
-    { skip },
-    async (t) => {
-      const primary = new Site(t, await RealCluster.start(t, 1, { program: programsOf(release).replica }));
-      await upgradeSite(primary);
-      const standby = await startStandby(t, primary.argumentsAs('primary'), 3);
-      await finishUpgrade(primary.cluster);
-      standby.startReplicator();
-      await assertFollows(standby, primary);
-      assert.equal((await standby.replication()).version, VERSION);
-      assert.doesNotMatch(standby.replicatorLines.join('\n'), /does not follow/);
-    },
-  );
-}
+    await finishUpgrade(primary.cluster);
+    await assertFollows(standby, primary);
+    assert.equal((await standby.replication()).version, VERSION);
+    succeeded(await switchOver(primary, standby));
+    await assertFollows(primary, standby);
+    assert.doesNotMatch(standby.replicatorLines.join('\n'), /newer cluster version/);
+  });
+
+  test('a standby from a backup of the older version reaches the version of its primary', async (t) => {
+    const primary = new Site(t, await RealCluster.start(t, 1, { program: programsOf(RELEASE).replica }));
+    await upgradeSite(primary);
+    const standby = await startStandby(t, primary.argumentsAs('primary'), 3);
+    await finishUpgrade(primary.cluster);
+    standby.startReplicator();
+    await assertFollows(standby, primary);
+    assert.equal((await standby.replication()).version, VERSION);
+    assert.doesNotMatch(standby.replicatorLines.join('\n'), /does not follow/);
+  });
+});

@@ -3,7 +3,7 @@ import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { type UpgradeObstacle, upgradeObstacles } from '../../lib/upgrade/obstacles.ts';
 import { firstReleaseWith } from '../../lib/upgrade/releases.ts';
-import { VERSION } from '../../src/paxos/cluster-version.ts';
+import { VERSION, VERSION_SERVED_MIN } from '../../src/paxos/cluster-version.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { sendWithRedirects } from '../client/admin-call.ts';
 import { type Reached, survey } from '../client/cluster-status.ts';
@@ -26,8 +26,9 @@ export const UPGRADE_FINISH: Command = {
   operands: [],
   summary: 'Enable the newest cluster version; the previous release cannot return afterwards',
   notes:
-    'Run this when all replicas run the new release, and you no longer need to roll back. It restarts ' +
-    'nothing. It checks all shards first, and changes none if any has an obstacle. Standbys follow by ' +
+    'An upgrade finishes by itself after 24 hours without an obstacle. Run this to finish it earlier, ' +
+    'when you no longer need to roll back. It restarts nothing. ' +
+    'It checks all shards first, and changes none if any has an obstacle. Standbys follow by ' +
     'themselves. If the command fails or is interrupted, repeat it.',
   options: [
     { name: 'dry-run', help: 'only check whether the upgrade can be finished' },
@@ -36,8 +37,7 @@ export const UPGRADE_FINISH: Command = {
   async run(invocation: Invocation): Promise<ExitCode> {
     const { line, output, signal } = invocation;
     const groups = await groupsOf(invocation);
-    const supported = groups.flatMap(({ reached }) => reached.map(({ status }) => status.supports ?? 0));
-    const version = Math.max(VERSION, ...supported);
+    const version = versionFor(groups);
     const behind = groups.filter(({ leader }) => (leader.status.version ?? 0) < version);
     if (behind.length === 0) {
       output.result({ version, done: true, already: true }, `the cluster already uses version ${version}`);
@@ -60,6 +60,14 @@ export const UPGRADE_FINISH: Command = {
     return EXIT.ok;
   },
 };
+
+function versionFor(groups: readonly Group[]): number {
+  // The upgrade to the previous release must be finished before a rolling upgrade to this one can begin.
+  if (groups.some(({ leader }) => (leader.status.version ?? 0) < VERSION_SERVED_MIN))
+    return VERSION_SERVED_MIN;
+  const supported = groups.flatMap(({ reached }) => reached.map(({ status }) => status.supports ?? 0));
+  return Math.max(VERSION, ...supported);
+}
 
 async function groupsOf({ connections, signal }: Invocation): Promise<Group[]> {
   // Unlike the search for shards, this fails at once if the endpoints are wrong.

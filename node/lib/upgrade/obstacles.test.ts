@@ -53,7 +53,7 @@ const versionWith = (last: object, logReaders: LogReaderStatus[] = []): number =
 
 test('a standby can follow only as far as its members and its own archiver', () => {
   assert.equal(versionWith({}), 7);
-  assert.equal(versionWith({ connected: false }), 6);
+  assert.equal(versionWith({ connected: false }), 0);
   assert.equal(versionWith({ versionMax: 5 }), 5);
   assert.equal(versionWith({}, [reader(undefined, 6, 10)]), 6);
 });

@@ -1,10 +1,9 @@
 /**
- * Decides whether a cluster may rise to a version. The leader enforces the obstacles that cannot be forced.
- * Only a caller that asks every replica can find the others, because the log may be read from any replica.
+ * Decides whether a cluster may rise to a version. A request is refused for the obstacles that cannot be forced.
+ * The others need the reports of all replicas, because the log may be read from any of them.
  */
 import type { LogReaderStatus } from '../admin-api/log-readers.ts';
 import { isInProgress, type ReplicationStatus } from '../admin-api/replication.ts';
-import { UNREPORTED_VERSION } from './releases.ts';
 
 /**
  * Archivers and replicators read the log several times a second. One that has been silent for this long while
@@ -72,22 +71,22 @@ export function leaderObstacles(version: number, leader: Omit<UpgradingReplica, 
   ];
 }
 
-/** The highest version to which a cluster could rise without stopping one of its members or archivers. */
+/** The highest version to which a cluster could rise without stopping a member or archiver, or 0 if unknown. */
 export function followableVersion(leader: UpgradingReplica, replicas: readonly UpgradingReplica[]): number {
   const readers = replicas.flatMap(({ logReaders = [] }) => logReaders);
   return Math.min(
-    ...leader.members.map(({ connected, supports = UNREPORTED_VERSION, versionMax = supports }) =>
-      connected ? Math.min(supports, versionMax) : UNREPORTED_VERSION,
+    ...leader.members.map(({ connected, supports = 0, versionMax = supports }) =>
+      connected ? Math.min(supports, versionMax) : 0,
     ),
     ...currentReaders(readers, undefined).map(({ supports }) => supports),
   );
 }
 
-const FOLLOWS_PRIMARY =
+export const FOLLOWS_PRIMARY =
   'this cluster is a standby, which takes the version of its primary by itself: finish the upgrade of the primary';
 
 function memberObstacle(version: number, member: UpgradingMember): string | undefined {
-  const { id, connected, supports = UNREPORTED_VERSION, versionMax = version } = member;
+  const { id, connected, supports = 0, versionMax = version } = member;
   // It may have been stopped in order to return to the previous release.
   if (!connected)
     return `replica ${id} is not connected to the leader: start it, or remove it from the cluster`;

@@ -5,6 +5,9 @@ import { fixesBetween, firstReleaseWith, GATEWAY_FIXES, GATEWAY_RELEASE } from '
 /** A cluster with a gateway on every node has too many to name them all. */
 const NAMED_GATEWAYS_MAX = 3;
 
+/** Release 0.6.0, which supports the version before this one, waits for a request. */
+const FINISHES_BY_ITSELF_SINCE = 8;
+
 /** The cluster uses version `from`, although a replica supports version `to`. */
 export interface UnfinishedUpgrade {
   readonly from: number;
@@ -43,6 +46,8 @@ export function waitingFixesText({ from, to }: UnfinishedUpgrade): string {
 export function finishAdvice(replicas: readonly ReportedVersions[], nowMs: number): string {
   if (replicas.some(({ replication }) => replication?.role === 'standby'))
     return 'This standby takes the version of its primary, when the upgrade finishes there.';
+  if (replicas.every(({ supports = 0 }) => supports < FINISHES_BY_ITSELF_SINCE))
+    return 'Run paxosctl upgrade finish before you upgrade to a later release.';
   const progress = replicas.find(({ upgrade }) => upgrade !== undefined)?.upgrade;
   if (progress === undefined)
     return 'When all replicas run the new release and have a leader, a countdown starts, after which the upgrade finishes by itself.';

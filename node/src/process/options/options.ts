@@ -69,6 +69,8 @@ export interface Options extends TracesSettings {
   readonly handoverDelayMs: number;
   /** The cluster version does not rise above this while this replica is a member. */
   readonly versionMax: number | undefined;
+  /** How long an upgrade must be free of obstacles before it finishes by itself. */
+  readonly finishUpgradeAfterMs: number;
   /** Whether the leader answers reads under a lease. */
   readonly lease: boolean;
   /** The quota applies while this replica leads. 0 removes the quota, and undefined leaves it unchanged. */
@@ -104,12 +106,15 @@ const MEMORY_LIMIT_BYTES_MIN = 128 * 1024 * 1024;
 const DRAIN_MS_MAX = 600_000;
 /** No shard serves the range in the meantime, so a long delay is useful only in drills and tests. */
 const HANDOVER_DELAY_MS_MAX = 3_600_000;
+/** The leader checks the obstacles ten times within a short wait, which must not keep it busy. */
+const FINISH_UPGRADE_AFTER_MS_MIN = 1_000;
 
 /**
  * A version that this release does not know is accepted, so that the option can be set ahead of an upgrade.
  */
 const HELD_VERSION_MAX = 255;
 const OPTION_VARIABLES = {
+  '--finish-upgrade-after': 'PAXOSKV_FINISH_UPGRADE_AFTER',
   '--handover-delay': 'PAXOSKV_HANDOVER_DELAY',
   '--max-cluster-version': 'PAXOSKV_MAX_CLUSTER_VERSION',
   '--quorum-loss-timeout': 'PAXOSKV_QUORUM_LOSS_TIMEOUT',
@@ -226,6 +231,12 @@ const SPECS: readonly OptionSpec[] = [
     help: 'do not raise the cluster version above this, so that an upgrade can be rolled back',
   },
   {
+    name: 'finish-upgrade-after',
+    value: 'TIME',
+    help: 'finish an upgrade, which ends its rollback, after this time without an obstacle, at least 1s',
+    fallback: '24h',
+  },
+  {
     name: 'lease',
     help: "serve reads without a quorum round; they can be stale if a clock's rate is off by 20%",
   },
@@ -297,6 +308,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     versionMax: line.has('max-cluster-version')
       ? line.integer('max-cluster-version', SINCE.changes, HELD_VERSION_MAX)
       : undefined,
+    finishUpgradeAfterMs: line.durationMs('finish-upgrade-after', FINISH_UPGRADE_AFTER_MS_MIN) ?? Infinity,
     lease: line.has('lease'),
     dataQuotaBytes: line.bytes('data-quota', DATA_QUOTA_BYTES_MAX),
     memoryLimitBytes: parseMemory(line, 'memory-limit'),

@@ -1,11 +1,13 @@
 /** Builds the server of the admin port. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ReplicaFindings } from '../../../lib/admin-api/sharding-findings.ts';
+import type { ShardUpgrade } from '../../../lib/admin-api/upgrade-progress.ts';
 import type { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
 import { PAXOSKV_VERSION } from '../../../lib/release.ts';
 import type { ReplicaStatus } from '../../replica/replica-api.ts';
 import type { Started } from '../../replica/start.ts';
 import { LogFeed } from '../../servers/admin/log-feed.ts';
+import { LogReaders } from '../../servers/admin/log-readers.ts';
 import { AdminServer } from '../../servers/admin/server.ts';
 import { ShardRoutes } from '../../servers/admin/shard-routes.ts';
 import { SharedRetention } from '../../servers/admin/shared-retention.ts';
@@ -16,6 +18,7 @@ import type { PollingDirectory } from '../../sharding/polling-directory.ts';
 import type { ClosableGroup } from '../closable.ts';
 import type { Setup } from '../setup/setup.ts';
 import { capacityOf } from './capacity-watch.ts';
+import { UpgradeFinisher } from './upgrade-finisher.ts';
 
 type Needs = Omit<Setup, 'exit' | 'hub' | 'tracing'>;
 
@@ -40,11 +43,23 @@ export function makeAdminServer(setup: Needs, parts: AdminServerParts): AdminSer
   const measure = redisServer && (() => measureShard(redisServer));
   const gatewayLinks = (): GatewayLinks[] =>
     clientServers.open.flatMap((server) => (server instanceof RespServer ? (server.links ?? []) : []));
+  const readers = new LogReaders();
+  const finisher = new UpgradeFinisher({
+    waitMs: options.finishUpgradeAfterMs,
+    replica: replica.clients,
+    admin: replica.admin,
+    queries: replica.peerQueries,
+    directory: shards,
+    logReaders: () => readers.recent(),
+  });
+  const upgrade = (): ShardUpgrade | undefined => finisher.shardAnswer();
   return new AdminServer({
     replica: { status: parts.status },
     admin: replica.admin,
     replication: replica.replication,
-    shardRoutes: new ShardRoutes({ directory: shards, replica: replica.clients, measure }),
+    shardRoutes: new ShardRoutes({ directory: shards, replica: replica.clients, measure, upgrade }),
+    readers,
+    upgradeOf: (status) => finisher.progress(status),
     pacer: replica.pacer,
     ownHosts: options.ownHosts,
     listenHost: options.listenHost,

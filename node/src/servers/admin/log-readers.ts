@@ -3,7 +3,6 @@ import type { IncomingMessage } from 'node:http';
 import { unmappedAddress } from '../../../lib/addresses.ts';
 import { SUPPORTS_HEADER, WAIT_HEADER } from '../../../lib/admin-api/log-headers.ts';
 import type { LogReaderStatus } from '../../../lib/admin-api/log-readers.ts';
-import { UNREPORTED_VERSION } from '../../../lib/upgrade/releases.ts';
 import { integerHeader, standbyOf } from './standby-headers.ts';
 
 /** A reader that is restarting, or waiting for its object store, still counts. */
@@ -24,7 +23,7 @@ export class LogReaders {
   note(request: IncomingMessage): void {
     const { socket, headers } = request;
     const standby = standbyOf(request);
-    const supports = integerHeader(request, SUPPORTS_HEADER, VERSION_MAX) ?? UNREPORTED_VERSION;
+    const supports = integerHeader(request, SUPPORTS_HEADER, VERSION_MAX) ?? 0;
     if (standby !== undefined) this.#standbySockets.add(socket);
     // Only a replicator waits for entries. A seed does not, and its standby may never come to exist.
     if (standby === undefined ? this.#standbySockets.has(socket) : !(WAIT_HEADER in headers)) return;

@@ -48,6 +48,7 @@ export interface AdminServerOptions extends ProcessFacts, LogEntriesParts {
   readonly admin: ReplicaAdmin;
   readonly replication: ReplicationApi;
   readonly shardRoutes?: ShardRoutes;
+  readonly readers?: LogReaders;
   readonly pacer?: SplitPacer;
   readonly metrics: Exposition;
   readonly logger: AdjustableLog;
@@ -102,13 +103,14 @@ export class AdminServer {
   constructor(options: AdminServerOptions) {
     this.#options = options;
     const { tls, observer, release, capacityOf, slowedGateways, olderGateways, ownHosts } = options;
-    const readers = new LogReaders();
+    const { readers = new LogReaders() } = options;
     const credentials = new AdminCredentials(options.console.replica, options);
     const hasSecret = credentials.requiredSecrets !== undefined;
     const isOpen = (): boolean =>
       !hasSecret && admitsAnonymous(usersOf(options.console.replica), options.passwords);
     this.#console = new Console({
       ...options.console,
+      upgradeOf: options.upgradeOf,
       release,
       capacityOf,
       slowedGateways,

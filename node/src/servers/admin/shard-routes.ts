@@ -1,6 +1,7 @@
 /** `/v1/shards` shows all shards of a cluster. The shards use the routes of `/v1/shard` among themselves. */
 import type { Express, Request, RequestHandler, Response } from 'express';
 import { parseClusterId } from '../../../lib/admin-api/request-fields.ts';
+import { SHARD_UPGRADE_ROUTE, type ShardUpgrade } from '../../../lib/admin-api/upgrade-progress.ts';
 import { SHARDS_MAX } from '../../../lib/sharding/layout.ts';
 import { catchUp } from '../replica-as-user.ts';
 import { busy, notFound, sendProblem } from '../http/transport/problem.ts';
@@ -24,12 +25,14 @@ const IDENTITY_PARAMETERS = ['lineage', 'shard'];
 const MESSAGE_PARAMETERS = [...IDENTITY_PARAMETERS, 'cursor', 'events', 'waitMs'];
 
 const UNJOINED = busy('this replica has not joined a cluster');
+const UPGRADE_UNKNOWN = busy('this replica is not the leader, or has not checked the other replicas yet');
 
 export interface ShardRouteParts {
   readonly directory: PollingDirectory;
   readonly replica: ReplicaApi;
   /** Undefined if the replica serves no clients. */
   readonly measure: Measure | undefined;
+  readonly upgrade: () => ShardUpgrade | undefined;
 }
 
 export class ShardRoutes {
@@ -74,6 +77,14 @@ export class ShardRoutes {
       .all(onlyReads);
     const identified = this.#requireIdentity(IDENTITY_PARAMETERS);
     addShardChangeRoutes(routes, this.#parts, identified);
+    routes
+      .route(SHARD_UPGRADE_ROUTE)
+      .get(identified, (_request, response) => {
+        const upgrade = this.#parts.upgrade();
+        if (upgrade === undefined) sendProblem(response, UPGRADE_UNKNOWN);
+        else sendJson(response, 200, upgrade);
+      })
+      .all(onlyReads);
     if (measure === undefined) return;
     routes.route('/v1/shard/figures').get(identified, figuresHandler(measure)).all(onlyReads);
     routes

@@ -1,6 +1,7 @@
 /** Converts a replica's status to JSON, with ids and ballots in their usual text form. */
 import type { Capacity } from '../../../lib/admin-api/capacity.ts';
 import type { LogReaderStatus } from '../../../lib/admin-api/log-readers.ts';
+import type { UpgradeProgress } from '../../../lib/admin-api/upgrade-progress.ts';
 import { ballotText, replicaText } from '../../paxos/ballot.ts';
 import { VERSION } from '../../paxos/cluster-version.ts';
 import type { PeerStatus, ReplicaStatus } from '../../replica/replica-api.ts';
@@ -28,6 +29,7 @@ export interface ProcessFacts {
   /** The release of this program. */
   readonly release: string;
   readonly capacityOf: (status: ReplicaStatus) => Capacity;
+  readonly upgradeOf?: ((status: ReplicaStatus) => UpgradeProgress | undefined) | undefined;
   /** The names of the gateways that have recently reported slowed pipelines. By default there are none. */
   readonly slowedGateways?: (() => readonly string[]) | undefined;
   /** The names of the gateways of an earlier release that use this replica. By default there are none. */
@@ -38,13 +40,14 @@ export interface ProcessFacts {
 /** A field that does not apply is null. Only `writesRefused` is omitted instead. */
 export function statusRecord(
   status: ReplicaStatus,
-  { release, capacityOf, slowedGateways, olderGateways, logReaders }: ProcessFacts,
+  { release, capacityOf, upgradeOf, slowedGateways, olderGateways, logReaders }: ProcessFacts,
 ): Record<string, unknown> {
   return {
     release,
     version: status.version ?? null,
     supports: VERSION,
     versionMax: status.versionMax ?? null,
+    upgrade: upgradeOf?.(status) ?? null,
     id: replicaText(status.id),
     cluster: status.cluster ?? null,
     role: status.role,

@@ -123,6 +123,7 @@ export class Console {
       slowedGateways,
       olderGateways,
       latencies: this.#meter.latest(),
+      upgradeOf: this.#options.upgradeOf,
       writeUnderWayMs: writeUnderWayMs(),
       recentEvents: recentEvents.latest,
     });

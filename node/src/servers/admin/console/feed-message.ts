@@ -29,6 +29,7 @@ export type ShownStatus = Omit<
   | 'recentEvents'
   | 'databases'
   | 'search'
+  | 'upgrade'
   | 'writesRefused'
   | 'slowedGateways'
   | 'olderGateways'
@@ -93,6 +94,7 @@ function shown({
   recentEvents: _events,
   databases: _databases,
   search: _search,
+  upgrade: _upgrade,
   writesRefused: _refused,
   slowedGateways: _slowed,
   olderGateways: _older,
