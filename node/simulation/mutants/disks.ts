@@ -8,7 +8,6 @@ const TIMER = 'src/paxos/election-timer.ts';
 const TRANSFER = 'src/replica/members/sick-disk-transfer.ts';
 const MONITOR = 'src/replica/health/disk-monitor.ts';
 const STORIES = 'simulation/cluster/sick-disks.test.ts';
-const ELECTIONS = 'src/paxos/elections.test.ts';
 
 export const DISK_MUTANTS: readonly Mutant[] = [
   {
@@ -106,41 +105,6 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     seenBy: {
       file: STORIES,
       name: 'a leader with a hung disk holds a bounded amount of unwritten entries until it is replaced',
-    },
-  },
-  {
-    name: 'disks: leader transfers leadership to equally slow peers',
-    file: TRANSFER,
-    replace: 'if (ownMs < DISK_SLOWER_FACTOR * peersMs) return undefined;',
-    by: '',
-    why: 'leadership moves although no disk is better',
-    seenBy: { file: STORIES, name: 'equally slow disks keep their leader, and all replicas stay ready' },
-  },
-  {
-    name: 'disks: leader steps down among equally slow peers',
-    file: 'src/paxos/own-disk-timer.ts',
-    replace: 'if (isShared) this.#sharedAtMs = nowMs;',
-    by: '',
-    why: 'no leader lasts for one sync',
-    seenBy: { file: STORIES, name: 'equally slow disks keep their leader, and all replicas stay ready' },
-  },
-  {
-    name: 'disks: transfers have no pause',
-    file: TRANSFER,
-    replace: 'this.#pause(fault, pausableMs);',
-    by: '',
-    why: 'leadership moves every few seconds',
-    seenBy: { file: STORIES, name: 'leadership does not keep moving if leading is what makes a disk slow' },
-  },
-  {
-    name: 'disks: backoff outlasts the election',
-    file: TIMER,
-    replace: 'this.#failedAttempts = 0;',
-    by: '',
-    why: 'later elections on healthy disks are slow to retry',
-    seenBy: {
-      file: ELECTIONS,
-      name: 'each attempt that times out gives the next one more time, until a leader is heard',
     },
   },
 ];

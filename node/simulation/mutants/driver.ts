@@ -190,18 +190,6 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     why: 'a follower returns a state that lacks acknowledged writes',
   },
   {
-    // The read only fails, which the simulator allows while there are faults.
-    name: 'announced vote: read waits for the slots of a replaced leader',
-    file: 'src/replica/replica.ts',
-    replace: 'this.#parts.clients.retryUnchosenReads();',
-    by: '',
-    why: 'a read waits for slots that an idle cluster never fills',
-    seenBy: {
-      file: 'simulation/cluster/announced-votes.test.ts',
-      name: 'a read that waits for slots of a replaced leader gets its answer from the next one',
-    },
-  },
-  {
     name: 'slots served as chosen that are not',
     file: 'src/replica/peer-router.ts',
     replace: 'catchUpServer.serve(peer, from, this.#loop.chosenDurable);',
@@ -214,17 +202,5 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     replace: 'generateReplicaId: () => random.integer(1, REPLICA_ID_MAX),',
     by: 'generateReplicaId: () => ((this as unknown as { kept?: number }).kept ??= random.integer(1, REPLICA_ID_MAX)),',
     why: 'a replica votes after it has forgotten its votes',
-  },
-  {
-    // No run checks which writes are refused while disks are full, and every run ends with free space.
-    name: 'leader looks at its own disk only',
-    file: 'src/replica/health/disk-monitor.ts',
-    replace: 'return this.#staysFull() || this.#lacksQuorumWithSpace();',
-    by: 'return this.#staysFull();',
-    why: 'writes use up the last segments of the followers, so that no delete can be chosen any more',
-    seenBy: {
-      file: 'src/replica/health/disk-monitor.test.ts',
-      name: 'growth waits when those that have space are no quorum, for as long as they say so',
-    },
   },
 ];

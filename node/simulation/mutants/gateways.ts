@@ -103,15 +103,6 @@ const NEAREST_REPLICA: readonly Mutant[] = [
     why: 'connections move back and forth while a follower keeps failing',
   },
   {
-    name: 'busy leader taken for a distant one',
-    file: 'gateway/core/choice/distance.ts',
-    replace: 'this.#idleProbes += idleChance;',
-    by: 'this.#idleProbes += 1;',
-    why: 'load drives gateways to followers, where each request costs more CPU time',
-    // Simulated work takes no time, so no process is ever busy.
-    seenBy: { file: CHOICE_TESTS, name: 'waiting at a busy replica is not taken for distance' },
-  },
-  {
     name: 'lagging follower kept',
     file: 'gateway/core/choice/nearest-replica.ts',
     replace: 'lag.lagMs > LAG_MS_MAX',
@@ -122,15 +113,6 @@ const NEAREST_REPLICA: readonly Mutant[] = [
       file: CHOICE_TESTS,
       name: 'a follower that lags is left, and the wait for it doubles each time',
     },
-  },
-  {
-    name: 'follower left during an election',
-    file: 'gateway/core/choice/nearest-replica.ts',
-    replace: 'return link === this.#link && !isSound(leader);',
-    by: 'return false;',
-    why: 'connections move although their replica has not failed',
-    // A simulated election may take any time, so a move during one is no violation.
-    seenBy: { file: CHOICE_TESTS, name: 'connections stay at a follower while the leader is replaced' },
   },
 ];
 

@@ -53,17 +53,6 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     seenBy: { file: UNITS, name: 'a follower does not count its own pause as silence of the leader' },
   },
   {
-    name: 'liveness: pauses of a follower stay excused',
-    file: PAXOS,
-    replace: 'this.#countSilence(this.#excusedPauses.onTick());',
-    by: 'this.#countSilence(0);',
-    why: 'followers that run long reads back to back notice a frozen leader very late',
-    seenBy: {
-      file: UNITS,
-      name: 'a follower that runs long reads back to back notices a silent leader after two of them',
-    },
-  },
-  {
     name: 'liveness: pause extends the lease',
     file: LEADER,
     replace: 'progress.responsiveAtMs += pausedMs;',
@@ -78,17 +67,6 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     by: 'progress.busyAtMs = progress.leaseSentAtMs = nowMs;',
     why: 'a leader relies on a lease that nobody has granted',
     seenBy: NO_LEASE,
-  },
-  {
-    name: 'liveness: pulse of a former leader counts',
-    file: PAXOS,
-    replace: 'leader !== from || this.#acceptor.promised.replica !== from',
-    by: 'this.#acceptor.promised.replica !== from',
-    why: 'a busy replica that has stepped down keeps the others from electing a leader',
-    seenBy: {
-      file: UNITS,
-      name: 'pulses of a replica that does not lead, or whose link is down, postpone no election',
-    },
   },
   {
     name: 'liveness: hang counts as work',

@@ -176,18 +176,6 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     },
   },
   {
-    // The only effect is a delay for clients, because phase 1 finds the entries that the target lacks.
-    name: 'transfer target told to campaign too early',
-    file: LEADER,
-    replace: 'if (transfer.isNotified || mark < this.#last || this.#acceptor.chosen < this.#last) return;',
-    by: 'if (transfer.isNotified) return;',
-    why: 'the target must first fetch missing entries, and the cluster has no leader meanwhile',
-    seenBy: {
-      file: 'src/paxos/transfer.test.ts',
-      name: 'during a transfer a leader proposes nothing, and tells the target to campaign as soon as it has caught up',
-    },
-  },
-  {
     // The simulator uses this same code to decide which disk may be rolled back, so that the rollback is
     // certain to be detected.
     name: 'older copy of a disk not detected',
@@ -198,20 +186,6 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     seenBy: {
       file: 'src/paxos/rollback-detector.test.ts',
       name: 'a disk that has lost a promise or a vote is detected as an older copy',
-    },
-  },
-  {
-    // Only a cluster that shrinks to one replica reveals this. In others, the responses to the next heartbeat
-    // complete the round.
-    name: 'read waits for a replica that was removed',
-    file: LEADER,
-    replace:
-      '    this.#finishReads(nowMs, out);\n    this.startReadRound(nowMs, out);\n  }\n\n  readonly #markOf',
-    by: '    this.startReadRound(nowMs, out);\n  }\n\n  readonly #markOf',
-    why: 'the round never ends and no other begins, so a single-replica cluster serves no reads',
-    seenBy: {
-      file: 'simulation/scenario.test.ts',
-      name: 'the scenario read outlives a member has its recorded outcome',
     },
   },
 ];

@@ -22,7 +22,7 @@ export interface Mutant {
   readonly subject?: Subject;
   /**
    * The unit test that detects a mutant which simulations hardly ever catch. The comment beside the mutant
-   * explains why they do not.
+   * explains why they do not. Quoted text hinders refactoring, so such a mutant must break a safety rule.
    */
   readonly seenBy?: UnitTest;
 }

@@ -10,7 +10,6 @@ const CONNECTION = 'src/servers/resp/connection/connection.ts';
 const DISPATCHER = 'src/servers/resp/dispatch/dispatcher.ts';
 const RESPONDER = 'src/servers/resp/dispatch/responder.ts';
 const ROUTER = 'src/servers/resp/dispatch/request-router.ts';
-const ORDER = 'src/servers/resp/dispatch/program-order.ts';
 const ADMISSION = 'src/servers/resp/dispatch/admission-kind.ts';
 const ACCESS = 'src/servers/resp/dispatch/client-access.ts';
 const DIRECT_CHECK = 'src/servers/sharding/direct-slot-check.ts';
@@ -32,14 +31,8 @@ function redirectionTest(name: string): UnitTest {
   return { file: 'src/servers/sharding/redirections.test.ts', name };
 }
 
-const BLOCKED_POP = resumptionTest(
-  'the gateway learns that a pop is blocked, and its timeout does not start again after a move',
-);
 const FIRST_MESSAGES = resumptionTest(
   'a first message opens a session, and pipelined messages share slots of the log',
-);
-const MOVED_SLOT = slotCheckTest(
-  'a request for a hash slot that has moved is redirected, and later ones do not run',
 );
 const VISIT = slotCheckTest(
   'a command for all shards runs only in a visit, which reports the hash slots that it has covered',
@@ -63,14 +56,6 @@ const POSITIONS: readonly Mutant[] = [
     by: 'this.responder.replyRefused(',
     why: 'the error is taken for a reply that the client already has',
     seenBy: resumptionTest('a connection that begins with invalid input gets the protocol error'),
-  },
-  {
-    name: 'input without a reply is not reported',
-    file: RESPONDER,
-    replace: 'if (!this.#client.isResumable) return;',
-    by: 'return;',
-    why: 'the gateway keeps empty lines forever, and cannot leave the shard',
-    seenBy: resumptionTest('input without a reply is reported as answered, so that the gateway can drop it'),
   },
   {
     name: 'checkpoints are not flushed',
@@ -131,22 +116,6 @@ const SESSIONS: readonly Mutant[] = [
     why: 'a message enters the log without a session',
     seenBy: FIRST_MESSAGES,
   },
-  {
-    name: 'messages wait for each other',
-    file: ORDER,
-    replace: 'if (isResumable) return reads > 0;',
-    by: '',
-    why: 'each message of a pipeline takes a round of consensus',
-    seenBy: FIRST_MESSAGES,
-  },
-  {
-    name: 'session outlives its connection',
-    file: CONNECTION,
-    replace: 'this.released();',
-    by: '',
-    why: 'closed connections use up the memory for sessions between two renewals',
-    seenBy: resumptionTest('the session ends as soon as the gateway closes its connection'),
-  },
 ];
 
 const REPLAYS: readonly Mutant[] = [
@@ -159,14 +128,6 @@ const REPLAYS: readonly Mutant[] = [
     seenBy: resumptionTest(
       'a read that followed a write into the log gets its kept reply, although the write is confirmed',
     ),
-  },
-  {
-    name: 'kept revisions of WATCH ignored',
-    file: ROUTER,
-    replace: 'transaction.watch(database, keys, bytes)',
-    by: 'transaction.watch(database, this.#resumption.isKept ? [] : keys, bytes)',
-    why: 'a failover aborts a transaction whose WATCH has followed a write',
-    seenBy: resumptionTest('a WATCH that is sent again has the revisions of its first attempt'),
   },
   {
     name: 'kept SELECT runs again',
@@ -219,22 +180,6 @@ const REPLAYS: readonly Mutant[] = [
 ];
 
 const BLOCKING: readonly Mutant[] = [
-  {
-    name: 'gateway is not told of a blocked pop',
-    file: RESPONDER,
-    replace: 'this.#resumption.blocked();',
-    by: '',
-    why: 'the gateway cannot measure how long the client has waited',
-    seenBy: BLOCKED_POP,
-  },
-  {
-    name: 'timeout starts again after a move',
-    file: RESPONDER,
-    replace: 'return this.#parts.replies.at(token).blockedMs;',
-    by: 'return 0;',
-    why: 'a pop outlasts its timeout',
-    seenBy: BLOCKED_POP,
-  },
   {
     name: 'resolved XREAD ids are ignored',
     file: ROUTER,
@@ -291,14 +236,6 @@ const CLIENTS: readonly Mutant[] = [
     subject: 'gateways',
   },
   {
-    name: 'own new password is not kept for a move',
-    file: ACCESS,
-    replace: 'if (client.isResumable)\n',
-    by: 'if (false)\n',
-    why: 'a connection cannot resume after it has changed its password',
-    seenBy: resumptionTest('a connection resumes with the password that it has given itself'),
-  },
-  {
     name: 'outdated users judge a resumable client',
     file: ACCESS,
     replace: 'failure !== undefined && this.#connection.client.isResumable',
@@ -306,16 +243,6 @@ const CLIENTS: readonly Mutant[] = [
     why: 'an application is denied a permission that it has',
     seenBy: resumptionTest(
       'a replica without a quorum lets the gateway repeat a request that outdated users would deny',
-    ),
-  },
-  {
-    name: 'users are reviewed during a resumption',
-    file: ACCESS,
-    replace: " || this.#wait.reason === 'resumption'",
-    by: '',
-    why: 'a lagging replica closes a connection for a change that has been undone',
-    seenBy: resumptionTest(
-      'a moving connection is judged by the users that its replica has once it has caught up',
     ),
   },
 ];
@@ -330,46 +257,12 @@ const GATEWAY_SLOTS: readonly Mutant[] = [
     seenBy: VISIT,
   },
   {
-    name: 'outcome is not reviewed',
-    file: RESPONDER,
-    replace: 'this.#slots.review(request, reviewed, this)',
-    by: 'reviewed',
-    why: 'an application sees the refusal of a shard',
-    seenBy: MOVED_SLOT,
-  },
-  {
-    name: 'stale read is not reviewed',
-    file: ROUTER,
-    replace: 'this.#slots.review(request, outcome, this.#responder)',
-    by: 'outcome',
-    why: 'an application sees the refusal of a shard',
-    seenBy: MOVED_SLOT,
-  },
-  {
-    name: 'visit does not report its range',
-    file: RESPONDER,
-    replace: 'this.#resumption.settling(request, value);',
-    by: '',
-    why: 'the gateway cannot find the next shard',
-    seenBy: VISIT,
-  },
-  {
     name: 'redirection overtakes earlier replies',
     file: GATEWAY_CHECK,
     replace: ' || this.#progress.confirmedPosition < this.#redirection.after',
     by: '',
     why: 'another shard gets requests that have run here',
     seenBy: slotCheckTest('a redirection waits until the gateway has confirmed the earlier replies'),
-  },
-  {
-    name: 'interrupted connection is closed',
-    file: GATEWAY_CONNECTION,
-    replace: 'this.hooks.resumption.holder.detach(reason);',
-    by: '',
-    why: 'a scan during a split costs an application its connection',
-    seenBy: slotCheckTest(
-      'the gateway repeats a visit or a scan while it is unknown which shard gets a range',
-    ),
   },
   {
     name: 'scan ends with its first shard',
@@ -386,14 +279,6 @@ const GATEWAY_SLOTS: readonly Mutant[] = [
     by: '',
     why: 'EVALSHA fails although the client has sent the script',
     seenBy: slotCheckTest('a script that only another shard has is fetched before it is called'),
-  },
-  {
-    name: 'requests are not counted before sharding',
-    file: GATEWAY_CHECK,
-    replace: "if (checked !== 'later') this.#readiness.note(entry, args);",
-    by: '',
-    why: 'applications seem ready for shards although they are not',
-    seenBy: slotCheckTest('requests across hash slots are counted, with or without shards'),
   },
 ];
 
@@ -439,14 +324,6 @@ const DIRECT_SLOTS: readonly Mutant[] = [
     replace: 'this.#parts.transaction.missWatch(args);',
     by: ';',
     why: 'a transaction runs unwatched after its range has returned',
-  },
-  {
-    name: 'overtaken WATCH is forgotten',
-    file: OVERTAKEN,
-    replace: 'request.finish?.(refusal);\n    request.finish = undefined;',
-    by: '',
-    why: 'the redirection counts as a failed WATCH, which fails an unrelated transaction',
-    seenBy: redirectionTest('a redirected WATCH does not fail the next transaction'),
   },
   {
     name: 'held pop runs for a direct client that has left',

@@ -393,18 +393,6 @@ const GATEWAYS: readonly Mutant[] = [
     by: '',
     why: 'later requests of the connection overtake the redirected one',
   },
-  {
-    name: 'id of a resumed connection assigned again',
-    file: 'src/servers/redis-port/port.ts',
-    replace: 'while (this.clusterClients.local.has(id))',
-    by: 'while (false)',
-    why: 'a new client replaces the resumed one in the list of clients, so its request is never released',
-    // An id must recur while its replica is still starting, which few seeds reach.
-    seenBy: {
-      file: 'simulation/gateway/resumption.test.ts',
-      name: 'a new connection does not get the id of a resumed one, although a wrong clock yields it again',
-    },
-  },
 ];
 
 export const SHARD_MUTANTS: readonly Mutant[] = [

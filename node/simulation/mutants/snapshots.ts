@@ -106,17 +106,6 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     why: 'after a crash a removed segment looks like a lost one',
   },
   {
-    name: 'frame of a piece used again before it has left',
-    file: 'src/storage/snapshot/server.ts',
-    replace: 'if (!outbox.sendPiece(reader.peer, whole, slot, offset, free)) free();',
-    by: 'const isSent = outbox.sendPiece(reader.peer, whole, slot, offset, () => {});\n        free();\n        if (!isSent) return;',
-    why: 'the next piece overwrites a frame in flight, so no replica can catch up from this one',
-    seenBy: {
-      file: 'src/storage/snapshot/transfer.test.ts',
-      name: 'a snapshot arrives whole over links that lose, repeat and reorder frames',
-    },
-  },
-  {
     name: 'requests submitted again after a snapshot was taken over',
     file: REPLICA,
     replace: 'pendingWrites.forgetSubmitted();',
