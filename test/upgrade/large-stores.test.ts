@@ -10,13 +10,10 @@ import { loadSources, StateMachines } from './testing/state-machines.ts';
 
 const RUNS = Number(process.env['PAXOSKV_TEST_RUNS'] ?? (THOROUGH ? 2 : 1));
 const SEEDS = await fc.sample(fc.noBias(fc.nat()), { numRuns: RUNS * EVICTION_POLICIES.length });
-const present = await loadSources(path.join(import.meta.dirname, '../..'), {
-  name: 'today',
-  version: VERSION,
-});
+const present = await loadSources(path.join(import.meta.dirname, '../..'));
 
 for (const [index, seed] of SEEDS.entries()) {
   const policy = EVICTION_POLICIES[index % EVICTION_POLICIES.length] as string;
   test(`random commands on a large store at its quota: ${policy}, seed ${seed}`, () =>
-    useLargeStore(new StateMachines([present], present, VERSION), policy, seed));
+    useLargeStore(new StateMachines(present, present, VERSION), policy, seed));
 }

@@ -6,6 +6,7 @@ import { GATEWAY_PROGRAM, RealGateway } from '../../testing/real-gateway.ts';
 import { RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { DATA_TYPES_PROGRAM } from './data-types-program.ts';
 import { type HttpAnswer, runHttpProgram } from './http-program.ts';
+import { WITHDRAWN } from './mended.ts';
 import { type PaxosctlAnswer, runPaxosctlProgram } from './paxosctl-program.ts';
 import { type Answer, type Fields, runRedisProgram } from './redis-program.ts';
 import { SENTINEL_PROGRAM, VERSION_4_PROGRAM } from './version-4-program.ts';
@@ -17,22 +18,17 @@ export interface Answers {
   readonly redis: Readonly<Record<string, Answer>>;
   /** The replies at the port for Redis Cluster clients. */
   readonly redisCluster: Readonly<Record<string, Answer>>;
-  /** Not recorded for 0.1.0. */
-  readonly dataTypes?: Readonly<Record<string, Answer>>;
-  /** This and the next two are recorded from 0.3.0 on. */
-  readonly version4?: Readonly<Record<string, Answer>>;
-  readonly sentinel?: Readonly<Record<string, Answer>>;
+  readonly dataTypes: Readonly<Record<string, Answer>>;
+  readonly version4: Readonly<Record<string, Answer>>;
+  readonly sentinel: Readonly<Record<string, Answer>>;
   /** The names that a running replica lists. */
-  readonly names?: Readonly<Record<string, Fields>>;
-  /** This and the next one are recorded from 0.4.0 on. */
-  readonly version5?: Readonly<Record<string, Answer>>;
-  readonly gateway?: Readonly<Record<string, Answer>>;
-  /** This and the next one are recorded from 0.5.0 on. */
-  readonly version6?: Readonly<Record<string, Answer>>;
-  readonly gatewayVersion6?: Readonly<Record<string, Answer>>;
-  /** This and the next one are recorded from 0.6.0 on. */
-  readonly version7?: Readonly<Record<string, Answer>>;
-  readonly gatewayVersion7?: Readonly<Record<string, Answer>>;
+  readonly names: Readonly<Record<string, Fields>>;
+  readonly version5: Readonly<Record<string, Answer>>;
+  readonly gateway: Readonly<Record<string, Answer>>;
+  readonly version6: Readonly<Record<string, Answer>>;
+  readonly gatewayVersion6: Readonly<Record<string, Answer>>;
+  readonly version7: Readonly<Record<string, Answer>>;
+  readonly gatewayVersion7: Readonly<Record<string, Answer>>;
   readonly http: Readonly<Record<string, HttpAnswer>>;
   readonly paxosctl: Readonly<Record<string, PaxosctlAnswer>>;
 }
@@ -102,7 +98,8 @@ async function atPort(port: number, program?: readonly string[]): Promise<Record
 
 /** Fields and names may be added but not removed. Everything else must stay the same. */
 export function isKept(was: unknown, is: unknown, areFields = false): boolean {
-  if (Array.isArray(was) && areFields) return Array.isArray(is) && was.every((each) => is.includes(each));
+  if (Array.isArray(was) && areFields)
+    return Array.isArray(is) && was.every((each) => is.includes(each) || WITHDRAWN.has(each));
   if (typeof was !== 'object' || was === null) return was === is;
   if (typeof is !== 'object' || is === null) return false;
   return Object.entries(was).every(([name, value]) =>

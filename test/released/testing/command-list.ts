@@ -1,5 +1,5 @@
 /** The commands that a release can apply, by their codes in the log. */
-import { modulePath } from '../../testing/module-path.ts';
+import path from 'node:path';
 import { recorded } from './recorded.ts';
 
 /** By code: the name, and `read` or `write`. */
@@ -10,7 +10,7 @@ const CODES_END = 2 ** 16;
 
 /** Reads the list from the sources below `root`. */
 export async function commandListOf(root: string): Promise<CommandList> {
-  const registry = modulePath(root, 'node/src/kv/execution/registry.ts', 'node/src/kv/commands.ts');
+  const registry = path.join(root, 'node/src/kv/execution/registry.ts');
   const { commandByCode } = (await import(registry)) as {
     commandByCode: (code: number) => { readonly name: string; readonly access: string } | undefined;
   };

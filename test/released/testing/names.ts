@@ -6,7 +6,6 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { load } from 'js-yaml';
-import { modulePath } from '../../testing/module-path.ts';
 
 const METRICS_PAGE = 'docs/reference/metrics.md';
 const SERVERS = ['node/src/main.ts', 'node/gateway/main.ts', 'node/local/main.ts', 'operator/src/main.ts'];
@@ -55,8 +54,7 @@ function pluginOptionsOf(root: string): string[] {
 
 /** One process prints the help of all commands, because a process for each would take a minute. */
 function paxosctlOptionsOf(root: string): string[] {
-  const program = modulePath(path.resolve(root), 'node/ctl/paxosctl.ts', 'node/ctl/cli/paxosctl.ts');
-  const source = `const { PAXOSCTL } = await import(${JSON.stringify(program)});
+  const source = `const { PAXOSCTL } = await import('./node/ctl/paxosctl.ts');
     const { parseArguments } = await import('./node/lib/cli/program-arguments.ts');
     console.log(JSON.stringify(PAXOSCTL.commands.map(({ name }) =>
       [name, parseArguments(PAXOSCTL, [...name.split(' '), '--help'])])))`;
@@ -117,8 +115,9 @@ function reasonsOf(root: string): string[] {
 }
 
 function optionsOf(root: string, program: string): string[] {
-  const node = path.join(root, 'node_modules/.bin/node');
-  return optionsIn(execFileSync(node, [path.join(root, program), '--help'], { encoding: 'utf8' }));
+  return optionsIn(
+    execFileSync(process.execPath, [path.join(root, program), '--help'], { encoding: 'utf8' }),
+  );
 }
 
 function optionsIn(help: string): string[] {

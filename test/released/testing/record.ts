@@ -1,14 +1,15 @@
 /**
  * Records what a release offers to programs and what it stores, for the tests beside this file:
  *
- *     node_modules/.bin/node test/released/testing/record.ts 0.6.0
+ *     node test/released/testing/record.ts 0.6.0
  *
  * It takes the release from git, runs its replicas with the same programs as the tests, and writes
  * `answers.json`, `names.json` and `commands.json` into the folder of the release. Below `data/` it keeps
  * three data directories (of a replica with its whole log, of one whose log was trimmed, and of one that got
  * a snapshot from a peer), a backup and an archive. The folders `sessions`, `standby` and `shards` hold the
  * data of those features. Record a release once: what is recorded never changes.
- * The programs follow the newest release, so extend them with its features before you record it.
+ * The programs follow the newest release, so extend them with its features before you record it. Afterwards,
+ * delete `answers.json` and `names.json` from the folder of the release before it.
  */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 /**
  * A cluster version is closed once it is released: the current state machine must apply its log exactly as
- * the releases do, or a mixed cluster diverges and a replay changes the data. If this test fails, make the
- * change depend on a version that is not released yet.
+ * the last release does, or a mixed cluster diverges and a replay changes the data. If this test fails, make
+ * the change depend on a version that is not released yet.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,15 +12,9 @@ import * as fc from '../../../node/lib/testing/fast-check.ts';
 import { THOROUGH } from '../../../node/lib/testing/thorough.ts';
 import { SCRIPTS } from '../../redis/lua/scripts.arbitrary.ts';
 import { unpackDirectory } from '../../released/testing/packed-directory.ts';
-import { recordedPath } from '../../released/testing/recorded.ts';
+import { LAST_RELEASE, recordedPath } from '../../released/testing/recorded.ts';
 import { logTailOf, newestSnapshotIn } from '../../released/testing/stored-state.ts';
-import {
-  RELEASED_VERSIONS,
-  RELEASES,
-  releasesAt,
-  sourcesMissing,
-  sourcesOf,
-} from '../../testing/releases.ts';
+import { RELEASED_VERSIONS, releasesAt, sourcesMissing, sourcesOf } from '../../testing/releases.ts';
 import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { searchCases } from '../../testing/searches.arbitrary.ts';
 import { asUser, growth, isKnown, multi, script, setUser } from './log-commands.ts';
@@ -54,10 +48,7 @@ const BATCH_COMMANDS = 5;
 /** The logs of these directories have both sides of a switchover and of a split. */
 const HANDOVERS = ['standby/primary', 'standby/standby', 'shards/shard-0', 'shards/shard-1'];
 
-/** The newest release supports every released version, and has itself passed this test. */
-const COMPARED = THOROUGH ? RELEASES : RELEASES.slice(-1);
-
-const released: Sources[] = [];
+let released: Sources;
 let present: Sources;
 
 function prepare(machines: StateMachines): void {
@@ -102,7 +93,7 @@ function newerNames(machines: StateMachines): void {
     ...COMMANDS.map(({ name }) => name).filter((name) => !isKnown([name], machines.version)),
   ]);
   // A cache that a cluster of the newest version has filled must not leak into this one.
-  const newest = new StateMachines([present], present, VERSION);
+  const newest = new StateMachines(present, present, VERSION);
   for (const name of [...names].flatMap((each) => [each, each.toLowerCase()])) {
     newest.apply(script(PCALL, name, 'a', 'x'), setUser('changing', `+${name}`));
     const callers = [
@@ -222,18 +213,14 @@ function casesAt(version: number): RuleCase[] {
 
 /** Declares the tests of some released versions. Several files share the versions, to run in parallel. */
 export function describeSameRules(isSelected: (version: number) => boolean): void {
-  describe('a log is applied as by the releases', { skip: sourcesMissing(...COMPARED) }, () => {
+  describe(`a log is applied as by ${LAST_RELEASE.name}`, { skip: sourcesMissing(LAST_RELEASE) }, () => {
     before(async () => {
-      for (const release of COMPARED) released.push(await loadSources(sourcesOf(release), release));
-      present = await loadSources(path.join(import.meta.dirname, '../../..'), {
-        name: 'today',
-        version: VERSION,
-      });
+      released = await loadSources(sourcesOf(LAST_RELEASE));
+      present = await loadSources(path.join(import.meta.dirname, '../../..'));
     });
 
     for (const version of RELEASED_VERSIONS.filter(isSelected)) {
-      const names = COMPARED.filter((release) => release.version >= version).map(({ name }) => name);
-      describe(`${names.join(', ')} at version ${version}`, () => {
+      describe(`at version ${version}`, () => {
         for (const { name, run } of casesAt(version)) test(name, () => runAt(version, run));
         for (const { name } of version >= 5 ? releasesAt(version) : [])
           for (const kept of HANDOVERS)

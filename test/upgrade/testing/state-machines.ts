@@ -1,9 +1,5 @@
-/**
- * Applies one log with the sources of the releases and with the current ones, and fails at the first
- * difference.
- */
+/** Applies one log with the sources of a release and with the current ones, and fails at the first difference. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Reply } from '../../../node/lib/redis/reply.ts';
 import type * as Batches from '../../../node/src/codec/command-batch.ts';
@@ -15,37 +11,23 @@ import type { Entry } from '../../../node/src/paxos/entry.ts';
 import type * as Appliers from '../../../node/src/replica/apply/applier.ts';
 import type { PendingBundle } from '../../../node/src/replica/bundles/pending-writes.ts';
 import type * as Snapshots from '../../../node/src/storage/snapshot/format/snapshot.ts';
-import { modulePath } from '../../testing/module-path.ts';
-import type { Release } from '../../testing/releases.ts';
 import { codeOf, isKnown, isRead, multi, type Words } from './log-commands.ts';
 
-/** The modules of one release. What is used of them here has kept its types, except for the store. */
-export type Sources = typeof Batches &
-  typeof Appliers &
-  typeof Snapshots &
-  Partial<Pick<typeof Packers, 'unpacked'>> &
-  Pick<Release, 'name' | 'version'>;
+/** The modules of one release. What is used of them here has kept its types. */
+export type Sources = typeof Batches & typeof Appliers & typeof Snapshots & typeof Packers;
 
-export async function loadSources(
-  root: string,
-  { name, version }: Pick<Release, 'name' | 'version'>,
-): Promise<Sources> {
-  const sources = path.join(root, 'node/src');
-  const files = [
-    modulePath(sources, 'codec/command-batch.ts', 'codec/batch.ts'),
-    modulePath(sources, 'replica/apply/applier.ts', 'replica/applier.ts'),
-    modulePath(
-      sources,
-      'storage/snapshot/format/snapshot.ts',
-      'snapshot/format/snapshot.ts',
-      'codec/snapshot.ts',
-    ),
-  ];
-  // Only its own release can unpack a reply.
-  const packer = path.join(sources, 'kv/replies/reply-packer.ts');
-  if (existsSync(packer)) files.push(packer);
-  const modules = await Promise.all(files.map(async (file) => (await import(file)) as object));
-  return Object.assign({ name, version }, ...modules) as Sources;
+const MODULES = [
+  'codec/command-batch.ts',
+  'replica/apply/applier.ts',
+  'storage/snapshot/format/snapshot.ts',
+  'kv/replies/reply-packer.ts',
+];
+
+export async function loadSources(root: string): Promise<Sources> {
+  const modules = await Promise.all(
+    MODULES.map(async (file) => (await import(path.join(root, 'node/src', file))) as object),
+  );
+  return Object.assign({}, ...modules) as Sources;
 }
 
 const PROCESS = 7;
@@ -64,24 +46,8 @@ interface Outcome {
   readonly digest: string;
 }
 
-/** The store of releases 0.1.0 and 0.2.0, which was a single class. */
-interface SingleClassStore {
-  readonly workCounted: number;
-  readonly bytes: number;
-  readonly revision: number;
-  readonly digest: string;
-  emptyOne(): Store;
-}
-
-function countersOf(store: Store | SingleClassStore): Omit<Outcome, 'reply'> {
-  if ('emptyOne' in store)
-    return { work: store.workCounted, bytes: store.bytes, revision: store.revision, digest: store.digest };
-  const { work, quota, state } = store;
+function countersOf({ work, quota, state }: Store): Omit<Outcome, 'reply'> {
   return { work: work.counted, bytes: quota.usedBytes, revision: state.revision, digest: state.digest.text };
-}
-
-function emptyStoreLike(store: Store | SingleClassStore): Store {
-  return 'emptyOne' in store ? store.emptyOne() : store.createEmpty();
 }
 
 class StateMachine {
@@ -112,8 +78,6 @@ class StateMachine {
       cluster: 'c'.repeat(32),
       applier: this.#applier.state,
       configurations,
-      // This is the name of the field in release 0.1.0.
-      rulings: configurations,
       store: view.header,
     };
     const writer = new this.sources.SnapshotWriter(header, view);
@@ -126,7 +90,7 @@ class StateMachine {
 
   restartFrom(snapshot: Buffer): void {
     this.#applier = this.#newApplier();
-    const store = emptyStoreLike(this.#applier.store);
+    const store = this.#applier.store.createEmpty();
     const reader = new this.sources.SnapshotReader(store);
     reader.push(snapshot);
     while (reader.step());
@@ -135,7 +99,7 @@ class StateMachine {
 
   #newApplier(): Appliers.Applier {
     const settle = (_index: number, reply: unknown): void => {
-      const whole = this.sources.unpacked?.(reply as Reply) ?? reply;
+      const whole = this.sources.unpacked(reply as Reply);
       this.#outcomes.push({ reply: replyText(whole), ...countersOf(this.#applier.store) });
     };
     return new this.sources.Applier(
@@ -154,36 +118,21 @@ function replyText(reply: unknown): string {
   });
 }
 
-/**
- * Release 0.1.0 counts work differently from all later releases in two ways, so no program can match them
- * all. It counts less for deleting expired keys between commands, which no limit depends on. It also counts
- * one unit more for renaming a key: see docs/releases/0.2.0.md. Its work is therefore
- * compared only after a transaction, which resets the counter when it runs, and only if that renames no key.
- */
-function isWorkComparable(release: string, words: Words, { reply }: Outcome): boolean {
-  if (release !== '0.1.0') return true;
-  const hasRun = words[0] === 'kv.exec' && words[2] === '0' && !reply.startsWith('["ErrorReply"');
-  return hasRun && !['RENAME', 'RENAMENX'].some((name) => words.includes(String(codeOf([name]))));
-}
-
 function configurationAt(version: number): Configuration {
   return { version, alpha: 8, members: [{ id: 1, voter: true, addresses: ADDRESSES }], removed: [] };
 }
 
-/** The current state machine, and that of each release that supports the cluster version. */
+/** The current state machine, and that of a release, which also encodes the batches. */
 export class StateMachines {
-  readonly #encoder: Sources;
   readonly #present: StateMachine;
-  #released: StateMachine[];
+  readonly #released: StateMachine;
   #version = 0;
   #slot = 0;
   #batches = 0;
   #stampMs = START_MS;
 
-  /** The last of `released` encodes the batches. */
-  constructor(released: readonly Sources[], present: Sources, version: number) {
-    this.#encoder = released.at(-1) ?? assert.fail('there is no release to compare with');
-    this.#released = released.map((sources) => new StateMachine(sources));
+  constructor(released: Sources, present: Sources, version: number) {
+    this.#released = new StateMachine(released);
     this.#present = new StateMachine(present);
     this.agreeOn(version);
   }
@@ -196,13 +145,11 @@ export class StateMachines {
     return this.#present.unanswered.bytes;
   }
 
-  /** Logs a configuration with this version. Releases that do not support it leave the comparison. */
+  /** Logs a configuration with this version. */
   agreeOn(version: number): void {
     this.#version = version;
-    this.#released = this.#released.filter(({ sources }) => sources.version >= version);
-    assert.ok(this.#released.length > 0, `no release supports version ${version}`);
     const entry = this.#nextEntry({ kind: 'configuration', configuration: configurationAt(version) });
-    for (const machine of [...this.#released, this.#present]) machine.apply(entry);
+    for (const machine of [this.#released, this.#present]) machine.apply(entry);
   }
 
   wait(durationMs: number): void {
@@ -225,14 +172,13 @@ export class StateMachines {
   /** Applies a request that another replica has received, so nobody here waits for its reply. */
   applyWithoutClient(words: Words): void {
     const entry = this.#batchOf(OTHER_PROCESS, [words]);
-    for (const machine of [...this.#released, this.#present]) assert.deepEqual(machine.apply(entry), []);
-    for (const { sources, unanswered } of this.#released)
-      this.#compare(sources, words, unanswered, this.#present.unanswered);
+    for (const machine of [this.#released, this.#present]) assert.deepEqual(machine.apply(entry), []);
+    this.#compare(words, this.#released.unanswered, this.#present.unanswered);
   }
 
   /** Continues from a real snapshot with the entries that follow it, and compares the state after each. */
   replay(snapshot: Buffer, entries: readonly Entry[]): void {
-    const machines = [...this.#released, this.#present];
+    const machines = [this.#released, this.#present];
     for (const machine of machines) machine.restartFrom(snapshot);
     for (const entry of entries) {
       this.#slot = entry.slot;
@@ -244,7 +190,7 @@ export class StateMachines {
   #batchOf(process: number, commands: readonly Words[], firstTag?: SessionTag): Entry {
     for (const words of commands)
       assert.ok(isKnown(words, this.#version), `version ${this.#version} has no command ${words[0]}`);
-    const writer = new this.#encoder.BundleWriter(process);
+    const writer = new this.#released.sources.BundleWriter(process);
     if (firstTag !== undefined) writer.addTag(firstTag);
     for (const words of commands) writer.add(codeOf(words), words.slice(1));
     this.#batches += 1;
@@ -254,33 +200,29 @@ export class StateMachines {
       number: this.#batches,
       expire: this.#batches % 3 === 0,
     };
-    const { bytes } = this.#encoder.encodeBatch(header, [writer.seal(1)]);
+    const { bytes } = this.#released.sources.encodeBatch(header, [writer.seal(1)]);
     return this.#nextEntry({ kind: 'commands', bytes });
   }
 
   #applyBatch(commands: readonly Words[], firstTag?: SessionTag): string[] {
     const entry = this.#batchOf(PROCESS, commands, firstTag);
     const actual = this.#present.apply(entry);
-    for (const machine of this.#released) {
-      const expected = machine.apply(entry);
-      assert.deepEqual([expected.length, actual.length], [commands.length, commands.length]);
-      for (const [index, words] of commands.entries())
-        this.#compare(machine.sources, words, expected[index] as Outcome, actual[index] as Outcome);
-    }
+    const expected = this.#released.apply(entry);
+    assert.deepEqual([expected.length, actual.length], [commands.length, commands.length]);
+    for (const [index, words] of commands.entries())
+      this.#compare(words, expected[index] as Outcome, actual[index] as Outcome);
     return actual.map(({ reply }) => reply);
   }
 
-  /** All must write the same snapshot, byte for byte. They continue from it. */
+  /** Both must write the same snapshot, byte for byte. They continue from it. */
   restart(): void {
     const configuration = configurationAt(this.#version);
     const snapshot = this.#present.snapshot(configuration);
-    for (const machine of this.#released) {
-      assert.ok(
-        machine.snapshot(configuration).equals(snapshot),
-        `the snapshot of slot ${this.#slot} differs from that of ${machine.sources.name}`,
-      );
-      machine.restartFrom(snapshot);
-    }
+    assert.ok(
+      this.#released.snapshot(configuration).equals(snapshot),
+      `the snapshot of slot ${this.#slot} differs from that of the release`,
+    );
+    this.#released.restartFrom(snapshot);
     this.#present.restartFrom(snapshot);
   }
 
@@ -295,14 +237,12 @@ export class StateMachines {
     return { slot: this.#slot, ballot: BALLOT, value };
   }
 
-  #compare({ name }: Sources, words: Words, was: Outcome, is: Outcome): void {
-    const field = (Object.keys(was) as (keyof Outcome)[]).find(
-      (each) => was[each] !== is[each] && (each !== 'work' || isWorkComparable(name, words, was)),
-    );
+  #compare(words: Words, was: Outcome, is: Outcome): void {
+    const field = (Object.keys(was) as (keyof Outcome)[]).find((each) => was[each] !== is[each]);
     if (field === undefined) return;
     assert.fail(
       `"${field}" differs at version ${this.#version} in slot ${this.#slot} after ${shortened(JSON.stringify(words))}\n` +
-        `${name}: ${shortened(JSON.stringify({ ...was, reply: undefined }) + was.reply)}\n` +
+        `release: ${shortened(JSON.stringify({ ...was, reply: undefined }) + was.reply)}\n` +
         `today: ${shortened(JSON.stringify({ ...is, reply: undefined }) + is.reply)}`,
     );
   }
