@@ -7,6 +7,8 @@ import {
   type CommandPage,
 } from '../../node/src/servers/resp/commands/command-docs/command-page.ts';
 import { commandByCode } from '../../node/src/kv/execution/registry.ts';
+import { rulesOf } from '../../node/src/kv/rules/selection.ts';
+import { VERSION, VERSION_SERVED_MIN } from '../../node/src/paxos/cluster-version.ts';
 import type { Draft, GeneratedFile } from './draft.ts';
 import { withGeneratedParts } from './generated-parts.ts';
 
@@ -14,9 +16,6 @@ import { withGeneratedParts } from './generated-parts.ts';
 const CODES_END = 2 ** 16;
 
 const COLUMNS_MAX = 110;
-
-/** With more exceptions from its usual cluster version, a table has a column for the version. */
-const EXCEPTIONS_MAX = 10;
 
 const HEADINGS: Readonly<Record<Exclude<CommandGroup, 'internal'>, string>> = {
   string: 'Strings',
@@ -79,7 +78,6 @@ function tableOf([group, heading]: readonly [string, string]): string {
       'access',
       ...pages.map(({ entry }) => (entry.flags.includes('pubsub') ? '' : (entry.data?.access ?? ''))),
     ],
-    ['since', ...(versions === undefined ? pages.map((page) => String(versionOf(page))) : [])],
     ['unlike Redis', ...pages.map(({ difference }) => difference)],
   ].filter(([, ...cells]) => cells.some((cell) => cell !== ''));
   const rowAt = (index: number): string => rowOf(columns.map((column) => column[index] ?? ''));
@@ -87,27 +85,18 @@ function tableOf([group, heading]: readonly [string, string]): string {
   return `\n### ${heading}\n\n${versions === undefined ? '' : `${versions}\n\n`}${table.join('')}`;
 }
 
-/** States the cluster versions of all `pages`, unless they differ too much for one sentence. */
+/** Names the commands that the previous release lacks. */
 function versionsSentence(pages: readonly CommandPage[]): string | undefined {
-  const [[usual] = [], ...others] = [...Map.groupBy(pages, versionOf)].toSorted(
-    ([, a], [, b]) => b.length - a.length,
-  );
-  if (others.flatMap(([, each]) => each).length > EXCEPTIONS_MAX) return undefined;
-  const list = new Intl.ListFormat('en-GB');
-  const exceptions = others.map(
-    ([version, each]) => `version ${version} for ${list.format(each.map((page) => `\`${nameOf(page)}\``))}`,
-  );
-  const rest = exceptions.length === 0 ? '' : `, or ${exceptions.join(', and ')}`;
-  return wordWrap(`These commands need cluster version ${usual}${rest}.`, COLUMNS_MAX);
+  const { supports } = rulesOf(VERSION_SERVED_MIN);
+  const added = pages.filter(({ entry }) => entry.data !== undefined && !supports(entry.data));
+  if (added.length === 0) return undefined;
+  const names = new Intl.ListFormat('en-GB').format(added.map((page) => `\`${nameOf(page)}\``));
+  const version = `[cluster version](../operate/upgrades.md#finishing) ${VERSION}`;
+  return wordWrap(`${names} ${added.length === 1 ? 'needs' : 'need'} ${version}.`, COLUMNS_MAX);
 }
 
 function nameOf({ name }: CommandPage): string {
   return name.toUpperCase().replace('|', ' ');
-}
-
-/** The first release had versions 1 and 2. */
-function versionOf({ since }: CommandPage): number {
-  return Math.max(2, since);
 }
 
 function rowOf(cells: readonly string[]): string {

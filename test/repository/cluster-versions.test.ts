@@ -9,7 +9,7 @@ const sources = path.join(import.meta.dirname, '../../node/src');
 /** The files that implement commands and requests. */
 const COMMAND_CODE = /^(?:kv|auth|pubsub|watch|servers\/(?!admin\/)[^/]+)\//;
 
-const VERSION_VALUE = String.raw`(?:SINCE\.\w+|\bVERSION(?:_OLDEST)?|\bsince)\b`;
+const VERSION_VALUE = String.raw`(?:SINCE\.\w+|\bVERSION(?:_OLDEST)?|\bfirstVersionOf\w*)\b`;
 const OPERATOR = ' (?:[<>]=?|[=!]==) ';
 
 interface Restriction {
@@ -32,7 +32,7 @@ const RESTRICTIONS: readonly Restriction[] = [
     fault: 'compares cluster versions',
     pattern: new RegExp(String.raw`${VERSION_VALUE}${OPERATOR}|${OPERATOR}[\w.?()]*${VERSION_VALUE}`),
     within: COMMAND_CODE,
-    except: ['kv/rules/selection.ts', 'kv/execution/registry.ts', 'kv/execution/version-needed.ts'],
+    except: ['kv/rules/selection.ts', 'kv/execution/version-needed.ts'],
   },
   {
     fault: 'probes the cluster version',
@@ -75,18 +75,17 @@ test('the check finds each way to depend on a version', () => {
     ['const { agreedVersion } = store.state;', 'reads the cluster version'],
     ['replica.status().version ?? 0', 'reads the cluster version'],
     ['const { version, data } = topology.status();', 'reads the cluster version'],
-    ['if (agreed >= SINCE.databases) return;', 'compares cluster versions'],
-    ['if (setting.since > agreed) return;', 'compares cluster versions'],
-    ['rules.supports({ since: 4 })', 'probes the cluster version'],
+    ['if (agreed >= SINCE.importGuards) return;', 'compares cluster versions'],
+    ['if (agreed < firstVersionOf(setting)) return;', 'compares cluster versions'],
+    ['rules.supports({ code: 281 })', 'probes the cluster version'],
     ['keyspace.rules === rulesOf(3)', 'selects rules by a version'],
     ["import { VERSION_3 } from '../rules/version-3.ts';", 'imports a version file'],
   ] as const)
     assert.deepEqual(faultsOf('kv/commands/example.ts', text), [fault], text);
 });
 
-test('the check allows declarations, rules and checks of peer formats', () => {
-  const command =
-    'since: SINCE.databases, versionOfArguments: () => SINCE.newerOptions, rules.supports(setting)';
+test('the check allows rules and checks of peer formats', () => {
+  const command = 'if (rules.supports(setting) && rules.guardsImports) return;';
   assert.deepEqual(faultsOf('kv/commands/example.ts', command), []);
-  assert.deepEqual(faultsOf('replica/example.ts', 'configurations.version < SINCE.pacing'), []);
+  assert.deepEqual(faultsOf('replica/example.ts', 'configurations.version < SINCE.importGuards'), []);
 });

@@ -7,15 +7,15 @@
 export const STRING_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * The maximum length of a string that is written or read as a whole, from version 4 on. Twice as much would
- * exceed the longest string of V8.
+ * The maximum length of a string that is written or read as a whole. Twice as much would exceed the
+ * longest string of V8.
  */
 export const LONG_STRING_BYTES_MAX = 256 * 1024 * 1024;
 
 /** The length to which a string in pieces can be extended, as in Redis. It holds 2^32 bits. */
 export const EXTENDED_STRING_BYTES_MAX = 512 * 1024 * 1024;
 
-/** The maximum size of a stream entry from version 4 on: that of a request. It is read as one string. */
+/** The maximum size of a stream entry: that of a request. It is read as one string. */
 export const STREAM_ENTRY_BYTES_MAX = 384 * 1024 * 1024;
 
 /**
@@ -88,9 +88,6 @@ export const VIEWS_OPEN_MAX = 16;
  * with more keys returns `ERR` and has no effect.
  */
 export const COMMAND_KEYS_MAX = 2_097_152;
-
-/** `COMMAND_KEYS_MAX` and `TRANSACTION_COMMANDS_MAX` for clients until the cluster has version 4. */
-export const VERSION_3_COMMAND_KEYS_MAX = 32_768;
 
 /** `COMMAND_KEYS_MAX` until the cluster has agreed on version 3. */
 export const OLDER_COMMAND_KEYS_MAX = 3_000;

@@ -16,7 +16,8 @@ import {
   type ShardStep,
   type Term,
 } from '../../lib/admin-api/replication.ts';
-import { SINCE } from '../paxos/cluster-version.ts';
+import { rulesOf } from '../kv/rules/selection.ts';
+import { VERSION_OLDEST } from '../paxos/cluster-version.ts';
 import { isPermanent } from './problems.ts';
 import { decodeReceipt } from './receipt.ts';
 import { hasRevisionsAfter } from './revisions.ts';
@@ -133,8 +134,9 @@ function refuseReceipt({ number, to, receipt }: StepOf<'drop'>, { version }: Ste
   const isValid =
     decoded?.cluster === to &&
     decoded.number === number &&
-    decoded.version >= SINCE.replication &&
-    decoded.version <= version;
+    decoded.version >= VERSION_OLDEST &&
+    decoded.version <= version &&
+    rulesOf(decoded.version).issuesReceipts;
   return isValid ? undefined : `the receipt is not that of cluster ${to} for handover ${number}`;
 }
 

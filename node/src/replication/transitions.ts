@@ -1,6 +1,6 @@
 /** The effects of the steps whose conditions (`steps.ts`) hold. */
 import { type Handover, isInProgress } from '../../lib/admin-api/replication.ts';
-import { SINCE } from '../paxos/cluster-version.ts';
+import { rulesOf } from '../kv/rules/selection.ts';
 import { completeThroughMsOf } from './lag.ts';
 import { digestProblem } from './problems.ts';
 import { decodeReceipt, encodeReceipt, type Receipt } from './receipt.ts';
@@ -64,7 +64,9 @@ export function afterResuming(state: ReplicationState, step: ResumingStep, end: 
     case 'take': {
       const { cluster, number } = step;
       const taken = { number, receipt: encodeReceipt({ ...end, cluster, number }) };
-      const roster = end.version >= SINCE.standbyRoster && { standbys: [(state.handover as Handover).from] };
+      const roster = rulesOf(end.version).recordsStandbys && {
+        standbys: [(state.handover as Handover).from],
+      };
       return { ...serving(completed(state, number)), taken, ...roster };
     }
     case 'drop':
@@ -135,7 +137,7 @@ function followingFrom(
   const currentAt = { logTimeMs: frozenAtMs, clockMs: Math.min(frozenAtMs, gaveAtMs(state)) };
   return {
     ...state,
-    ...(ownVersion >= SINCE.standbyTimes && { currentAt }),
+    ...(rulesOf(ownVersion).recordsStandbyTimes && { currentAt }),
     role: 'standby',
     problem: differs ? digestProblem(position.applied, digest, receipt.digest) : null,
     following: {

@@ -16,7 +16,7 @@ export type Edit = readonly [file: string, pattern: RegExp, replacement: string]
 export const NEXT_VERSION: readonly Edit[] = [
   ['paxos/cluster-version.ts', /(?<=const VERSION = )\d+/, String(VERSION + 1)],
   ['kv/rules/selection.ts', /(?<=const DIFFERENCES = \[)/, '{}, '],
-  ['kv/commands/string/strings.ts', /code: 7,\s+since: 1,/, `code: 1023, since: ${VERSION + 1},`],
+  ['kv/commands/string/strings.ts', /code: 7,/, 'code: 1023,'],
 ];
 
 /**

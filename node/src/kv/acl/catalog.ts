@@ -4,7 +4,7 @@ import { CATEGORIES } from '../declaration/categories.ts';
 import type { Command } from '../declaration/command.ts';
 import { keysBySpecs, type KeyUse } from '../declaration/command-keys.ts';
 import type { KeySpec } from '../declaration/key-specs.ts';
-import type { Supports } from '../keyspace/data-rules.ts';
+import type { NamedAddition, Supports } from '../keyspace/data-rules.ts';
 import { LATER_COMMANDS, OTHER_COMMANDS, OTHER_KEY_SPECS, SUBSCRIBE_COMMANDS } from './other-commands.ts';
 
 interface Entry {
@@ -78,8 +78,8 @@ export function isCommandName(name: string): boolean {
  */
 export function isCommandNameIn(supports: Supports, name: string): boolean {
   const container = name.replace(/\|.*/, '');
-  const later = LATER_COMMANDS.get(container);
-  if (later !== undefined && !supports(later)) return false;
+  const rule: NamedAddition = { kind: 'aclRule', name: container };
+  if (LATER_COMMANDS.has(container) && !supports(rule)) return false;
   const declared = DECLARED.get(container);
   return OTHERS.has(name) || (isCommandName(name) && (declared === undefined || supports(declared)));
 }

@@ -45,10 +45,8 @@ export const OTHER_COMMANDS: Readonly<Record<string, string>> = {
   'write transaction': 'pxkv.once pxkv.session|end pxkv.session|open',
 };
 
-/** The commands of that list which were added later, each with the first cluster version that knows it. */
-export const LATER_COMMANDS: ReadonlyMap<string, { readonly since: number }> = new Map([
-  ['ft.config', { since: 7 }],
-]);
+/** The commands of that list which ACL rules could not name from the start. */
+export const LATER_COMMANDS: ReadonlySet<string> = new Set(['ft.config']);
 
 export const OTHER_KEY_SPECS: Readonly<Record<string, readonly KeySpec[]>> = {
   watch: [keysFrom(1, 'RO')],

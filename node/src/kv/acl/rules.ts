@@ -2,7 +2,6 @@
  * The rule language of `ACL SETUSER`: applies rules to a user's record, and formats a record as rules.
  * Passwords are already hashed when they arrive here.
  */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { parseInteger } from '../../../lib/redis/integer.ts';
 import { quotable } from '../error-replies.ts';
 import { ErrorReply, limitError } from '../../../lib/redis/reply.ts';
@@ -50,7 +49,7 @@ const TOO_LARGE = limitError(
 // oxlint-disable-next-line no-control-regex -- control characters are what this is about
 export const SPACE_OR_NULL = /[\0\t-\r ]/;
 
-const DATABASE_RULE = { pattern: /^(?:alldbs$|resetdbs$|db=)/, since: SINCE.databases };
+const DATABASE_RULE = { kind: 'aclRule', name: 'databases', pattern: /^(?:alldbs$|resetdbs$|db=)/ } as const;
 
 const ALIASES: ReadonlyMap<string, string> = new Map(
   Object.entries({ allkeys: '~*', allchannels: '&*', allcommands: '+@all', nocommands: '-@all' }),

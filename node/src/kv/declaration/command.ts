@@ -55,7 +55,6 @@ export interface Subcommand {
 /** Made by `command()`. `declaration.ts` explains the fields that have no comment here. */
 export interface Command extends Subcommand {
   readonly code: number;
-  readonly since: number;
   readonly group: CommandGroup;
   /** Redis's convention: the name counts, and −n means at least n words. */
   readonly arity: number;
@@ -93,7 +92,6 @@ export interface Command extends Subcommand {
   readonly walk: ((keyspace: Keyspace, args: readonly string[]) => Reply | LongWork) | undefined;
   readonly blockingWrite: PlanWait | undefined;
   readonly blockingRead: ((args: readonly string[]) => WatchPlan | undefined) | undefined;
-  readonly versionOfArguments: ((args: readonly string[]) => number) | undefined;
   readonly channels: ((args: readonly string[]) => readonly string[]) | undefined;
   readonly optionWithKeyPattern: ((args: readonly string[]) => string | undefined) | undefined;
   readonly usesIndexes: boolean;

@@ -11,7 +11,6 @@ const BASE = {
   summary: 'Do it',
   group: 'hash',
   code: 1000,
-  since: 4,
   flags: ['write'],
   run: () => 0,
 } as const;

@@ -8,7 +8,6 @@
  *       summary: 'Return a value and delete its key',
  *       group: 'string',
  *       code: 7,
- *       since: 1,
  *       flags: ['write', 'fast'],
  *       keys: [keyAt(1, 'RW access delete')],
  *       run(keyspace, [key]) { ... },
@@ -68,8 +67,6 @@ export interface Declaration<Syntax extends string, Args extends readonly string
    * write of its connection goes through the log.
    */
   readonly code: number;
-  /** The first cluster version that has the command. For a new one, write the current number of `VERSION`. */
-  readonly since: number;
   readonly flags: readonly CommandFlag[];
   /**
    * Where the keys are and what happens to them. ACL rules, redirections and client tracking depend on it.
@@ -124,8 +121,6 @@ export interface Declaration<Syntax extends string, Args extends readonly string
   readonly blockingWrite?: (args: Args) => WaitPlan | ErrorReply | undefined;
   /** What a blocking read waits for, or undefined if these arguments do not ask to block. */
   readonly blockingRead?: (args: Args) => WatchPlan | undefined;
-  /** The version that these arguments need, if the command has gained options since its first version. */
-  readonly versionOfArguments?: (args: Args) => number;
   /** The pub/sub channels that ACL rules must allow. */
   readonly channels?: (args: Args) => readonly string[];
   /** The option by which the request reads keys that it does not name. It needs access to all keys. */
@@ -173,7 +168,6 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     declaration.optionWithKeyPattern !== undefined || keySpecs.some(({ place }) => place.kind !== 'range');
   return {
     code,
-    since: declaration.since,
     name,
     parameters,
     summary: declaration.summary,
@@ -208,7 +202,6 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     walk: declaration.walk,
     blockingWrite: blockingWrite && ((args) => catchRefusal(() => blockingWrite(args))),
     blockingRead: declaration.blockingRead,
-    versionOfArguments: declaration.versionOfArguments,
     channels: declaration.channels,
     optionWithKeyPattern: declaration.optionWithKeyPattern,
     usesIndexes: declaration.usesIndexes === true,

@@ -1,6 +1,5 @@
 /** Finds commands: by name for the requests of clients, and by code for the entries of the log. */
 import assert from 'node:assert/strict';
-import { VERSION } from '../../paxos/cluster-version.ts';
 import { type Command, fitsArity } from '../declaration/command.ts';
 import { asUserCommands } from '../acl/commands/as-user.ts';
 import { inDatabaseCommands, SELECT } from '../commands/internal/databases.ts';
@@ -126,7 +125,6 @@ function indexByCode(commands: readonly Command[]): readonly (Command | undefine
       byCode[command.code] === undefined,
       `codes-are-unique: ${command.name} has the code of ${byCode[command.code]?.name}`,
     );
-    assert(command.since <= VERSION, `command-is-declared: ${command.name} needs a version after ${VERSION}`);
     byCode[command.code] = command;
   }
   return byCode;

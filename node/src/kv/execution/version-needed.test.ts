@@ -34,43 +34,36 @@ const wait: Wrap = ({ code, args }) => ({
   args: ['process', '1', '0', String(code), ...args],
 });
 
-const WRAPPERS: readonly (readonly [name: string, version: number, wrap: Wrap])[] = [
-  ['no wrapper', 1, (inner) => inner],
-  ['EXEC', 1, exec],
-  ['a session', 2, once],
-  ['an HTTP transaction', 2, txn],
-  ['the write of a user', 3, asUser],
-  ['the read of a user', 3, readAsUser],
-  ['a blocked client', 3, wait],
-  ['a blocked user', 3, (inner) => wait(asUser(inner))],
-  ['the transaction of a user in a session', 3, (inner) => asUser(once(exec(inner)))],
+const WRAPPERS: readonly (readonly [name: string, wrap: Wrap])[] = [
+  ['no wrapper', (inner) => inner],
+  ['EXEC', exec],
+  ['a session', once],
+  ['an HTTP transaction', txn],
+  ['the write of a user', asUser],
+  ['the read of a user', readAsUser],
+  ['a blocked client', wait],
+  ['a blocked user', (inner) => wait(asUser(inner))],
+  ['the transaction of a user in a session', (inner) => asUser(once(exec(inner)))],
 ];
 
-const REQUESTS: readonly (readonly [version: number, command: QueuedCommand])[] = [
-  [1, queued(['SET', 'a', '1'])],
-  [1, { code: INTERNAL.put, args: ['a', 'tags', 'none', '', ''] }],
-  [2, { code: INTERNAL.put, args: ['a', '1', 'tags', '7', ''] }],
-  [2, { code: INTERNAL.delete, args: ['a', 'tags', '7'] }],
-  [3, queued(['SETBIT', 'a', '7', '1'])],
-  [3, queued(['PXKV.STOPONERROR'])],
-  [3, { code: 512, args: ['SET', 'slowlog-max-len', '1'] }],
-  [4, queued(['DELIFEQ', 'a', '1'])],
-  [4, queued(['SET', 'a', '1', 'PX', '5', 'ifeq', '0'])],
-  [1, queued(['SET', 'IFEQ', 'IFNE', 'NX'])],
-  [4, queued(['BITOP', 'diff', 'a', 'b', 'c'])],
-  [3, queued(['BITOP', 'OR', 'DIFF', 'ONE'])],
+const RELEASED: readonly QueuedCommand[] = [
+  queued(['SET', 'a', '1', 'IFEQ', '0']),
+  queued(['BF.ADD', 'a', '1']),
+  { code: 512, args: ['SET', 'cross-slot-commands', 'divide', 'json-and-search', 'auto'] },
 ];
 
-for (const [name, own, wrap] of WRAPPERS) {
+const OF_VERSION_8: readonly QueuedCommand[] = [
+  queued(['PXKV.REVISION', '0', 'a']),
+  { code: 512, args: ['SET', 'timeout', '5', 'Cross-Slot-Commands', 'AUTO'] },
+  { code: INTERNAL.settings, args: ['manage', 'cross-slot-commands', 'auto'] },
+];
+
+for (const [name, wrap] of WRAPPERS) {
   test(`a request in ${name} needs the highest version of its parts`, () => {
-    for (const [inner, command] of REQUESTS) {
-      const { code, args } = wrap(command);
-      const needed = Math.max(own, inner);
-      assert.equal(versionNeeded(code, args), needed, `code ${command.code}`);
-      assert.deepEqual(
-        [1, 2, 3, 4].filter((version) => isAgreedOn(code, args, version)),
-        [1, 2, 3, 4].slice(needed - 1),
-      );
+    for (const { code, args } of RELEASED.map(wrap)) assert.ok(isAgreedOn(code, args, 7), args.join(' '));
+    for (const { code, args } of OF_VERSION_8.map(wrap)) {
+      assert.equal(versionNeeded(code, args), 8, args.join(' '));
+      assert.deepEqual([isAgreedOn(code, args, 7), isAgreedOn(code, args, 8)], [false, true]);
     }
   });
 }
@@ -102,9 +95,4 @@ test('an ACL rule can name a command of version 4 only when it is agreed', () =>
     store.executor.execute(INTERNAL.setUser, args, CONTEXT);
     assert.match(store.state.definitions.get('user', 'ann') ?? '', /delifeq/);
   }
-});
-
-test("an administrator's change needs the version of its newest setting", () => {
-  assert.equal(versionNeeded(INTERNAL.settings, ['set', 'timeout', '5']), 4);
-  assert.equal(versionNeeded(INTERNAL.settings, ['set', 'timeout', '5', 'track-idle-time', 'yes']), 5);
 });

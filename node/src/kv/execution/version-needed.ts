@@ -3,6 +3,9 @@
  * the log.
  */
 import { VERSION } from '../../paxos/cluster-version.ts';
+import { settingPairsIn, SETTINGS_COMMANDS } from '../commands/internal/settings.ts';
+import { firstVersionOf, firstVersionOfValue } from '../rules/additions.ts';
+import { findSetting } from '../state/settings.ts';
 import { knownCommand } from './registry.ts';
 import { wrappedCommands } from '../wrappers/wrapped-commands.ts';
 
@@ -12,11 +15,21 @@ export function isAgreedOn(code: number, args: readonly string[], version: numbe
   return version >= VERSION || versionNeeded(code, args) <= version;
 }
 
-/** The highest version among the command, its arguments and the commands that it wraps. */
+/** The highest version among the command, the settings that it changes and the commands that it wraps. */
 export function versionNeeded(code: number, args: readonly string[]): number {
   const command = knownCommand(code);
-  let version = Math.max(command.since, command.versionOfArguments?.(args) ?? 0);
+  let version = firstVersionOf(command);
+  if (SETTINGS_COMMANDS.includes(command)) version = Math.max(version, versionOfSettings(args));
   for (const inner of wrappedCommands(code, args))
     version = Math.max(version, versionNeeded(inner.code, inner.args));
+  return version;
+}
+
+function versionOfSettings(args: readonly string[]): number {
+  let version = 0;
+  for (const [name, text] of settingPairsIn(args)) {
+    const setting = findSetting(name);
+    if (setting !== undefined) version = Math.max(version, firstVersionOfValue(setting, text));
+  }
   return version;
 }

@@ -176,8 +176,16 @@ export interface DataRules<Keyspace> {
 /** The kinds of writes that may exceed the quota, each up to a different data size. */
 export type Ceiling = 'general' | 'pendingEntries' | 'workers';
 
+/** Something that a cluster version has added. `kv/rules/additions.ts` says which one. */
+export type Addition = { readonly code: number } | NamedAddition;
+
+export interface NamedAddition {
+  readonly kind: 'setting' | 'standIn' | 'aclRule';
+  readonly name: string;
+}
+
 /** Whether a command, a setting or an ACL rule exists yet. Only the code that looks them up may call it. */
-export type Supports = (declared: { readonly since: number }) => boolean;
+export type Supports = (addition: Addition) => boolean;
 
 /** The part of a `Denial` that names the command. */
 export interface DeniedCommand {

@@ -8,7 +8,7 @@ import type { Sequence, SequenceRoot } from '../pages/sequence.ts';
 /** The number of sequences of an index. */
 export const INDEX_SEQUENCES = 6;
 
-/** From cluster version 7 on, an index gets this additional sequence with its first cursor. */
+/** An index gets this additional sequence with its first cursor. */
 export const CURSOR_SEQUENCE = INDEX_SEQUENCES;
 
 /** An index at one moment. A change replaces this object, so views and rollbacks need only keep it. */

@@ -39,7 +39,6 @@ import {
   LONG_STRING_BYTES_MAX,
   RECORD_BYTES,
   STREAM_ENTRY_BYTES_MAX,
-  VERSION_3_COMMAND_KEYS_MAX,
   WORK_BUDGET_SETTING,
 } from '../limits.ts';
 import type { StoreRules } from '../scope/store-scope.ts';
@@ -149,13 +148,16 @@ export const CURRENT_RULES: StoreRules = {
   isRedisPayload: hasRedisVersion,
 
   // Requests.
-  acceptsLargeRequests: true,
-  requestKeysMin: VERSION_3_COMMAND_KEYS_MAX,
   commandKeysMax: COMMAND_KEYS_MAX,
   keysCounted,
-  hasQuotaSetting: true,
-  hasManagedSettings: true,
   guardsImports: true,
+
+  // Standbys, shards and snapshots.
+  issuesReceipts: true,
+  recordsStandbyTimes: true,
+  recordsStandbys: true,
+  recordsShardOrigin: true,
+  splitsLongElements: true,
 
   // Transactions and sessions.
   transactionKeysMax: COMMAND_KEYS_MAX,

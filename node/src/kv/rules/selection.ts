@@ -1,9 +1,10 @@
 /** Selects the rules of a cluster version. Only this file and older versions import a version file. */
 import assert from 'node:assert/strict';
-import { SINCE, VERSION, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
+import { VERSION, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
 import type { StoreRules } from '../scope/store-scope.ts';
 import { ClusterState } from '../state/cluster-state.ts';
 import { recordEarlierUse } from '../state/json-and-search.ts';
+import { firstVersionOf } from './additions.ts';
 import { CURRENT_RULES } from './current.ts';
 import { VERSION_1 } from './version-1.ts';
 import { VERSION_2 } from './version-2.ts';
@@ -16,6 +17,9 @@ import { VERSION_7 } from './version-7.ts';
 /** How each old version differs from the next one, newest first. */
 const DIFFERENCES = [VERSION_7, VERSION_6, VERSION_5, VERSION_4, VERSION_3, VERSION_2, VERSION_1];
 
+/** The first version with JSON documents and search indexes. */
+const DOCUMENTS_VERSION = 6;
+
 const RULES_BY_VERSION = assembleRules();
 
 /** One expression creates all the objects, so that they have one shape and V8 reads a rule directly. */
@@ -25,7 +29,7 @@ function assembleRules(): ReadonlyMap<number, StoreRules> {
   let rules = CURRENT_RULES;
   for (const [age, differences] of [{}, ...DIFFERENCES].entries()) {
     const version = VERSION - age;
-    rules = { ...rules, ...differences, supports: ({ since }) => since <= version };
+    rules = { ...rules, ...differences, supports: (addition) => firstVersionOf(addition) <= version };
     byVersion.set(version, rules);
   }
   return byVersion;
@@ -35,11 +39,6 @@ export function rulesOf(version: number): StoreRules {
   const rules = RULES_BY_VERSION.get(version);
   assert(rules !== undefined, `version-has-rules: cluster version ${version} is unknown`);
   return rules;
-}
-
-/** Returns the rules for the status of a replica, or undefined while it knows no configuration. */
-export function agreedRules({ version }: { readonly version: number | undefined }): StoreRules | undefined {
-  return version === undefined ? undefined : rulesOf(version);
 }
 
 /** The state as the replica sees it. Commands get it as a `ClusterState`, which has no version. */
@@ -57,7 +56,7 @@ export class VersionedState extends ClusterState {
   }
 
   set agreedVersion(version: number) {
-    if (this.#agreedVersion < SINCE.documents && version >= SINCE.documents) recordEarlierUse(this);
+    if (this.#agreedVersion < DOCUMENTS_VERSION && version >= DOCUMENTS_VERSION) recordEarlierUse(this);
     this.#rules = rulesOf(version);
     this.#agreedVersion = version;
   }

@@ -5,7 +5,7 @@
 import { eachMember, ErrorReply, isArrayReply, type Reply } from '../../../lib/redis/reply.ts';
 import { declareGrowthRefusal } from '../error-replies.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
-import { OLDER_COMMAND_KEYS_MAX, TXN_REPLY_BYTES_MAX } from '../limits.ts';
+import { TXN_REPLY_BYTES_MAX } from '../limits.ts';
 import type { StoreRules } from '../scope/store-scope.ts';
 import { executeUntilLimit } from './version-3.ts';
 
@@ -19,7 +19,6 @@ export const VERSION_2: Partial<StoreRules> = {
   revisionForWatch: (_record, deletedAt) => deletedAt,
 
   // Requests may name fewer keys, and the work limit of a transaction does not grow with them.
-  requestKeysMin: OLDER_COMMAND_KEYS_MAX,
   commandKeysMax: 10_000,
   transactionKeysMax: 10_000,
   transactionWorkMax: () => 16_000,

@@ -117,13 +117,12 @@ export const VERSION_3: Partial<StoreRules> = {
   poppedReplyBytes: framedBytes,
   readChoice: readWithinLimit,
 
-  // A request must fit into one log entry. Only the keys at fixed positions count towards its limit.
-  acceptsLargeRequests: false,
+  // Only the keys at fixed positions count towards the limit of a request.
   commandKeysMax: 262_144,
   transactionKeysMax: 262_144,
   keysCounted: (target, args) => keysNamed(target, args.length),
 
-  // Strings are shorter, and are never stored in pieces.
+  // Strings are shorter. Neither they nor the elements of collections are stored in pieces.
   stringBytesMax: STRING_BYTES_MAX,
   extendedStringBytesMax: STRING_BYTES_MAX,
   streamEntryBytesMax: STRING_BYTES_MAX,
@@ -133,6 +132,7 @@ export const VERSION_3: Partial<StoreRules> = {
   wholeStringBytesMax: Infinity,
   relabeledStringBytesMax: Infinity,
   patchedStringBytesMax: Infinity,
+  splitsLongElements: false,
 
   // Commands are charged for whole values, not for the bytes that they touch.
   chargesBytes: false,
@@ -172,11 +172,9 @@ export const VERSION_3: Partial<StoreRules> = {
   refuseScriptOptions: refuseBlockOption,
   countReceivers: () => 0,
 
-  // There is only database 0, and the quota comes from the leader's command line.
+  // There is only database 0.
   databasesMax: 1,
   selectInScript: ([index]) => selectFirst(index as string),
-  hasQuotaSetting: false,
-  hasManagedSettings: false,
 
   // The options of Redis 8 and Valkey 9 are unknown, and so are the payloads of Redis and Valkey.
   readSetOptions: (args) => new ArgumentReader(args, 2).options(SET_OPTIONS, SET_RULES),

@@ -24,4 +24,7 @@ export const VERSION_4: Partial<StoreRules> = {
   dumpTarget: () => undefined,
   restoredElementBytes: () => 32,
   requiresDuplicateSearch: true,
+
+  // There are no standbys and no shards.
+  issuesReceipts: false,
 };

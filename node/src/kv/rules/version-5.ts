@@ -12,6 +12,11 @@ export const VERSION_5: Partial<StoreRules> = {
   keepsUndividedRefusals: true,
   restoredTypes: ['string', 'list', 'set', 'zset', 'hash', 'stream'],
 
+  // The replication state has fewer fields.
+  recordsStandbyTimes: false,
+  recordsStandbys: false,
+  recordsShardOrigin: false,
+
   // Scripts see Redis 7.2, whose `XREAD` has no `+`.
   scriptGlobals: createScriptGlobals((fields) => serverVariables({ ...fields, ...REDIS_72_FIELDS })),
   scriptingVersion: REDIS_72_FIELDS.REDIS_VERSION,

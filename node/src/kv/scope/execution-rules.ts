@@ -12,18 +12,21 @@ import type { Commands, QueuedCommand } from '../wrappers/multi-exec.ts';
 
 /** `Store` is a parameter because `StoreScope` contains this interface. Other files use `StoreRules`. */
 export interface ExecutionRules<Store> extends KeyCountRules {
-  // What the servers accept.
-
-  /** Whether the limits of a request grow with the memory of the replica. */
-  readonly acceptsLargeRequests: boolean;
-  /** The keys that a request may name, however little memory the replica has. */
-  readonly requestKeysMin: number;
-  /** Whether `maxmemory` can replace the quota of the leader's command line. */
-  readonly hasQuotaSetting: boolean;
-  /** Whether the operator can manage settings. */
-  readonly hasManagedSettings: boolean;
   /** Whether the log refuses writes that disturb a live import. If not, only the receiving replica does. */
   readonly guardsImports: boolean;
+
+  // Standbys, shards and snapshots.
+
+  /** Whether a cluster can take over from another one, and so can issue a receipt. */
+  readonly issuesReceipts: boolean;
+  /** Whether a standby records when it was last current, and `take` carries the primary's time. */
+  readonly recordsStandbyTimes: boolean;
+  /** Whether a primary records its standbys. */
+  readonly recordsStandbys: boolean;
+  /** Whether a shard records the origin of its data. */
+  readonly recordsShardOrigin: boolean;
+  /** Whether a snapshot stores a long element of a collection in pieces. */
+  readonly splitsLongElements: boolean;
 
   // Transactions and sessions.
 

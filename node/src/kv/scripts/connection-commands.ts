@@ -2,12 +2,12 @@
  * Connection-level commands as scripts see them. A script runs on every replica, so it can call only commands
  * whose reply is the same on all replicas.
  */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { type Command, wrongArity } from '../declaration/command.ts';
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../../lib/redis/reply.ts';
 import { command } from '../declaration/declaration.ts';
 import { asKeyword } from '../declaration/keyword.ts';
+import type { NamedAddition } from '../keyspace/data-rules.ts';
 import type { ExecuteInScript } from '../scope/execution-rules.ts';
 import type { StoreRules } from '../scope/store-scope.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
@@ -27,7 +27,8 @@ const REFUSED =
 
 type Answer = (args: readonly string[], execute: ExecuteInScript, rules: StoreRules) => Reply;
 
-export interface StandIn {
+/** Its `name` has a bar before a subcommand. */
+export interface StandIn extends NamedAddition {
   /** Provides the arity, and the name for ACL rules. It is never executed. */
   readonly command: Command;
   /** Undefined if scripts may not call the command. */
@@ -36,51 +37,47 @@ export interface StandIn {
 
 const COMMANDS: ReadonlyMap<string, StandIn> = new Map(
   [
-    standIn('PING [message]', SINCE.scripts, ping),
-    standIn('ECHO message', SINCE.scripts, ([message]) => message as string),
-    standIn('SELECT index', SINCE.scripts, (args, execute, rules) => rules.selectInScript(args, execute)),
-    standIn('INFO [section ...]', SINCE.scripts, (_args, _execute, rules) => info(rules)),
-    ...REFUSED.split(' ').map((name) => standIn(`${name} [arg ...]`, SINCE.scripts)),
+    standIn('PING [message]', ping),
+    standIn('ECHO message', ([message]) => message as string),
+    standIn('SELECT index', (args, execute, rules) => rules.selectInScript(args, execute)),
+    standIn('INFO [section ...]', (_args, _execute, rules) => info(rules)),
+    ...REFUSED.split(' ').map((name) => standIn(`${name} [arg ...]`)),
   ].map((each) => [each.command.name, each]),
 );
 
 /** The exceptions among the subcommands of refused commands. Their arguments begin with the subcommand. */
 const SUBCOMMANDS: ReadonlyMap<string, StandIn> = new Map([
-  ['MEMORY USAGE', standIn('MEMORY USAGE key [SAMPLES count]', SINCE.moreScriptCommands, memoryUsage)],
-  ['MEMORY PURGE', standIn('MEMORY PURGE', SINCE.moreScriptCommands, () => OK)],
-  [
-    'CLUSTER KEYSLOT',
-    standIn('CLUSTER KEYSLOT key', SINCE.moreScriptCommands, ([, key]) => keySlot(key as string)),
-  ],
-  pubsub('CHANNELS', '[pattern ...]'),
-  pubsub('SHARDCHANNELS', '[pattern ...]'),
-  pubsub('NUMSUB', '[channel ...]'),
-  pubsub('SHARDNUMSUB', '[channel ...]'),
-  pubsub('NUMPAT'),
+  subcommand('MEMORY USAGE key [SAMPLES count]', memoryUsage),
+  subcommand('MEMORY PURGE', () => OK),
+  subcommand('CLUSTER KEYSLOT key', ([, key]) => keySlot(key as string)),
+  subcommand('PUBSUB CHANNELS [pattern ...]', askPubsub),
+  subcommand('PUBSUB SHARDCHANNELS [pattern ...]', askPubsub),
+  subcommand('PUBSUB NUMSUB [channel ...]', askPubsub),
+  subcommand('PUBSUB SHARDNUMSUB [channel ...]', askPubsub),
+  subcommand('PUBSUB NUMPAT', askPubsub),
 ]);
 
 /** `name` must be in upper case. */
 export function findStandIn(name: string, args: readonly string[], rules: StoreRules): StandIn | undefined {
-  const subcommand = SUBCOMMANDS.get(`${name} ${asKeyword(args[0])}`);
-  return [subcommand, COMMANDS.get(name)].find((each) => each !== undefined && rules.supports(each.command));
+  const exception = SUBCOMMANDS.get(`${name}|${asKeyword(args[0])}`);
+  return [exception, COMMANDS.get(name)].find((each) => each !== undefined && rules.supports(each));
 }
 
-function standIn(syntax: string, since: number, answer?: Answer): StandIn {
+function standIn(syntax: string, answer?: Answer): StandIn {
   const declared = command({
     syntax,
     summary: 'Stand in for a command of the connection',
     group: 'internal',
     code: NO_CODE,
-    since,
     flags: answer === undefined ? ['noscript'] : [],
     run: () => NOT_ALLOWED,
   });
-  return { command: declared, answer };
+  return { kind: 'standIn', name: declared.name, command: declared, answer };
 }
 
-function pubsub(subcommand: string, ...parameters: string[]): [string, StandIn] {
-  const name = `PUBSUB ${subcommand}`;
-  return [name, standIn([name, ...parameters].join(' '), SINCE.subscriberCounts, askPubsub)];
+function subcommand(syntax: string, answer: Answer): [string, StandIn] {
+  const name = syntax.split(' ', 2).join('|');
+  return [name, { ...standIn(syntax, answer), name }];
 }
 
 function askPubsub(args: readonly string[], execute: ExecuteInScript): Reply {

@@ -3,7 +3,7 @@
  * have been created and deleted in between, in which case `EXEC` must fail. Each deletion is therefore listed
  * with the revision at which its key was created.
  *
- * The list covers all databases, and is part of the state. It is used from cluster version 7 on.
+ * The list covers all databases, and is part of the state. Entries before cluster version 7 ignore it.
  */
 
 /** At least this many of the latest deletions are known. They take 4 MB. */

@@ -3,8 +3,8 @@
  * values.
  */
 import assert from 'node:assert/strict';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { DUMP_FORMAT_SETTING, DUMP_FORMATS } from '../dump/dump-format.ts';
+import type { NamedAddition } from '../keyspace/data-rules.ts';
 import { type ReadonlyDefinitions, settingsReader } from './definitions.ts';
 import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import {
@@ -42,14 +42,7 @@ import {
 } from '../limits.ts';
 import { JSON_AND_SEARCH_SETTING } from './json-and-search.ts';
 
-export interface Setting {
-  /**
-   * The first cluster version that has the setting. Until it is agreed, a CONFIG SET that names it stays out
-   * of the log.
-   */
-  readonly since: number;
-  /** The first cluster version of each value that was added later than the setting. */
-  readonly laterValues?: ReadonlyMap<string, number>;
+export interface Setting extends NamedAddition {
   readonly initial: string;
   /** Returns the value as CONFIG GET shows it, or the rule that the text violates. */
   readonly parse: (text: string) => string | { readonly rule: string };
@@ -61,7 +54,7 @@ const LOG_ENTRIES_MAX = 10_000;
 /** The leader acts on this setting: see `replica/members/memory-agreement.ts`. */
 export const ENFORCE_MEMORY_SETTING = 'enforce-memory-budget';
 
-/** The seconds after which idle Redis clients are closed. Older releases accept only its initial value. */
+/** The seconds after which idle Redis clients are closed. */
 export const IDLE_TIMEOUT_SETTING = 'timeout';
 
 /** The roles that the replicas present to Redis clients: see `servers/resp/replication-roles.ts`. */
@@ -81,106 +74,84 @@ const MEMORY_UNITS: ReadonlyMap<string, number> = new Map([
   ['gb', 2 ** 30],
 ]);
 
-const LATER_DUMP_FORMATS: ReadonlyMap<string, number> = new Map([
-  ['redis-8.6', SINCE.olderDumpTargets],
-  ['valkey-9.0', SINCE.olderDumpTargets],
-]);
-
-/** The default applies at earlier versions too, but their logs cannot name it. */
-const LATER_POLICIES: ReadonlyMap<string, number> = new Map([['auto', 8]]);
-
-export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
-  ...settingsSince(SINCE.settings, [
-    ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
-    ['latency-monitor-threshold', integer(0)],
-    [NOTIFY_SETTING, { initial: '', parse: parseEventClasses }],
-    ['slowlog-log-slower-than', integer(10_000, -1)],
-    ['slowlog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
-    ['stream-node-max-entries', integer(100)],
-    ['tracking-table-max-keys', integer(1_000_000)],
-    // These tune Redis internals. They are stored and shown for programs that set them, but have no effect.
-    ['busy-reply-threshold', integer(5000)],
-    ['hash-max-listpack-entries', integer(128)],
-    ['hash-max-listpack-value', integer(64)],
-    ['list-compress-depth', integer(0)],
-    ['list-max-listpack-size', integer(-2, -(2 ** 31))],
-    ['set-max-intset-entries', integer(512)],
-    ['set-max-listpack-entries', integer(128)],
-    ['set-max-listpack-value', integer(64)],
-    ['zset-max-listpack-entries', integer(128)],
-    ['zset-max-listpack-value', integer(64)],
-  ]),
-  ...settingsSince(SINCE.budgets, [
-    [WORK_BUDGET_SETTING, integer(WORK_BUDGET_DEFAULT, WORK_BUDGET_MIN, WORK_BUDGET_MAX)],
-  ]),
-  ...settingsSince(SINCE.safeQuota, [[ENFORCE_MEMORY_SETTING, oneOf('auto', 'yes', 'no')]]),
-  ...settingsSince(SINCE.databases, [[DATABASES_SETTING, integer(DATABASES_DEFAULT, 1, DATABASES_MAX)]]),
-  ...settingsSince(SINCE.idleTimeout, [[IDLE_TIMEOUT_SETTING, integer(0, 0, 2 ** 31 - 1)]]),
-  ...settingsSince(SINCE.dumpFormat, [
-    [DUMP_FORMAT_SETTING, { ...oneOf(...DUMP_FORMATS), laterValues: LATER_DUMP_FORMATS }],
-  ]),
-  ...settingsSince(SINCE.evictionSettings, [
-    [QUOTA_SETTING, removable(UNSET, parseMemory)],
-    [POLICY_SETTING, removable(POLICY_DEFAULT, parsePolicy)],
-    [SAMPLES_SETTING, integer(SAMPLES_DEFAULT, 1, SAMPLES_MAX)],
-  ]),
-  ...settingsSince(SINCE.topology, [
-    [TOPOLOGY_SETTING, oneOf('auto', 'standalone', 'single-master', 'multi-master')],
-  ]),
-  ...settingsSince(SINCE.gatewaySettings, [
-    [PIPELINE_ORDER_SETTING, oneOf(...PIPELINE_ORDERS)],
-    [CROSS_SLOT_SETTING, { ...oneOf(...CROSS_SLOT_POLICIES), laterValues: LATER_POLICIES }],
-  ]),
-  ...settingsSince(SINCE.documents, [[JSON_AND_SEARCH_SETTING, oneOf('auto', 'yes', 'no')]]),
-  ...settingsSince(SINCE.extendedSearch, [[DIALECT_SETTING, integer(1, 1, 4)]]),
-  ...settingsSince(SINCE.tuningSettings, [
-    [IDLE_TIME_SETTING, oneOf('no', 'yes')],
-    // These have no effect either. A parameter belongs here only if it tunes a mechanism that PaxosKV lacks,
-    // and promises nothing about replies, durability, access or limits.
-    ['active-defrag-cycle-max', integer(25, 1, 99)],
-    ['active-defrag-cycle-min', integer(1, 1, 99)],
-    ['active-defrag-ignore-bytes', memory(100 * 2 ** 20)],
-    ['active-defrag-max-scan-fields', integer(1000, 1)],
-    ['active-defrag-threshold-lower', integer(10, 0, 1000)],
-    ['active-defrag-threshold-upper', integer(100, 0, 1000)],
-    ['active-expire-effort', integer(1, 1, 10)],
-    ['activedefrag', oneOf('no', 'yes')],
-    ['activerehashing', oneOf('yes', 'no')],
-    ['aof-rewrite-incremental-fsync', oneOf('yes', 'no')],
-    ['aof-use-rdb-preamble', oneOf('yes', 'no')],
-    ['auto-aof-rewrite-min-size', memory(64 * 2 ** 20)],
-    ['auto-aof-rewrite-percentage', integer(100)],
-    ['dynamic-hz', oneOf('yes', 'no')],
-    ['hz', integer(10)],
-    ['jemalloc-bg-thread', oneOf('yes', 'no')],
-    ['lazyfree-lazy-eviction', oneOf('no', 'yes')],
-    ['lazyfree-lazy-expire', oneOf('no', 'yes')],
-    ['lazyfree-lazy-server-del', oneOf('no', 'yes')],
-    ['lazyfree-lazy-user-del', oneOf('no', 'yes')],
-    ['lazyfree-lazy-user-flush', oneOf('no', 'yes')],
-    ['maxmemory-eviction-tenacity', integer(10, 0, 100)],
-    ['no-appendfsync-on-rewrite', oneOf('no', 'yes')],
-    ['rdb-save-incremental-fsync', oneOf('yes', 'no')],
-    ['rdbcompression', oneOf('yes', 'no')],
-    ['repl-backlog-ttl', integer(3600)],
-    ['repl-disable-tcp-nodelay', oneOf('no', 'yes')],
-    ['repl-diskless-load', oneOf('disabled', 'on-empty-db', 'swapdb')],
-    ['repl-diskless-sync', oneOf('yes', 'no')],
-    ['repl-diskless-sync-delay', integer(5)],
-    ['repl-ping-replica-period', integer(10, 1)],
-    ['repl-timeout', integer(60, 1)],
-    ['replica-lazy-flush', oneOf('no', 'yes')],
-    ['stop-writes-on-bgsave-error', oneOf('no', 'yes')],
-  ]),
+export const SETTINGS: ReadonlyMap<string, Setting> = settingsByName([
+  ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
+  ['latency-monitor-threshold', integer(0)],
+  [NOTIFY_SETTING, { initial: '', parse: parseEventClasses }],
+  ['slowlog-log-slower-than', integer(10_000, -1)],
+  ['slowlog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
+  ['stream-node-max-entries', integer(100)],
+  ['tracking-table-max-keys', integer(1_000_000)],
+  // These tune Redis internals. They are stored and shown for programs that set them, but have no effect.
+  ['busy-reply-threshold', integer(5000)],
+  ['hash-max-listpack-entries', integer(128)],
+  ['hash-max-listpack-value', integer(64)],
+  ['list-compress-depth', integer(0)],
+  ['list-max-listpack-size', integer(-2, -(2 ** 31))],
+  ['set-max-intset-entries', integer(512)],
+  ['set-max-listpack-entries', integer(128)],
+  ['set-max-listpack-value', integer(64)],
+  ['zset-max-listpack-entries', integer(128)],
+  ['zset-max-listpack-value', integer(64)],
+  [WORK_BUDGET_SETTING, integer(WORK_BUDGET_DEFAULT, WORK_BUDGET_MIN, WORK_BUDGET_MAX)],
+  [ENFORCE_MEMORY_SETTING, oneOf('auto', 'yes', 'no')],
+  [DATABASES_SETTING, integer(DATABASES_DEFAULT, 1, DATABASES_MAX)],
+  [IDLE_TIMEOUT_SETTING, integer(0, 0, 2 ** 31 - 1)],
+  [DUMP_FORMAT_SETTING, oneOf(...DUMP_FORMATS)],
+  [QUOTA_SETTING, removable(UNSET, parseMemory)],
+  [POLICY_SETTING, removable(POLICY_DEFAULT, parsePolicy)],
+  [SAMPLES_SETTING, integer(SAMPLES_DEFAULT, 1, SAMPLES_MAX)],
+  [TOPOLOGY_SETTING, oneOf('auto', 'standalone', 'single-master', 'multi-master')],
+  [PIPELINE_ORDER_SETTING, oneOf(...PIPELINE_ORDERS)],
+  [CROSS_SLOT_SETTING, oneOf(...CROSS_SLOT_POLICIES)],
+  [JSON_AND_SEARCH_SETTING, oneOf('auto', 'yes', 'no')],
+  [DIALECT_SETTING, integer(1, 1, 4)],
+  [IDLE_TIME_SETTING, oneOf('no', 'yes')],
+  // These have no effect either. A parameter belongs here only if it tunes a mechanism that PaxosKV lacks,
+  // and promises nothing about replies, durability, access or limits.
+  ['active-defrag-cycle-max', integer(25, 1, 99)],
+  ['active-defrag-cycle-min', integer(1, 1, 99)],
+  ['active-defrag-ignore-bytes', memory(100 * 2 ** 20)],
+  ['active-defrag-max-scan-fields', integer(1000, 1)],
+  ['active-defrag-threshold-lower', integer(10, 0, 1000)],
+  ['active-defrag-threshold-upper', integer(100, 0, 1000)],
+  ['active-expire-effort', integer(1, 1, 10)],
+  ['activedefrag', oneOf('no', 'yes')],
+  ['activerehashing', oneOf('yes', 'no')],
+  ['aof-rewrite-incremental-fsync', oneOf('yes', 'no')],
+  ['aof-use-rdb-preamble', oneOf('yes', 'no')],
+  ['auto-aof-rewrite-min-size', memory(64 * 2 ** 20)],
+  ['auto-aof-rewrite-percentage', integer(100)],
+  ['dynamic-hz', oneOf('yes', 'no')],
+  ['hz', integer(10)],
+  ['jemalloc-bg-thread', oneOf('yes', 'no')],
+  ['lazyfree-lazy-eviction', oneOf('no', 'yes')],
+  ['lazyfree-lazy-expire', oneOf('no', 'yes')],
+  ['lazyfree-lazy-server-del', oneOf('no', 'yes')],
+  ['lazyfree-lazy-user-del', oneOf('no', 'yes')],
+  ['lazyfree-lazy-user-flush', oneOf('no', 'yes')],
+  ['maxmemory-eviction-tenacity', integer(10, 0, 100)],
+  ['no-appendfsync-on-rewrite', oneOf('no', 'yes')],
+  ['rdb-save-incremental-fsync', oneOf('yes', 'no')],
+  ['rdbcompression', oneOf('yes', 'no')],
+  ['repl-backlog-ttl', integer(3600)],
+  ['repl-disable-tcp-nodelay', oneOf('no', 'yes')],
+  ['repl-diskless-load', oneOf('disabled', 'on-empty-db', 'swapdb')],
+  ['repl-diskless-sync', oneOf('yes', 'no')],
+  ['repl-diskless-sync-delay', integer(5)],
+  ['repl-ping-replica-period', integer(10, 1)],
+  ['repl-timeout', integer(60, 1)],
+  ['replica-lazy-flush', oneOf('no', 'yes')],
+  ['stop-writes-on-bgsave-error', oneOf('no', 'yes')],
 ]);
 
 const DATABASE_SETTINGS: Readonly<Record<DatabaseSetting, Setting>> = {
-  [QUOTA_SETTING]: { ...removable('0', parseMemory), since: SINCE.evictionSettings },
-  [POLICY_SETTING]: { ...removable(UNSET, parsePolicy), since: SINCE.evictionSettings },
-  [UNCONFIRMED_POPS_SETTING]: {
-    ...removable('drop', oneOf('drop', 'return').parse),
-    since: SINCE.deliveries,
-  },
+  [QUOTA_SETTING]: named(`dbN-${QUOTA_SETTING}`, removable('0', parseMemory)),
+  [POLICY_SETTING]: named(`dbN-${POLICY_SETTING}`, removable(UNSET, parsePolicy)),
+  [UNCONFIRMED_POPS_SETTING]: named(
+    `dbN-${UNCONFIRMED_POPS_SETTING}`,
+    removable('drop', oneOf('drop', 'return').parse),
+  ),
 };
 
 /** Finds a setting of `SETTINGS` or of a single database. */
@@ -191,26 +162,10 @@ export function findSetting(name: string): Setting | undefined {
   return own && DATABASE_SETTINGS[own.setting];
 }
 
-/** The first cluster version in which the setting can have this value. */
-export function versionOfValue({ since, laterValues }: Setting, text: string): number {
-  return laterValues?.get(text.toLowerCase()) ?? since;
-}
-
 /** The settings of the table, and those that single databases have. */
 export function settingNamesOf(definitions: ReadonlyDefinitions): string[] {
   const stored = [...definitions.all('setting').keys()];
   return [...SETTINGS.keys(), ...stored.filter((name) => parseDatabaseSettingName(name) !== undefined)];
-}
-
-const OLDER_VALUES: ReadonlyMap<string, string> = new Map([
-  [DATABASES_SETTING, '1'],
-  [IDLE_TIMEOUT_SETTING, '0'],
-  [POLICY_SETTING, POLICY_DEFAULT],
-]);
-
-/** The only value that a parameter had in the releases before it became a setting. */
-export function olderValueOf(name: string): string | undefined {
-  return OLDER_VALUES.get(name);
 }
 
 /** Setting names from older versions of Redis. */
@@ -235,7 +190,7 @@ export function settingOf(definitions: ReadonlyDefinitions, name: string): strin
   return definitions.get('setting', name) ?? setting.initial;
 }
 
-/** The configured number of databases. Those other than 0 can be used only from cluster version 4 on. */
+/** The configured number of databases. */
 export const databaseCountOf: (definitions: ReadonlyDefinitions) => number = settingsReader((texts) =>
   Number(texts.get(DATABASES_SETTING) ?? findSetting(DATABASES_SETTING)?.initial),
 );
@@ -258,10 +213,14 @@ export function keepsAtomicity(definitions: ReadonlyDefinitions): boolean {
   );
 }
 
-type Values = Omit<Setting, 'since'>;
+type Values = Omit<Setting, keyof NamedAddition>;
 
-function settingsSince(since: number, rows: readonly (readonly [string, Values])[]): Map<string, Setting> {
-  return new Map(rows.map(([name, values]) => [name, { ...values, since }]));
+function settingsByName(rows: readonly (readonly [string, Values])[]): Map<string, Setting> {
+  return new Map(rows.map(([name, values]) => [name, named(name, values)]));
+}
+
+function named(name: string, values: Values): Setting {
+  return { kind: 'setting', name, ...values };
 }
 
 function removable(initial: string, parse: Values['parse']): Values {

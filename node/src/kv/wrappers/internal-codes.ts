@@ -4,7 +4,7 @@
  */
 export const INTERNAL = {
   exec: 200,
-  /** A transaction that only reads. It never enters the log, because older releases do not know it. */
+  /** A transaction that only reads. */
   readExec: 207,
   put: 201,
   delete: 202,

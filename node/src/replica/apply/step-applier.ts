@@ -12,7 +12,7 @@ import {
 } from '../../../lib/admin-api/replication.ts';
 import { entryChecksum } from '../../codec/wal-record.ts';
 import type { Store } from '../../kv/store.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
+import { rulesOf } from '../../kv/rules/selection.ts';
 import type { Entry } from '../../paxos/entry.ts';
 import { historyProblem, isPermanent, shardedProblem, versionProblem } from '../../replication/problems.ts';
 import type { Receipt } from '../../replication/receipt.ts';
@@ -210,7 +210,7 @@ export class StepApplier implements StepHandler {
     }
     if (log.applied < run.through) return this.#stop(versionProblem(log.applied + 1, ownVersion));
     const after = afterRun(this.#standby(), run, executor.isExact);
-    this.state = ownVersion >= SINCE.standbyTimes ? withTimeOfRun(before, after, run, stampMs) : after;
+    this.state = rulesOf(ownVersion).recordsStandbyTimes ? withTimeOfRun(before, after, run, stampMs) : after;
     return this.state.problem?.detail;
   }
 
@@ -252,7 +252,8 @@ export class StepApplier implements StepHandler {
  * switchover, or a log time that is ahead of the clocks would lose that pause, and could not switch back.
  */
 function primaryTimeMs({ following }: ReplicationState, step: LoggedStep, version: number): number {
-  const namedMs = step.step === 'take' && version >= SINCE.standbyTimes ? step.primaryTimeMs : undefined;
+  const namedMs =
+    step.step === 'take' && rulesOf(version).recordsStandbyTimes ? step.primaryTimeMs : undefined;
   return Math.max(following?.position.stampMs ?? 0, namedMs ?? 0);
 }
 

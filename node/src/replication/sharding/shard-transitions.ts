@@ -10,7 +10,7 @@ import {
   type Split,
   type SplitTarget,
 } from '../../../lib/sharding/ownership.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
+import { rulesOf } from '../../kv/rules/selection.ts';
 import { encodeReceipt, type Receipt } from '../receipt.ts';
 import type { LogPosition, ReplicationState } from '../state.ts';
 import type { LoggedStep } from '../step-command.ts';
@@ -31,7 +31,7 @@ export function afterShardStep(
     case 'enable': {
       const shards = [{ shard: 0, firstSlot: 0, endpoints: step.endpoints }];
       const ownership = { shard: 0, slots: ALL_SLOTS, shards, isSweeping: false, needsJoin: false };
-      const origin = version >= SINCE.shardFences && { origin: state.lineage };
+      const origin = rulesOf(version).recordsShardOrigin && { origin: state.lineage };
       return { ...state, ownership: { ...ownership, ...origin }, peerEndpoints: [], problem: null };
     }
     case 'disable':
@@ -114,7 +114,7 @@ function joined(
   version: number,
 ): ReplicationState {
   const { isFenced: _isFenced, ...before } = ownershipOf(state);
-  const hasOrigin = lineage !== state.lineage && version >= SINCE.shardFences;
+  const hasOrigin = lineage !== state.lineage && rulesOf(version).recordsShardOrigin;
   const shrinks = slots.last < before.slots.last;
   // A repeated `join` must not disturb a later split.
   const endsSplit = state.handover?.phase === 'open' && (before.needsJoin || shrinks);

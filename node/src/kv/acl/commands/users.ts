@@ -1,5 +1,4 @@
 /** The commands that change users. The server has already replaced passwords with their hashes. */
-import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
 import { newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../rules.ts';
 import { DEFAULT_USER, USERS_MAX, usersOf } from '../users.ts';
 import type { Command } from '../../declaration/command.ts';
@@ -16,7 +15,6 @@ export const USER_COMMANDS: readonly Command[] = [
     summary: 'Create or change a user',
     group: 'internal',
     code: INTERNAL.setUser,
-    since: 3,
     flags: ['write'],
     run: setUser,
   }),
@@ -25,7 +23,6 @@ export const USER_COMMANDS: readonly Command[] = [
     summary: 'Delete users',
     group: 'internal',
     code: INTERNAL.deleteUsers,
-    since: 3,
     flags: ['write'],
     run: deleteUsers,
   }),
@@ -34,10 +31,7 @@ export const USER_COMMANDS: readonly Command[] = [
     summary: 'Store or delete a user for the admin port',
     group: 'internal',
     code: INTERNAL.manageUser,
-    since: 3,
     flags: ['write'],
-    // An older replica would ignore the restriction. Quotes within the patterns of a record are escaped.
-    versionOfArguments: ([, record]) => (record?.includes('"databases":') ? SINCE.databases : VERSION_OLDEST),
     run: manageUser,
   }),
 ];

@@ -1,11 +1,9 @@
 /** `BITOP` combines strings bit by bit. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { keywordArgument } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
-import { asKeyword } from '../../declaration/keyword.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { BitOperation } from '../../keyspace/data-rules.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
@@ -18,13 +16,10 @@ export const BIT_OPERATION_COMMANDS: readonly Command[] = [
     difference: '`DIFF`, `DIFF1`, `ANDOR` and `ONE` are from Redis 8.2',
     group: 'bitmap',
     code: 434,
-    since: 3,
     flags: ['write', 'denyoom'],
     keys: [keyAt(2, 'OW update'), keysFrom(3, 'RO access')],
     event: 'set',
     expectedWork: COPY_WORK_MAX,
-    versionOfArguments: ([operation]) =>
-      NEWER_OPERATIONS.some((name) => name === asKeyword(operation)) ? SINCE.newerOptions : 0,
     run(keyspace, args) {
       const [operationText, destination] = args;
       const name = keywordArgument(operationText, keyspace.rules.bitOperations);
@@ -43,8 +38,7 @@ const ONE_SOURCE = new ErrorReply('ERR BITOP NOT must be called with a single so
 /** The sources are read and the result is written in parts of this size. */
 const PART_BYTES = 64 * 1024;
 
-const NEWER_OPERATIONS = ['DIFF', 'DIFF1', 'ANDOR', 'ONE'] as const;
-export const BIT_OPERATIONS = ['AND', 'OR', 'XOR', 'NOT', ...NEWER_OPERATIONS] as const;
+export const BIT_OPERATIONS = ['AND', 'OR', 'XOR', 'NOT', 'DIFF', 'DIFF1', 'ANDOR', 'ONE'] as const;
 
 type Sources = readonly (KeyRecord | undefined)[];
 

@@ -22,7 +22,6 @@ export const BITFIELD_COMMANDS: readonly Command[] = [
     summary: 'Read and change integers within a string',
     group: 'bitmap',
     code: 435,
-    since: 3,
     flags: ['write', 'denyoom'],
     keys: [
       {
@@ -44,7 +43,6 @@ export const BITFIELD_COMMANDS: readonly Command[] = [
     summary: 'Read integers within a string',
     group: 'bitmap',
     code: 436,
-    since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
     run(keyspace, args) {

@@ -15,7 +15,7 @@ import type { LongWork, Steps } from '../../work/long-work.ts';
 import { createEmpty, lookupCost, NO, NOT_FOUND, runSteps, single, YES } from './filter-steps.ts';
 import { DEFAULT_OPTIONS, headerFor, type Insertion, readInsertion, readReservation } from './options.ts';
 
-const WRITE = { group: 'bloom', since: 7, notifications: noNotifications } as const;
+const WRITE = { group: 'bloom', notifications: noNotifications } as const;
 
 export const FILTER_ADDITION_COMMANDS: readonly Command[] = [
   command({

@@ -12,7 +12,7 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { Steps } from '../../work/long-work.ts';
 import { lookupCost, NO, NOT_FOUND, runSteps, single, YES } from './filter-steps.ts';
 
-const READ = { group: 'bloom', since: 7, difference: 'From Redis 8.0', flags: ['readonly', 'fast'] } as const;
+const READ = { group: 'bloom', difference: 'From Redis 8.0', flags: ['readonly', 'fast'] } as const;
 
 export const FILTER_READ_COMMANDS: readonly Command[] = [
   command({

@@ -19,7 +19,6 @@ export const OBJECT_COMMANDS: readonly Command[] = [
     difference: 'MULTI queues an unknown subcommand instead of rejecting it',
     group: 'generic',
     code: 44,
-    since: 1,
     flags: ['readonly'],
     subcommands: [
       {

@@ -32,7 +32,6 @@ export const COMBINED_FIELD_COMMANDS: readonly Command[] = [
     difference: 'From Redis 8.0. NX and XX are from Valkey',
     group: 'hash',
     code: 281,
-    since: 4,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW update')],
     notifications: noNotifications,
@@ -52,7 +51,6 @@ export const COMBINED_FIELD_COMMANDS: readonly Command[] = [
     difference: 'From Redis 8.0. Like HEXPIRE, it cannot set an expiry time while the data quota is exceeded',
     group: 'hash',
     code: 282,
-    since: 4,
     // The expiry times of a large hash store each name twice more, so they could exhaust the memory.
     flags: ['write', 'denyoom', 'fast'],
     growsWith: setsExpiry,
@@ -68,7 +66,6 @@ export const COMBINED_FIELD_COMMANDS: readonly Command[] = [
     difference: 'From Redis 8.0',
     group: 'hash',
     code: 283,
-    since: 4,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW access delete')],
     event: 'hdel',

@@ -1,6 +1,5 @@
 /** The commands that choose the database of other commands. */
 import assert from 'node:assert/strict';
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, OK } from '../../../../lib/redis/reply.ts';
 import type { Command, CommandOf } from '../../declaration/command.ts';
 import { storeCommand } from '../../scope/store-scope.ts';
@@ -14,7 +13,6 @@ export const SELECT: Command = storeCommand({
   summary: 'Choose the database for the rest of a transaction or a script',
   group: 'internal',
   code: INTERNAL.select,
-  since: SINCE.databases,
   flags: ['readonly'],
   run({ databases }, [text]) {
     const index = requireDatabase(databases, databaseArgument(text));
@@ -31,7 +29,6 @@ export function inDatabaseCommands(commandOf: CommandOf): Command[] {
       summary: 'Execute a write in a database other than 0',
       group: 'internal',
       code: INTERNAL.inDatabase,
-      since: SINCE.databases,
       flags: ['write'],
       blockingWrite(wrapped) {
         const blockingWrite = commandOf(Number(wrapped[1])).blockingWrite;
@@ -47,7 +44,6 @@ export function inDatabaseCommands(commandOf: CommandOf): Command[] {
       summary: 'Execute a read in a database other than 0',
       group: 'internal',
       code: INTERNAL.readInDatabase,
-      since: SINCE.databases,
       flags: ['readonly'],
       blockingRead(wrapped) {
         const blockingRead = commandOf(Number(wrapped[1])).blockingRead;

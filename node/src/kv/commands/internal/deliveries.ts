@@ -1,6 +1,5 @@
 /** Creates the deliveries of blocking pops, and applies the verdicts on them: see `state/deliveries.ts`. */
 import { OK, type Reply } from '../../../../lib/redis/reply.ts';
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ListElements } from '../../collections/list.ts';
 import type { Command } from '../../declaration/command.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
@@ -18,7 +17,6 @@ import { parseRange } from '../../wrappers/number-ranges.ts';
 
 const VERDICT = {
   group: 'internal',
-  since: SINCE.deliveries,
   flags: ['write'],
   notifications: noNotifications,
 } as const;

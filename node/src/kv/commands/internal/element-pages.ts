@@ -28,7 +28,6 @@ export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
     summary: 'Return a page of a collection',
     group: 'internal',
     code: INTERNAL.elements,
-    since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
     run: readPage,

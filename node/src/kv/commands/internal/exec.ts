@@ -1,5 +1,4 @@
 /** `kv.exec` carries a whole transaction, from `MULTI` to `EXEC`, as one command of the log. */
-import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { isGrowthRefusal } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -28,13 +27,7 @@ export const EXEC: Command = storeCommand({
   summary: 'Execute a transaction',
   group: 'internal',
   code: INTERNAL.exec,
-  since: 1,
   flags: ['write'],
-  versionOfArguments(args) {
-    const { watches } = decodeTransaction(args);
-    if (watches.some(({ absentAt }) => absentAt !== undefined)) return SINCE.exactWatches;
-    return watches.some(({ database }) => database !== undefined) ? SINCE.databases : VERSION_OLDEST;
-  },
   run: execute,
 });
 
@@ -43,8 +36,6 @@ export const READ_EXEC: Command = storeCommand({
   summary: 'Execute a transaction that only reads',
   group: 'internal',
   code: INTERNAL.readExec,
-  // Only the log checks this version, so the read is served at every version.
-  since: 7,
   flags: ['readonly'],
   run: execute,
 });
@@ -56,7 +47,6 @@ export const STOP_ON_ERROR: Command = command({
   difference: 'Not in Redis',
   group: 'transactions',
   code: 485,
-  since: 3,
   flags: ['write', 'noscript', 'fast'],
   shard: 'any',
   run: () => new ErrorReply('ERR PXKV.STOPONERROR without MULTI'),
@@ -68,7 +58,6 @@ export const ROLLBACK_ON_ERROR: Command = command({
   difference: 'Not in Redis',
   group: 'transactions',
   code: 487,
-  since: 4,
   flags: ['write', 'noscript', 'fast'],
   shard: 'any',
   run: () => new ErrorReply('ERR PXKV.ROLLBACKONERROR without MULTI'),

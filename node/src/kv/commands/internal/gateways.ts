@@ -1,5 +1,4 @@
 /** The commands that maintain the sessions of resumable connections: see `state/gateways.ts`. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Command } from '../../declaration/command.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
@@ -19,7 +18,7 @@ const OTHER_USER = new ErrorReply('the session of the connection belongs to anot
 /** Visiting this many sessions counts as one unit of work. */
 const SESSIONS_PER_WORK = 16;
 
-const BOOKKEEPING = { group: 'internal', since: SINCE.resumableSessions, flags: ['write'] } as const;
+const BOOKKEEPING = { group: 'internal', flags: ['write'] } as const;
 
 export const GATEWAY_COMMANDS: readonly Command[] = [
   storeCommand({
@@ -87,7 +86,6 @@ export const GATEWAY_COMMANDS: readonly Command[] = [
   }),
   storeCommand({
     ...BOOKKEEPING,
-    since: SINCE.deliveries,
     syntax: 'kv.gateway.close gateway [connection-or-written-or-is-uncertain ...]',
     summary: 'End the sessions of closed connections, and return the elements that they have not got',
     code: INTERNAL.closeConnections,

@@ -1,6 +1,5 @@
 /** The commands that replicas add to the log on their own behalf. */
 import { OK } from '../../../../lib/redis/reply.ts';
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { storeCommand } from '../../scope/store-scope.ts';
@@ -17,7 +16,6 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     summary: 'Do nothing',
     group: 'internal',
     code: INTERNAL.nop,
-    since: 1,
     flags: ['write'],
     run: () => 0,
   }),
@@ -26,7 +24,6 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     summary: 'Mark the slot of a content check',
     group: 'internal',
     code: INTERNAL.check,
-    since: 4,
     flags: ['write'],
     run: () => OK,
   }),
@@ -36,7 +33,6 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     summary: 'Apply a step of replication between clusters',
     group: 'internal',
     code: INTERNAL.replicate,
-    since: 5,
     flags: ['write'],
     run: () => OK,
   }),
@@ -45,7 +41,6 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     summary: 'Set the data quota and the state of the disk',
     group: 'internal',
     code: INTERNAL.growth,
-    since: 2,
     flags: ['write'],
     run(store, args) {
       store.state.growth = decodeGrowth(args);
@@ -57,7 +52,6 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     summary: 'Set the data size that the smallest member can hold',
     group: 'internal',
     code: INTERNAL.safeQuota,
-    since: 4,
     flags: ['write'],
     run(store, args) {
       setSafeQuota(store.state, args);
@@ -69,7 +63,6 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     summary: 'Set whether all pub/sub messages go through the log',
     group: 'internal',
     code: INTERNAL.logMessages,
-    since: SINCE.messageLogging,
     flags: ['write'],
     run(store, [isOn]) {
       setMessageLogging(store.state.definitions, isOn === '1' ? 'on' : 'off');
@@ -81,7 +74,6 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     summary: 'Offer keys for eviction during this batch',
     group: 'internal',
     code: INTERNAL.evict,
-    since: 4,
     flags: ['write'],
     run({ state }, [revision, candidates]) {
       state.evictionCandidates = new EvictionCandidates(revision, candidates);
@@ -93,7 +85,6 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     summary: 'Set the memory budget of scripts',
     group: 'internal',
     code: INTERNAL.scriptMemory,
-    since: 4,
     flags: ['write'],
     run(store, [bytes]) {
       setScriptMemory(store.state, Number(bytes));

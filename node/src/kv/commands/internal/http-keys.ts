@@ -9,7 +9,6 @@ import { requireLength } from '../support/string-values.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Reply } from '../../../../lib/redis/reply.ts';
 import { EXPIRY_KINDS, positiveExpiryMs } from '../support/expiry-time.ts';
-import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
 import { command } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
@@ -25,11 +24,9 @@ export const KEY_REVISION_COMMANDS: readonly Command[] = [
     summary: 'Set a string if a condition holds',
     group: 'internal',
     code: INTERNAL.put,
-    since: 1,
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'OW update')],
     notifications: ([key, , , , ttlMs]) => setNotifications(key, ttlMs !== ''),
-    versionOfArguments: ([, , condition]) => versionOfCondition(condition),
     storesValue: true,
     run: put,
   }),
@@ -38,10 +35,8 @@ export const KEY_REVISION_COMMANDS: readonly Command[] = [
     summary: 'Delete a key if a condition holds',
     group: 'internal',
     code: INTERNAL.delete,
-    since: 1,
     flags: ['write'],
     keys: [keyAt(1, 'RM delete')],
-    versionOfArguments: ([, condition]) => versionOfCondition(condition),
     run: remove,
   }),
   command({
@@ -49,7 +44,6 @@ export const KEY_REVISION_COMMANDS: readonly Command[] = [
     summary: 'Return a value with its revisions',
     group: 'internal',
     code: INTERNAL.get,
-    since: 1,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
     run: get,
@@ -59,7 +53,6 @@ export const KEY_REVISION_COMMANDS: readonly Command[] = [
     summary: 'List the keys that have a prefix',
     group: 'internal',
     code: INTERNAL.list,
-    since: 1,
     flags: ['readonly'],
     allKeysOf: 'selectedDatabase',
     run: list,
@@ -69,7 +62,6 @@ export const KEY_REVISION_COMMANDS: readonly Command[] = [
     summary: 'Return the revisions that EXEC compares with',
     group: 'internal',
     code: INTERNAL.watch,
-    since: 1,
     flags: ['readonly'],
     keys: [keysFrom(1, 'RO')],
     run: watch,
@@ -77,10 +69,6 @@ export const KEY_REVISION_COMMANDS: readonly Command[] = [
 ];
 
 const LIST_LIMIT = new ErrorReply(`ERR limit must be an integer from 1 to ${LIST_KEYS_MAX}`);
-
-function versionOfCondition(kind: string | undefined): number {
-  return kind === 'tags' ? SINCE.tagConditions : VERSION_OLDEST;
-}
 
 /**
  * Returns [done, revision, created], where `done` and `created` are 1 or 0. The revision is that of the key's

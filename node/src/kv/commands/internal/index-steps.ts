@@ -10,7 +10,6 @@ export const BUILD_INDEX: Command = command({
   summary: 'Add some existing keys to an unfinished search index',
   group: 'internal',
   code: INTERNAL.buildIndex,
-  since: 6,
   flags: ['write', 'denyoom'],
   run(keyspace, _args, { random }) {
     continueBuilding(keyspace, random);
@@ -23,7 +22,6 @@ export const PURGE_INDEX: Command = command({
   summary: 'Remove some entries of deleted documents from a search index',
   group: 'internal',
   code: INTERNAL.purgeIndex,
-  since: 6,
   flags: ['write'],
   run(keyspace, _args, { random }) {
     purgeDeletedRows(keyspace, random);

@@ -14,7 +14,6 @@ export const MEMORY_USAGE: Command = command({
   summary: 'Return the size of a key',
   group: 'internal',
   code: MEMORY_USAGE_CODE,
-  since: 3,
   flags: ['readonly'],
   keys: [keyAt(1, 'RO')],
   run: memoryUsage,

@@ -18,7 +18,6 @@ export const REVISION: Command = storeCommand({
   difference: 'Not in Redis',
   group: 'generic',
   code: 491,
-  since: 8,
   flags: ['readonly', 'noscript', 'fast'],
   keys: [keysFrom(2, 'RO')],
   run: revision,

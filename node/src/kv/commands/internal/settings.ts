@@ -10,7 +10,7 @@ import { QUOTA_SETTING } from '../../state/eviction-settings.ts';
 import { JSON_AND_SEARCH_SETTING } from '../../state/json-and-search.ts';
 import { managedSettingsOf, setManagedNames } from '../../state/managed-settings.ts';
 import { effectiveQuotaBytes } from '../../state/safe-quota.ts';
-import { findSetting, olderValueOf, settingName, UNSET, versionOfValue } from '../../state/settings.ts';
+import { findSetting, settingName, UNSET } from '../../state/settings.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 
 /**
@@ -29,9 +29,7 @@ export const CONFIGURE: Command = storeCommand({
   summary: 'Change settings of the cluster',
   group: 'internal',
   code: 512,
-  since: 3,
   flags: ['write'],
-  versionOfArguments: versionOfSettings,
   run: (store, args) => set(store, changesIn(store, args, false)),
 });
 
@@ -42,9 +40,7 @@ export const SETTINGS_COMMANDS: readonly Command[] = [
     summary: 'Change settings on behalf of an administrator',
     group: 'internal',
     code: INTERNAL.settings,
-    since: 4,
     flags: ['write'],
-    versionOfArguments: versionOfSettings,
     run(store, args) {
       const changes = changesIn(store, args, true);
       if (args[0] === 'manage') return manage(store, changes);
@@ -56,9 +52,9 @@ export const SETTINGS_COMMANDS: readonly Command[] = [
 /** The server has validated the arguments. Parameters that are not cluster-wide settings are ignored. */
 function changesIn({ rules }: StoreScope, args: readonly string[], mayUnsetAny: boolean): Changes {
   const changes: Changes = new Map();
-  for (const [name, text] of pairsIn(args)) {
+  for (const [name, text] of settingPairsIn(args)) {
     const setting = findSetting(name);
-    // An older replica may have logged the name as a parameter that it cannot change.
+    // An entry of an older version may name it as a parameter that could not be changed yet.
     if (setting === undefined || !rules.supports(setting)) continue;
     const value = mayUnsetAny && text === UNSET ? UNSET : setting.parse(text);
     if (typeof value === 'string') changes.set(name, value);
@@ -66,7 +62,8 @@ function changesIn({ rules }: StoreScope, args: readonly string[], mayUnsetAny: 
   return changes;
 }
 
-function* pairsIn(args: readonly string[]): Iterable<readonly [name: string, text: string]> {
+/** The names and values in the arguments of either command. */
+export function* settingPairsIn(args: readonly string[]): Iterable<readonly [name: string, text: string]> {
   for (const reader = new ArgumentReader(args, 1); reader.remaining >= 2;)
     yield [settingName(reader.next()), reader.next()];
 }
@@ -138,19 +135,4 @@ function refuseFewerDatabases({ databases }: StoreScope, value: string | undefin
     DATABASES_SETTING,
     `database ${highest} has keys: flush it first, or keep at least ${highest + 1} databases`,
   );
-}
-
-/**
- * Older releases let `CONFIG SET` name a fixed parameter among other settings if its value stays the same,
- * and that must keep working during an upgrade. Only the server knows the current `maxmemory`, so the server
- * refuses any other value for it.
- */
-function versionOfSettings(args: readonly string[]): number {
-  let version = 0;
-  for (const [name, text] of pairsIn(args)) {
-    if (name === QUOTA_SETTING || text.toLowerCase() === olderValueOf(name)) continue;
-    const setting = findSetting(name);
-    if (setting !== undefined) version = Math.max(version, versionOfValue(setting, text));
-  }
-  return version;
 }

@@ -17,7 +17,6 @@ export const TXN_COMMANDS: readonly Command[] = [
     summary: 'Execute one of two branches, depending on conditions',
     group: 'internal',
     code: INTERNAL.txn,
-    since: 2,
     flags: ['write'],
     run: executeTxn,
   }),

@@ -16,7 +16,6 @@ export const UPLOAD_COMMANDS: readonly Command[] = [
     summary: 'Reserve memory for a large request',
     group: 'internal',
     code: INTERNAL.beginUpload,
-    since: 4,
     flags: ['write'],
     run: begin,
   }),
@@ -25,7 +24,6 @@ export const UPLOAD_COMMANDS: readonly Command[] = [
     summary: 'Add a piece to a large request',
     group: 'internal',
     code: INTERNAL.uploadPiece,
-    since: 4,
     flags: ['write'],
     run(store, [id, offset, piece]) {
       store.work.charge(piece.length / COPIED_BYTES);
@@ -38,7 +36,6 @@ export const UPLOAD_COMMANDS: readonly Command[] = [
     summary: 'Execute a large request',
     group: 'internal',
     code: INTERNAL.runUpload,
-    since: 4,
     flags: ['write'],
     run: () => UPLOAD_LOST,
   }),
@@ -47,7 +44,6 @@ export const UPLOAD_COMMANDS: readonly Command[] = [
     summary: 'Abandon a large request',
     group: 'internal',
     code: INTERNAL.dropUpload,
-    since: 4,
     flags: ['write'],
     run(store, [id]) {
       store.state.uploads.drop(id);

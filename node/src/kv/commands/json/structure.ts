@@ -32,7 +32,6 @@ export const JSON_STRUCTURE_COMMANDS: readonly Command[] = [
     syntax: 'JSON.TYPE key [path]',
     summary: 'Return the types of values',
     code: 720,
-    since: 6,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
     *steps(call, args) {
@@ -49,7 +48,6 @@ export const JSON_STRUCTURE_COMMANDS: readonly Command[] = [
     syntax: 'JSON.OBJLEN key [path]',
     summary: 'Count the members of objects',
     code: 721,
-    since: 6,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
     steps: (call, args) =>
@@ -64,7 +62,6 @@ export const JSON_STRUCTURE_COMMANDS: readonly Command[] = [
     syntax: 'JSON.OBJKEYS key [path]',
     summary: 'List the names of the members of objects',
     code: 722,
-    since: 6,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
     steps: (call, args) =>
@@ -78,7 +75,6 @@ export const JSON_STRUCTURE_COMMANDS: readonly Command[] = [
     syntax: 'JSON.RESP key [path]',
     summary: 'Return values as nested arrays of the protocol',
     code: 723,
-    since: 6,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
     steps: (call, args) =>
@@ -93,7 +89,6 @@ export const JSON_STRUCTURE_COMMANDS: readonly Command[] = [
     syntax: 'JSON.DEBUG subcommand [arg ...]',
     summary: 'Inspect a document',
     code: 724,
-    since: 6,
     flags: ['readonly'],
     subcommands: [
       {

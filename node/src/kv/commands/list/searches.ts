@@ -25,7 +25,6 @@ export const LIST_SEARCH_COMMANDS: readonly Command[] = [
     summary: 'Return the indexes of matching elements',
     group: 'list',
     code: 301,
-    since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
     run(keyspace, args) {
@@ -40,7 +39,6 @@ export const LIST_SEARCH_COMMANDS: readonly Command[] = [
     summary: 'Insert an element before or after another',
     group: 'list',
     code: 298,
-    since: 3,
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'RW insert')],
     run(keyspace, [key, sideText, pivot, element]) {
@@ -57,7 +55,6 @@ export const LIST_SEARCH_COMMANDS: readonly Command[] = [
     summary: 'Remove matching elements',
     group: 'list',
     code: 299,
-    since: 3,
     flags: ['write'],
     takesJobs: true,
     keys: [keyAt(1, 'RW delete')],

@@ -25,7 +25,6 @@ const SET_SUBSCRIBERS = storeCommand({
   summary: 'Set the numbers of subscribers that scripts see',
   group: 'internal',
   code: INTERNAL.subscribers,
-  since: 4,
   flags: ['write'],
   run({ state, work }, args) {
     const reader = new ArgumentReader(args);
@@ -45,7 +44,6 @@ const INSPECT_SUBSCRIBERS = storeCommand({
   summary: 'Inspect subscriptions from a script',
   group: 'internal',
   code: INTERNAL.pubsub,
-  since: 4,
   flags: ['readonly'],
   run(store, [subcommand, ...args]) {
     const counts = countsOf(store);

@@ -21,7 +21,6 @@ export const PUBLISH_COMMANDS: readonly Command[] = [
     summary: 'Publish a message to a channel',
     group: 'pubsub',
     code: PUBLISH,
-    since: 3,
     flags: ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'],
     shard: 'first',
     isLogged: true,
@@ -33,7 +32,6 @@ export const PUBLISH_COMMANDS: readonly Command[] = [
     summary: 'Publish a message to a shard channel',
     group: 'pubsub',
     code: SPUBLISH,
-    since: 3,
     flags: ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'],
     shardChannels: 'first',
     isLogged: true,
@@ -50,7 +48,6 @@ export const RELAYED_PUBLISH = storeCommand({
   summary: 'Publish a message while message logging is on',
   group: 'internal',
   code: INTERNAL.publish,
-  since: 5,
   flags: ['write'],
   run: (store, [isSharded, channel, payload], context) =>
     publish(store, context, { isSharded: isSharded === '1', channel, payload }),
@@ -62,7 +59,6 @@ export const FOREIGN_PUBLISH = storeCommand({
   summary: 'Publish the next messages of another shard',
   group: 'internal',
   code: INTERNAL.relay,
-  since: 5,
   flags: ['write'],
   run(store, [shard, expected, cursor, gapText, ...texts], context) {
     const { definitions } = store.state;

@@ -1,7 +1,6 @@
 /** The commands of aggregations and their cursors. Programs match the errors for missing cursors. */
 import { parseInteger } from '../../../../lib/redis/integer.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../../../lib/redis/reply.ts';
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ArgumentReader, orRefuse, refuse } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
@@ -28,7 +27,6 @@ import { queryEnvironmentOf } from './environment.ts';
 
 const COMMON = {
   group: 'search',
-  since: SINCE.extendedSearch,
   flags: ['readonly'],
   shard: 'first',
   allKeysOf: 'selectedDatabase',
@@ -59,7 +57,6 @@ export const CURSOR_STEPS: readonly Command[] = [
   command({
     ...AGGREGATE,
     code: INTERNAL.prepareCursor,
-    since: SINCE.cursorShare,
     mayTakeLong: true,
     run: (keyspace, [name, ...args], context) =>
       prepareCursor(useIndex(keyspace, name, context, 'ft.aggregate'), args),
@@ -69,7 +66,6 @@ export const CURSOR_STEPS: readonly Command[] = [
     summary: 'Store some rows of a cursor that is being opened',
     group: 'internal',
     code: INTERNAL.stageRows,
-    since: SINCE.cursorShare,
     flags: ['write'],
     run: (keyspace, [name, id, rest, ...chunks], context) =>
       cursorsOf(keyspace, name, context, 'ft.aggregate').stage(Number(id), rest, chunks),
@@ -78,7 +74,6 @@ export const CURSOR_STEPS: readonly Command[] = [
     ...AGGREGATE,
     syntax: 'FT.AGGREGATE name cursor count idle-ms total',
     code: INTERNAL.openCursor,
-    since: SINCE.cursorShare,
     isLogged: true,
     returnsValues: true,
     run(keyspace, [name, id, count, idleMs, total], context) {
@@ -95,7 +90,6 @@ export const CURSOR_STEPS: readonly Command[] = [
     summary: 'Remove a cursor that has been idle for too long',
     group: 'internal',
     code: INTERNAL.expireCursor,
-    since: SINCE.extendedSearch,
     flags: ['write'],
     run(keyspace, _args, { nowMs }) {
       removeExpiredCursor(keyspace.indexes, nowMs);
@@ -151,10 +145,6 @@ const HELP = [
   '    Print this help.',
 ].map((line) => new Status(line));
 
-const NOT_UPGRADED = new ErrorReply(
-  'ERR aggregations need cluster version 7: upgrade all members, and run paxosctl upgrade finish',
-);
-
 const WHY_MISSING = 'it was read to its end, deleted, or idle for longer than its MAXIDLE';
 
 function read(keyspace: Keyspace, args: readonly string[], context: Context): Reply | LongWork {
@@ -189,8 +179,6 @@ function cursorIdIn(text: string): number {
 /** `commandName` is the name under which ACL rules know the command. */
 function useIndex(keyspace: Keyspace, name: string, context: Context, commandName: string): IndexUse {
   requireSearch(keyspace);
-  // The version gate does not see a read.
-  if (!keyspace.rules.extendsSearch) refuse(NOT_UPGRADED);
   const stored = findIndex(keyspace, name) ?? refuse(new ErrorReply(`${quotable(name)}: no such index`));
   const { prefixes } = schemaOfIndex(keyspace.indexes, stored);
   orRefuse(context.permissions?.refusePrefixes(commandName, prefixes, 'read', keyspace.database));

@@ -15,7 +15,6 @@ import { parseRequest } from '../../search/language/request-parser.ts';
 import { createIndex, extendIndex } from '../../search/storage/index-build.ts';
 import { dropWithDocuments, findIndex } from '../../search/storage/index-lifecycle.ts';
 import { schemaOfIndex, SearchIndex } from '../../search/storage/search-index.ts';
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { COST, COST_OF_WORK } from '../../work/long-work.ts';
 import { requireSearch } from './availability.ts';
 import { queryEnvironmentOf, spend } from './environment.ts';
@@ -23,7 +22,6 @@ import { indexInfo } from './index-info.ts';
 
 const COMMON = {
   group: 'search',
-  since: 6,
   shard: 'first',
   allKeysOf: 'selectedDatabase',
   usesIndexes: true,
@@ -55,7 +53,6 @@ export const SEARCH_COMMANDS: readonly Command[] = [
   }),
   command({
     ...COMMON,
-    since: SINCE.extendedSearch,
     syntax: 'FT.ALTER name SCHEMA ADD field type [argument ...]',
     summary: 'Add fields to a search index',
     difference: 'From Redis 8.0; see [search](search.md)',

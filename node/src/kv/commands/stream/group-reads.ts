@@ -1,10 +1,9 @@
 /** `XREADGROUP` delivers entries that are new to the group, or a consumer's pending entries again. */
 import { ErrorReply, KeyedReply, limitError, NULL_ARRAY, type Reply } from '../../../../lib/redis/reply.ts';
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import type { Consumer } from '../../collections/stream/stream-group.ts';
 import { idAfter, idText, type StreamId } from '../../collections/stream/stream-id.ts';
 import { Stream, type StreamEntry } from '../../collections/stream/stream.ts';
-import { catchRefusal, refuse } from '../../declaration/argument-reader.ts';
+import { refuse } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { streamKeys } from '../../declaration/key-specs.ts';
@@ -36,13 +35,11 @@ export const GROUP_READ_COMMANDS: readonly Command[] = [
     difference: 'CLAIM is from Redis 8.4',
     group: 'stream',
     code: 545,
-    since: 3,
     flags: ['write', 'blocking'],
     keys: [streamKeys(4, 'RO access')],
     notifications: noNotifications,
     scriptStepFactor: 2,
     blockingWrite: planWait,
-    versionOfArguments,
     run: (keyspace, args, { nowMs }) =>
       deliver(keyspace, parseGroupRead(args, keyspace.rules.hasNewerStreams), nowMs, () => 0) ?? NULL_ARRAY,
   }),
@@ -72,11 +69,6 @@ interface Delivery extends OpenGroup {
   readonly count: number;
   readonly budget: DeliveryBudget;
   readonly nowMs: number;
-}
-
-function versionOfArguments(args: readonly string[]): number {
-  const request = catchRefusal(() => parseReadRequest(args, 'xreadgroup', true));
-  return request instanceof ErrorReply || request.idleMsMin === undefined ? 0 : SINCE.newerStreams;
 }
 
 function parseGroupRead(args: readonly string[], acceptsClaim: boolean): GroupRead {

@@ -21,7 +21,6 @@ export const STREAM_GROUP_COMMANDS: readonly Command[] = [
     summary: 'Manage consumer groups',
     group: 'stream',
     code: 544,
-    since: 3,
     flags: ['write'],
     subcommands: [
       {

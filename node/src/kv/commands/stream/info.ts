@@ -22,7 +22,6 @@ export const STREAM_INFO_COMMANDS: readonly Command[] = [
     summary: 'Inspect a stream',
     group: 'stream',
     code: 408,
-    since: 3,
     flags: ['readonly'],
     subcommands: [
       {

@@ -23,7 +23,6 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
     summary: 'Return a range of entries',
     group: 'stream',
     code: 402,
-    since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
     run(keyspace, args) {
@@ -36,7 +35,6 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
     summary: 'Return a range of entries, in descending order',
     group: 'stream',
     code: 403,
-    since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
     run(keyspace, args) {
@@ -47,10 +45,8 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
   command({
     syntax: 'XREAD [COUNT count] [BLOCK milliseconds] STREAMS key ... id ...',
     summary: 'Return the entries after an ID, or block until there are some',
-    difference: 'The ID `+`, which selects the last entry, needs cluster version 6',
     group: 'stream',
     code: 406,
-    since: 3,
     flags: ['readonly', 'blocking'],
     keys: [streamKeys(1, 'RO access')],
     blockingRead: planWatch,

@@ -2,8 +2,6 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import * as fc from '../../../../lib/testing/fast-check.ts';
-import { commandByName } from '../../execution/registry.ts';
-import { versionNeeded } from '../../execution/version-needed.ts';
 import { Caller } from '../../testing/caller.ts';
 
 /** The stream `s` with entries from 1-0 on, all of which are pending in the groups from `g0` on. */
@@ -31,11 +29,6 @@ function workOf(line: string, groups: number, entries = 2): number {
   const before = client.store.work.total;
   client.call(line);
   return client.store.work.total - before;
-}
-
-function needed(line: string): number {
-  const [name = '', ...args] = line.split(' ');
-  return versionNeeded(commandByName(name)?.code ?? 0, args);
 }
 
 const WITH_GROUPS = [
@@ -118,10 +111,7 @@ describe('deletion policies', () => {
     assert.equal(client.call('DUMP s'), before);
   });
 
-  it('need version 4, and remain errors in the log of version 3', () => {
-    for (const line of [...WITH_GROUPS, 'XADD s keepref * f v']) assert.equal(needed(line), 4, line);
-    for (const line of ['XADD acked * acked delref', 'XTRIM acked MAXLEN 1', 'XTRIM s MAXLEN x'])
-      assert.equal(needed(line), 3, line);
+  it('remain errors in the log of version 3', () => {
     const client = withPending(1, 1);
     client.store.state.agreedVersion = 3;
     assert.match(errorOf(client.call('XADD s KEEPREF * f v')), /^ERR Invalid stream ID/);

@@ -23,7 +23,6 @@ export const RELEASE_COMMANDS: readonly Command[] = [
     difference: 'From Redis 8.8',
     group: 'stream',
     code: 760,
-    since: 7,
     flags: ['write', 'fast'],
     takesJobs: true,
     keys: [keyAt(1, 'RW update')],

@@ -23,7 +23,7 @@ import { NO_SUCH_KEY } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { idArgument, NOT_AN_ID } from './id-arguments.ts';
 import { identify, NEEDS_GENERATED_ID, rememberMessage, takeDuplicate } from './idempotence.ts';
-import { checkTrimOptions, planTrim, readTrimOptions, versionOfTrimOptions } from './trim.ts';
+import { checkTrimOptions, planTrim, readTrimOptions } from './trim.ts';
 
 export const STREAM_COMMANDS: readonly Command[] = [
   command({
@@ -33,12 +33,10 @@ export const STREAM_COMMANDS: readonly Command[] = [
     difference: 'KEEPREF, DELREF and ACKED are from Redis 8.2, and IDMP and IDMPAUTO from Redis 8.6',
     group: 'stream',
     code: 400,
-    since: 3,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW update')],
     tips: ['nondeterministic_output'],
     notifications: noNotifications,
-    versionOfArguments: (args) => versionOfTrimOptions(args, 'xadd'),
     run: add,
   }),
   command({
@@ -46,7 +44,6 @@ export const STREAM_COMMANDS: readonly Command[] = [
     summary: 'Count the entries',
     group: 'stream',
     code: 401,
-    since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO')],
     run: (keyspace, [key]) => new Stream(keyspace, key).length,
@@ -56,7 +53,6 @@ export const STREAM_COMMANDS: readonly Command[] = [
     summary: 'Delete entries',
     group: 'stream',
     code: 404,
-    since: 3,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW delete')],
     run(keyspace, args) {
@@ -77,11 +73,9 @@ export const STREAM_COMMANDS: readonly Command[] = [
       'With ~, block sizes are counted in entries, not in bytes. KEEPREF, DELREF and ACKED are from Redis 8.2',
     group: 'stream',
     code: 405,
-    since: 3,
     flags: ['write'],
     keys: [keyAt(1, 'RW delete')],
     tips: ['nondeterministic_output'],
-    versionOfArguments: (args) => versionOfTrimOptions(args, 'xtrim'),
     run(keyspace, args) {
       const reader = new ArgumentReader(args);
       const key = reader.next();
@@ -100,7 +94,6 @@ export const STREAM_COMMANDS: readonly Command[] = [
     summary: 'Set the last ID of a stream',
     group: 'stream',
     code: 407,
-    since: 3,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW update')],
     run: setLastId,

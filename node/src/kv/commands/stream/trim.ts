@@ -1,10 +1,9 @@
 /** The options by which `XADD` and `XTRIM` remove the oldest entries of a stream. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { addIntegers } from '../../../../lib/redis/integer.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import { FIRST_ID, type StreamId } from '../../collections/stream/stream-id.ts';
 import type { Stream } from '../../collections/stream/stream.ts';
-import { ArgumentReader, catchRefusal, refuse } from '../../declaration/argument-reader.ts';
+import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
 import type { Keyspace, Rules } from '../../keyspace/keyspace.ts';
 import { planAcknowledged, type PlannedEntries, type PlannedTrim, planWithReferences } from './group-trim.ts';
 import { idArgument } from './id-arguments.ts';
@@ -41,8 +40,6 @@ export interface TrimOptions {
 }
 
 type AcceptedOptions = Pick<Rules, 'isTrimPolicy' | 'hasNewerStreams'>;
-
-const ALL_OPTIONS: AcceptedOptions = { isTrimPolicy: isDeletionPolicy, hasNewerStreams: true };
 
 /**
  * Reads options up to the first other argument. A keyword that lacks its value is not an option, so that
@@ -98,14 +95,6 @@ export function checkTrimOptions(
   if (threshold === undefined && limit !== undefined && limit > 0) refuse(LIMIT_WITHOUT_STRATEGY);
   if (threshold === undefined && name === 'xtrim') refuse(NO_STRATEGY);
   if (limit !== undefined && !isApproximate) refuse(LIMIT_WITHOUT_TILDE);
-}
-
-/** The cluster version that the options of a request need. */
-export function versionOfTrimOptions(args: readonly string[], name: 'xadd' | 'xtrim'): number {
-  const options = catchRefusal(() => readTrimOptions(new ArgumentReader(args, 1), name, ALL_OPTIONS));
-  if (options instanceof ErrorReply) return 0;
-  if (options.idempotence !== undefined) return SINCE.newerStreams;
-  return options.policy === undefined ? 0 : SINCE.newerOptions;
 }
 
 /**

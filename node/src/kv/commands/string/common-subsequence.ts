@@ -20,7 +20,6 @@ export const SUBSEQUENCE_COMMANDS: readonly Command[] = [
     summary: 'Find the longest common subsequence of two strings',
     group: 'string',
     code: 483,
-    since: 3,
     flags: ['readonly'],
     keys: [keysFrom(1, 'RO access', { last: 1 })],
     run(keyspace, args) {

@@ -13,7 +13,6 @@ export const CONDITIONAL_DELETE_COMMANDS: readonly Command[] = [
     difference: 'From Valkey 9.0',
     group: 'string',
     code: 486,
-    since: 4,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RM delete')],
     run(keyspace, [key, expected]) {
@@ -29,7 +28,6 @@ export const CONDITIONAL_DELETE_COMMANDS: readonly Command[] = [
     difference: 'From Redis 8.4',
     group: 'string',
     code: 488,
-    since: 4,
     flags: ['write', 'fast'],
     keys: [
       {

@@ -14,7 +14,6 @@ export const DIGEST_COMMANDS: readonly Command[] = [
     difference: 'From Redis 8.4',
     group: 'string',
     code: 490,
-    since: 4,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
     run(keyspace, [key]) {

@@ -1,5 +1,4 @@
 /** Commands that read and write whole strings. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import {
   ArgumentReader,
@@ -31,7 +30,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     summary: 'Return the value of a key',
     group: 'string',
     code: 1,
-    since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
     run(keyspace, [key]) {
@@ -47,11 +45,9 @@ export const STRING_COMMANDS: readonly Command[] = [
     difference: 'Conditions on the value are from Redis 8.4',
     group: 'string',
     code: 2,
-    since: 1,
     flags: ['write', 'denyoom'],
     keys: [{ ...keyAt(1, 'RW access update'), accessOf: accessOfSet }],
     storesValue: true,
-    versionOfArguments: (args) => (hasKeyword(args, 2, VALUE_CONDITIONS) ? SINCE.newerOptions : 0),
     notifications: (args) => setNotifications(args[0], hasKeyword(args, 2, EXPIRY_KEYWORDS)),
     run(keyspace, args, context) {
       requireLength(keyspace, args[1].length);
@@ -65,7 +61,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     summary: 'Set a value if the key does not exist',
     group: 'string',
     code: 3,
-    since: 1,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'OW insert')],
     storesValue: true,
@@ -82,7 +77,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     summary: 'Set a value and its TTL in seconds',
     group: 'string',
     code: 4,
-    since: 1,
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'OW update')],
     storesValue: true,
@@ -94,7 +88,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     summary: 'Set a value and its TTL in milliseconds',
     group: 'string',
     code: 5,
-    since: 1,
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'OW update')],
     storesValue: true,
@@ -106,7 +99,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     summary: 'Set a value and return the previous one',
     group: 'string',
     code: 6,
-    since: 1,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW access update')],
     storesValue: true,
@@ -124,7 +116,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     summary: 'Return a value and delete its key',
     group: 'string',
     code: 7,
-    since: 1,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW access delete')],
     returnsValues: true,
@@ -141,7 +132,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     summary: 'Return a value and change its expiry time',
     group: 'string',
     code: 8,
-    since: 1,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW access update')],
     event: ([, option]) => (asKeyword(option) === 'PERSIST' ? 'persist' : 'expire'),
@@ -164,7 +154,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     summary: 'Return the values of several keys',
     group: 'string',
     code: 9,
-    since: 1,
     flags: ['readonly', 'fast'],
     keys: [keysFrom(1, 'RO access')],
     shardedTips: ['request_policy:multi_shard'],
@@ -179,7 +168,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     summary: 'Set the values of several keys',
     group: 'string',
     code: 10,
-    since: 1,
     flags: ['write', 'denyoom'],
     keys: [keysFrom(1, 'OW update', { step: 2 })],
     shardedTips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
@@ -195,7 +183,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     summary: 'Set several values if none of the keys exists',
     group: 'string',
     code: 11,
-    since: 1,
     flags: ['write', 'denyoom'],
     keys: [keysFrom(1, 'OW insert', { step: 2 })],
     event: 'set',
@@ -213,7 +200,6 @@ export const STRING_COMMANDS: readonly Command[] = [
     difference: 'From Redis 8.4',
     group: 'string',
     code: 489,
-    since: 4,
     flags: ['write', 'denyoom'],
     keys: [countedKeys(1, 'OW update', { step: 2 })],
     notifications(args) {

@@ -223,12 +223,6 @@ test('both protocols have the replies of Redis', () => {
   );
 });
 
-test('cluster version 6 has no aggregations', () => {
-  const caller = shop();
-  caller.store.state.agreedVersion = 6;
-  assert.match(errorText(caller.call('FT.AGGREGATE idx *')), /^ERR aggregations need cluster version 7/);
-});
-
 test('the deepest aggregation fits the stack, also in the deepest script', () => {
   const deepest = `${'abs(1+1*'.repeat(128)}0${')'.repeat(128)}`;
   const steps = ['APPLY', deepest, 'AS', 'x', ...'GROUPBY 1 @x '.repeat(255).trim().split(' ')];

@@ -81,10 +81,14 @@ for (const command of TABLE_COMMANDS) {
 }
 
 function fromStateMachine(command: Command): TableCommand {
-  const { since } = command;
   return {
     ...command,
-    subcommands: command.subcommands.map((each) => ({ ...each, since, arity: arityOf(each.parameters, 2) })),
+    since: 0,
+    subcommands: command.subcommands.map((each) => ({
+      ...each,
+      since: 0,
+      arity: arityOf(each.parameters, 2),
+    })),
     isGuarded: command.channels === undefined ? undefined : true,
     data: command,
   };

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { Redis } from 'ioredis';
 import { isCommandNameIn } from '../../../kv/acl/catalog.ts';
+import { rulesOf } from '../../../kv/rules/selection.ts';
 import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import { StoreReplica } from '../../../replica/testing/store-replica.ts';
 import { runServer } from '../testing/running-server.ts';
@@ -54,5 +55,5 @@ test('ACL rules treat FT.CONFIG as an administrative command, and can name it fr
   await assert.rejects(ask('FT.CONFIG SET DEFAULT_DIALECT 2'), /NOPERM.*ft\.config\|set/);
   assert.equal(wordsOf(await ask('FT.CONFIG GET *')), 'DEFAULT_DIALECT 1');
   for (const name of ['ft.config', 'ft.config|set'])
-    assert.ok(!isCommandNameIn(({ since }) => since <= 6, name), name);
+    assert.ok(!isCommandNameIn(rulesOf(6).supports, name), name);
 });

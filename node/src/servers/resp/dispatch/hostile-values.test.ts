@@ -191,9 +191,10 @@ for (const version of THOROUGH ? [3, VERSION] : [VERSION]) {
       const random = new HostileRequests(seed * 10 + version);
       const checked = new CheckedStore(seed, new Store());
       checked.store.state.agreedVersion = version;
-      const usages = STORE_USAGES.filter(
-        ({ name }) => (COMMAND_TABLE.get(name[0] ?? '')?.data?.since ?? 0) <= version,
-      );
+      const usages = STORE_USAGES.filter(({ name }) => {
+        const command = COMMAND_TABLE.get(name[0] ?? '')?.data;
+        return command === undefined || checked.store.rules.supports(command);
+      });
       for (const [index, usage] of usages.entries()) {
         if (index % 3 === 0) for (const words of random.contents()) checked.plainly(words);
         const related = usages.filter(({ group }) => group === usage.group);

@@ -19,7 +19,8 @@ import { Corruption } from '../../../../lib/errors.ts';
 import { integerText } from '../../../kv/pages/collection-value.ts';
 import { endIn, withLength } from '../../../kv/pages/entry-text.ts';
 import type { SequenceRoot } from '../../../kv/pages/sequence.ts';
-import { SINCE, VERSION } from '../../../paxos/cluster-version.ts';
+import { rulesOf } from '../../../kv/rules/selection.ts';
+import { VERSION } from '../../../paxos/cluster-version.ts';
 import { FIRST_INDEX_SEQUENCE, type StoreRestorer } from '../../../kv/store-restorer.ts';
 import type { RecordSource } from '../../../kv/database/database-view.ts';
 import { readUint32, writeUint32 } from '../../../codec/bytes.ts';
@@ -53,7 +54,7 @@ export class ElementsWriter implements SectionWriter {
 
   /** `collections` must be complete before the first chunk is requested. */
   constructor(view: RecordSource, collections: readonly LargeCollection[], agreedVersion = VERSION) {
-    this.#wholeBytesMax = agreedVersion < SINCE.elementPieces ? Number.POSITIVE_INFINITY : PIECE_BYTES;
+    this.#wholeBytesMax = rulesOf(agreedVersion).splitsLongElements ? PIECE_BYTES : Number.POSITIVE_INFINITY;
     this.#view = view;
     this.#collections = collections;
   }
