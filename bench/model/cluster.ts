@@ -50,7 +50,7 @@ export function startCluster(setting: Setting, time: Time, random: Random): Serv
   const { commandBytes, dataBytes } = memoryBudget(setting);
   const hello = {
     cluster: CLUSTER,
-    promised: BALLOT_NONE,
+    history: { applied: 0, epoch: BALLOT_NONE, configuredFrom: 0, isMember: false, forkPoints: [] },
     supports: VERSION,
     scriptMemory: commandBytes,
     dataMemory: dataBytes,

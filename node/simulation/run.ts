@@ -4,7 +4,6 @@ import type { Cluster } from './cluster/cluster.ts';
 import { type ClusterWorld, drawClusterWorld, form, startNemesis, startOperator } from './cluster-world.ts';
 import type { CopyCounts } from './faults/copied-directories.ts';
 import { endlessKey } from './expiries.ts';
-import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { FaultCounts } from './faults/fault-options.ts';
 import { FileRot } from './faults/file-rot.ts';
 import { checkLostTail } from './lost-tail.ts';
@@ -209,7 +208,7 @@ function awaitDeliveries(time: Time, watchers: Watchers, listeners: Listeners): 
 function awaitRecovery(cluster: Cluster, time: Time, history: History): void {
   const { configurations } = cluster.chosen;
   let version: number | undefined;
-  // Once the last old member has left, the version rises in steps, and the cluster looks idle between them.
+  // Once the last old member has left, the version may rise although the cluster looks idle.
   do {
     within(time, cluster.diskBusyMs + RECOVERY_MS_MAX, 500, () => notRecovered(cluster, history));
     version = configurations.newest?.version;
@@ -269,8 +268,6 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
   const { dataQuotaBytes } = cluster.options;
   const smallest = Math.min(...cluster.members.map((machine) => machine.affordableScriptBytes));
   const leastData = Math.min(...cluster.members.map((machine) => machine.dataBytes));
-  // A member that still runs an earlier release does not say what it can afford.
-  const allStateBudget = cluster.members.every((machine) => machine.supports >= SINCE.scriptMemory);
   // The budget does not rise while a member is absent, because that member may be small.
   const hasLostMember = cluster.members.length < (cluster.chosen.configurations.newest?.members.length ?? 0);
   for (const { place, replica } of cluster.members) {
@@ -278,19 +275,14 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
     const { applied, ready, unreadyReasons, data, scriptMemory } = replica.clients.status();
     if (applied !== last) return `Liveness: replica ${place} has applied ${applied} of ${last} slots`;
     if (!ready) return `Liveness: replica ${place} is not ready: ${unreadyReasons.join(', ')}`;
-    const isAgreeable =
-      dataQuotaBytes !== undefined && replica.core.configurations.version >= SINCE.spaceLimits;
-    if (isAgreeable && data.configuredQuotaBytes !== dataQuotaBytes) {
+    if (dataQuotaBytes !== undefined && data.configuredQuotaBytes !== dataQuotaBytes) {
       return `Liveness: replica ${place} does not know the quota of ${dataQuotaBytes} bytes`;
     }
-    const hasBudget = allStateBudget && replica.core.configurations.version >= SINCE.scriptMemory;
     const { budgetBytes } = scriptMemory;
-    const isExempt = cluster.options.version < SINCE.safeQuota && budgetBytes === 288 * 2 ** 20;
-    const dueBytes = isExempt ? Math.max(smallest, budgetBytes) : smallest;
-    if (hasBudget && (hasLostMember ? budgetBytes > dueBytes : budgetBytes !== dueBytes)) {
+    if (hasLostMember ? budgetBytes > smallest : budgetBytes !== smallest) {
       return `ScriptsFitEveryMember: replica ${place} allows scripts ${budgetBytes} bytes, and the smallest member can afford ${smallest}`;
     }
-    if (hasBudget && (hasLostMember ? data.safeQuotaBytes > leastData : data.safeQuotaBytes !== leastData)) {
+    if (hasLostMember ? data.safeQuotaBytes > leastData : data.safeQuotaBytes !== leastData) {
       return `DataFitsEveryMember: replica ${place} has a safe quota of ${data.safeQuotaBytes} bytes, and the smallest member can hold ${leastData}`;
     }
   }

@@ -5,7 +5,6 @@
  */
 import assert from 'node:assert/strict';
 import { commandByName } from '../src/kv/execution/registry.ts';
-import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { AdminAnswer } from '../src/replica/admin-api.ts';
 import type { AssembledReplica } from '../src/replica/assemble.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
@@ -41,12 +40,12 @@ interface World {
   readonly time: Time;
 }
 
-/** Does nothing unless the cluster can tolerate a fault and can transfer leadership. */
+/** Does nothing unless the cluster can tolerate a fault. */
 export function checkSickDisks(world: World, random: Random): void {
   const { cluster } = world;
-  const { members = [], version = 0 } = cluster.chosen.configurations.newest ?? {};
+  const { members = [] } = cluster.chosen.configurations.newest ?? {};
   const { length } = votersOf(cluster);
-  if (length < 3 || length < members.filter(({ voter }) => voter).length || version < SINCE.transfers) return;
+  if (length < 3 || length < members.filter(({ voter }) => voter).length) return;
   new SickDisks(world, random)[random.pick(SICK_DISK_CASES)]();
 }
 

@@ -138,6 +138,8 @@ export class ReplyChecker {
       for (let request = batch.firstRequest; batch.nextCommand(); request += 1) {
         this.#explainReads();
         const { process, code, args } = batch;
+        if (this.#store.agreedVersion < 7)
+          throw new Violation(`ServesOneVersion: slot ${slot} holds command ${code} below version 7`);
         if (!isAgreedOn(code, args, this.#store.agreedVersion))
           throw new Violation(`VersionIsAgreed: slot ${slot} holds command ${code} of a later version`);
         const reply = this.#store.execute(code, args, this.#stampMs);
@@ -166,8 +168,7 @@ export class ReplyChecker {
     }
     this.checked += 1;
     const isRepeated = command.code === INTERNAL.once && Array.isArray(reply) && reply[0] === 1;
-    // A session may repeat the reply of an earlier version.
-    if (this.#store.agreedVersion >= 4 && !isRepeated) checkWholeOrNothing(operation);
+    if (!isRepeated) checkWholeOrNothing(operation);
     const violation = difference(slot, operation, reply);
     if (violation !== undefined) throw violation;
   }

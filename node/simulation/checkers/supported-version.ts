@@ -1,6 +1,6 @@
 /**
  * VersionIsSupported: the cluster version rises only when the release of every member supports it.
- * NoSilentRise: it passes 6 only after a request.
+ * NoSilentRise: it passes 7 only after a request.
  */
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Machine } from '../machine/machine.ts';
@@ -16,7 +16,7 @@ export function checkVersionIsSupported(
   }: { readonly machines: readonly Machine[]; readonly isFinishRequested: boolean },
 ): void {
   if (previous === undefined || version <= previous.version) return;
-  if (version > 6 && !isFinishRequested)
+  if (version > 7 && !isFinishRequested)
     throw new Violation(`NoSilentRise: version ${version} was chosen, although nobody has requested it`);
   const older = machines.find(
     ({ id, supports }) => supports < version && members.some((member) => member.id === id),

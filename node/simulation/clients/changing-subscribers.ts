@@ -5,7 +5,6 @@
  */
 import type { TopicKind } from '../../src/kv/keyspace/channel-message.ts';
 import { SCRIPT_CODES } from '../../src/kv/wrappers/internal-codes.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
 import type { Subscriber } from '../../src/pubsub/subscriptions.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
@@ -60,7 +59,7 @@ export class ChangingSubscribers {
   /** Changes one more subscription, and runs scripts through some replica as soon as that is confirmed. */
   publishLast(members: readonly Machine[], history: History, requestCounts: Map<number, number>): void {
     const { replica } = this.#random.pick(members);
-    if (replica === undefined || replica.core.configurations.version < SINCE.subscriberCounts) return;
+    if (replica === undefined) return;
     this.#change(replica);
     this.#isUnconfirmed = true;
     replica.clients.broker.exchange.whenKnown(() =>

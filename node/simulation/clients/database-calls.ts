@@ -13,8 +13,6 @@ const KEY_PREFIXES = ['', '', 'l', 'h', 'n', 'a'];
 export class DatabaseCalls {
   readonly #random: Random;
   readonly #databases: readonly number[];
-  /** False while the client's replica does not know that the cluster has several databases. */
-  #isEnabled = false;
   #selected = 0;
 
   constructor(random: Random, databases: readonly number[]) {
@@ -23,10 +21,9 @@ export class DatabaseCalls {
   }
 
   /** Called before each turn of the client, which sometimes selects another database. */
-  beginTurn(hasDatabases: boolean): void {
-    this.#isEnabled = hasDatabases && this.#databases.length > 1;
-    if (!this.#isEnabled) this.#selected = 0;
-    else if (this.#random.chance(0.2)) this.#selected = this.#random.pick(this.#databases);
+  beginTurn(): void {
+    if (this.#databases.length > 1 && this.#random.chance(0.2))
+      this.#selected = this.#random.pick(this.#databases);
   }
 
   inSelected({ code, args }: Call): Call {
@@ -35,7 +32,7 @@ export class DatabaseCalls {
 
   /** Sometimes returns a write that concerns a whole database, or two. */
   drawWrite(key: string): Call | undefined {
-    if (!this.#isEnabled || !this.#random.chance(0.12)) return undefined;
+    if (this.#databases.length === 1 || !this.#random.chance(0.12)) return undefined;
     const name = this.#random.pick(KEY_PREFIXES) + key;
     const kind = this.#random.integer(0, 9);
     if (kind === 0) return call('FLUSHDB');
@@ -49,7 +46,7 @@ export class DatabaseCalls {
    * Returns the commands of a transaction, sometimes with a `SELECT` or one of the writes above among them.
    */
   vary(commands: readonly Call[], key: string): Call[] {
-    if (!this.#isEnabled) return [...commands];
+    if (this.#databases.length === 1) return [...commands];
     return commands.flatMap((command) => {
       const select = { code: INTERNAL.select, args: [this.#index()] };
       const added = this.#random.chance(0.15) ? select : this.drawWrite(key);

@@ -7,7 +7,6 @@
 import type { ChannelMessage } from '../../src/kv/keyspace/channel-message.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
 import type { Subscriber } from '../../src/pubsub/subscriptions.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
@@ -120,9 +119,7 @@ export class Listeners {
 
   /** Once the faults have stopped, a message from each replica must reach all subscribers. */
   publishLast(): void {
-    this.#last = this.#running()
-      .filter(({ replica }) => replica.core.configurations.version >= SINCE.messages)
-      .map((listener) => this.#publish(listener));
+    this.#last = this.#running().map((listener) => this.#publish(listener));
   }
 
   get fault(): string | undefined {

@@ -3,7 +3,6 @@
  * pipeline), and moves to another replica when its own is gone.
  */
 import { SCRIPT_SUBCOMMANDS } from '../../src/kv/commands/scripting/scripts.ts';
-import { isAgreedOn, versionNeeded } from '../../src/kv/execution/version-needed.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { ErrorReply } from '../../lib/redis/reply.ts';
@@ -23,7 +22,6 @@ import { drawEvictionSetting } from './eviction-calls.ts';
 import { DatabaseCalls } from './database-calls.ts';
 import { DocumentCalls } from './document-calls.ts';
 import { drawFilterRead, drawFilterWrite } from './filter-calls.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
 import {
   drawCollectionRead,
   drawCollectionWrite,
@@ -35,7 +33,7 @@ import {
 export interface WorkloadOptions {
   readonly clients: number;
   readonly keys: number;
-  /** The databases that clients use, once the cluster version allows it. */
+  /** The databases that clients use. */
   readonly databases: readonly number[];
   /** Share of the writes that change a setting of eviction. */
   readonly settingShare: number;
@@ -52,7 +50,7 @@ export interface WorkloadOptions {
   readonly largeShare: number;
   /** Share of a client's turns in which it sends one write in pieces. */
   readonly uploadShare: number;
-  /** The fraction of calls that use documents and search indexes, once the cluster version allows it. */
+  /** The fraction of calls that use documents and search indexes. */
   readonly documentShare: number;
   /** The same for Bloom filters. */
   readonly filterShare: number;
@@ -147,8 +145,6 @@ export class Client implements ReplySink {
   #leaves = false;
   /** True while the client is sending its calls, some of which may complete synchronously. */
   #acts = false;
-  /** False if the client withheld a call in this turn, because the cluster version does not allow it. */
-  #hasSent = true;
   #open = new Map<number, Operation>();
   /** Receives the outcomes of the steps of an upload, by token. */
   readonly #uploadSteps = new Map<number, (outcome: Outcome) => void>();
@@ -221,9 +217,7 @@ export class Client implements ReplySink {
 
   #think(): void {
     const { thinkMeanMs, endMs, answersMin } = this.#options;
-    // The cluster has limited time for the missing replies, which calls that it never saw must not use up.
-    const pauses = (this.#hasSent || this.#time.now < endMs) && this.#documents.followUp === undefined;
-    this.#hasSent = true;
+    const pauses = this.#documents.followUp === undefined;
     this.#time.schedule(pauses ? this.#random.exponential(thinkMeanMs) : 0, () => {
       if (this.#time.now < endMs || this.#history.answered < answersMin) this.#act();
     });
@@ -249,12 +243,10 @@ export class Client implements ReplySink {
     if (!this.#isConnected || (this.#leaves && this.#open.size === 0)) this.#connect();
     const replica = this.#machine?.replica;
     if (replica === undefined || this.#open.size > 0) return this.#think();
-    if (followUp !== undefined && this.#mayUseDocuments) return this.#readEveryWay(followUp);
-    this.#databases.beginTurn(replica.core.configurations.version >= SINCE.databases);
+    if (followUp !== undefined) return this.#readEveryWay(followUp);
+    this.#databases.beginTurn();
     const { uploadShare } = this.#options;
-    const mayUpload = uploadShare > 0 && replica.core.configurations.version >= SINCE.largeRequests;
-    if (mayUpload && this.#random.chance(uploadShare))
-      return this.#upload(replica.core.configurations.version);
+    if (uploadShare > 0 && this.#random.chance(uploadShare)) return this.#upload();
     const calls = this.#random.integer(1, this.#options.pipelineMax);
     let wrote = false;
     this.#acts = true;
@@ -279,11 +271,9 @@ export class Client implements ReplySink {
     this.#endActing();
   }
 
-  #upload(version: number): void {
+  #upload(): void {
     this.#acts = true;
     const write = this.#drawWrite();
-    // A replica checks the cluster version before it divides a request, and cannot see it in the pieces.
-    if (!isAgreedOn(write.code, write.args, version)) return this.#endActing();
     const connection: UploadConnection = {
       client: this.#number,
       number: this.#token,
@@ -360,14 +350,6 @@ export class Client implements ReplySink {
     const token = this.#token;
     this.#open.set(token, operation);
     if (path === 'read') return replica.clients.read(call.code, call.args, this, token);
-    // The replica would hold the request back and number it later, which the history cannot track.
-    if (
-      !isAgreedOn(call.code, call.args, replica.core.configurations.version) &&
-      !replica.versionUpgrade.hasMemberBelow(versionNeeded(call.code, call.args))
-    ) {
-      this.#hasSent = false;
-      return this.settle(token, new Failure('notDone', 'not sent before the version is agreed on'));
-    }
     replica.clients.write(call.code, call.args, this, token);
     // The server rejected the request because the data may not grow, so it never got a number.
     if (!this.#open.has(token) && operation.outcome instanceof ErrorReply) {
@@ -381,20 +363,14 @@ export class Client implements ReplySink {
     return this.#databases.inSelected(this.#drawPlainRead(byTheLog));
   }
 
-  /** A stale read needs the version of the store, which may be behind that of the core. */
-  get #mayUseDocuments(): boolean {
-    const version = this.#machine?.replica?.applier.store.state.agreedVersion ?? 0;
-    return this.#options.documentShare > 0 && version >= SINCE.documents;
-  }
-
   #drawsDocument(): boolean {
-    return this.#mayUseDocuments && this.#random.chance(this.#options.documentShare);
+    const { documentShare } = this.#options;
+    return documentShare > 0 && this.#random.chance(documentShare);
   }
 
   #drawsFilter(): boolean {
     const { filterShare } = this.#options;
-    const version = this.#machine?.replica?.applier.store.state.agreedVersion ?? 0;
-    return filterShare > 0 && version >= SINCE.bloomFilters && this.#random.chance(filterShare);
+    return filterShare > 0 && this.#random.chance(filterShare);
   }
 
   #drawPlainRead(byTheLog: boolean): Call {
@@ -414,8 +390,7 @@ export class Client implements ReplySink {
 
   #drawChange(): Call {
     const { settingShare, databases, documentShare } = this.#options;
-    const hasEviction = (this.#machine?.replica?.core.configurations.version ?? 0) >= SINCE.evictionSettings;
-    if (settingShare > 0 && hasEviction && this.#random.chance(settingShare))
+    if (settingShare > 0 && this.#random.chance(settingShare))
       return drawEvictionSetting(this.#random, databases, documentShare > 0);
     if (this.#random.chance(0.08)) return { code: CODES.publish, args: [CHANNEL, this.#value()] };
     if (!this.#random.chance(this.#options.sessionShare)) return this.#drawWrite();

@@ -8,7 +8,7 @@ import { Bootstrap } from '../../src/process/bootstrap/bootstrap.ts';
 import type { Hello } from '../../src/link/hello.ts';
 import { BALLOT_NONE, type ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Addresses, Configuration } from '../../src/paxos/configuration.ts';
-import { VERSION } from '../../src/paxos/cluster-version.ts';
+import { PASSED_FIELDS } from '../../src/link/testing/hello-fields.ts';
 import type { PeerAddress } from '../../lib/net/peer-address.ts';
 import { Random } from '../random.ts';
 import { Time } from '../runtime/time.ts';
@@ -71,7 +71,7 @@ class Node {
     const intent = this.#isOld || cluster !== undefined ? undefined : this.bootstrap.intent;
     const disk = { start: 1, promised: BALLOT_NONE, held: 0 };
     const who = { cluster, sender, process: '00000000000000aa', bootstrapped: cluster !== undefined };
-    const rest = { receiver: undefined, supports: VERSION, nonce: undefined };
+    const rest = { receiver: undefined, ...PASSED_FIELDS, nonce: undefined };
     return { purpose: 'probe', ...who, ...disk, ...rest, intent, addresses: addressesOf(this.place) };
   }
 

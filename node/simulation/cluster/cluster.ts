@@ -130,7 +130,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     for (const machine of this.machines) machine.start();
     this.#bootstrapWhenAllAreEmpty();
     const { version } = this.options;
-    if (version < VERSION) planUpgrades(this, version, this.#random.fork('upgrades'), this.#time);
+    if (version < VERSION) planUpgrades(this, this.#random.fork('upgrades'), this.#time);
     this.#losses.begin(this.#random.fork('copies'));
   }
 

@@ -13,8 +13,6 @@ import type { Machine } from '../machine/machine.ts';
 
 const TOLERATED = 'SickMinorityIsTolerated';
 const STEADY = 'TransferHelps';
-/** The cluster version of release 0.3.0. */
-const OLD_VERSION = 4;
 
 const OPTIONS: Partial<ClusterOptions> = {
   version: VERSION,
@@ -96,17 +94,6 @@ test('a follower that is much slower than the others stays ready, but does not c
     assert.deepEqual([isCaughtUp(leader, one), isCaughtUp(leader, other)], [false, true], TOLERATED);
     assert.equal(one.replica?.clients.status().ready, true);
   }
-});
-
-test('a follower with a hung disk stops answering a leader of an earlier release', () => {
-  const { story, leader, one } = scene();
-  one.replica?.versionUpgrade.note(leader.id ?? 0, OLD_VERSION);
-  one.disk.hang();
-  story.pass(8_000);
-  const round = (): number | undefined => leader.replica?.core.leadership?.progressOf(one.id ?? 0)?.round;
-  const before = round() ?? assert.fail();
-  story.pass(1_000);
-  assert.equal(round(), before, TOLERATED);
 });
 
 test('equally slow disks keep their leader, and all replicas stay ready', () => {

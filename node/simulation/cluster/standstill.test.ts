@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TIMING } from '../../src/paxos/timing.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { THOROUGH_ONLY } from '../../lib/testing/thorough.ts';
 import { Cluster } from './cluster.ts';
 import { drawDiskOptions } from '../disk/disk.ts';
@@ -31,9 +30,8 @@ function settled(seed: number): Story | undefined {
   const network = new Network(time, random.fork('network'), 3, drawNetworkOptions(random), trace);
   network.calm();
   const cluster = new Cluster(3, 3, time, random.fork('cluster'), network, drawDiskOptions(random), trace);
-  const { lease, timing, version } = cluster.options;
-  // A release of version 1 does not request leases.
-  if (!lease || timing.leaseMs === TIMING.leaseMs || version < SINCE.leases) return undefined;
+  const { lease, timing } = cluster.options;
+  if (!lease || timing.leaseMs === TIMING.leaseMs) return undefined;
   cluster.begin();
   time.runUntil(SETTLED_MS);
   return cluster.leader === undefined ? undefined : { time, network, cluster };

@@ -3,7 +3,6 @@
  * DamageIsRepaired). A replica that restarts with such a file must be replaced, which lost disks already
  * cover, so the damage ends with the process.
  */
-import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { segmentNumber } from '../../src/storage/segments/segment.ts';
 import { snapshotSlot } from '../../src/storage/snapshot/file-name.ts';
 import type { Machine } from '../machine/machine.ts';
@@ -59,7 +58,7 @@ export class FileRot {
   }
 
   #damage({ place, replica, disk }: Machine): void {
-    if (replica === undefined || replica.core.configurations.version < SINCE.snapshots) return;
+    if (replica === undefined) return;
     const isSnapshot = this.#random.chance(SNAPSHOT_SHARE);
     const numberOf = isSnapshot ? snapshotSlot : segmentNumber;
     const name = disk.rot((each) => numberOf(each) !== undefined, this.#random);

@@ -1,8 +1,8 @@
 /**
- * Upgrades a cluster of an older release: each machine restarts with the current release at a random time. Most
+ * Upgrades a cluster of the previous release: each machine restarts with the current release at a random time. Most
  * owners also finish the upgrade, often too early. The others stay at the version of the previous release.
  */
-import { VERSION } from '../../src/paxos/cluster-version.ts';
+import { VERSION, VERSION_SERVED_MIN } from '../../src/paxos/cluster-version.ts';
 import type { CrashKind } from '../disk/disk.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Random } from '../random.ts';
@@ -23,10 +23,9 @@ interface Upgradable {
   restart(place: number): void;
 }
 
-/** `version` is the newest version that the older release supports. */
-export function planUpgrades(cluster: Upgradable, version: number, random: Random, time: Time): void {
+export function planUpgrades(cluster: Upgradable, random: Random, time: Time): void {
   for (const machine of cluster.machines) {
-    machine.supports = version;
+    machine.supports = VERSION_SERVED_MIN;
     const upgrade = (): void => {
       if (!cluster.isFormed) {
         time.schedule(PATIENCE_MS, upgrade);

@@ -6,7 +6,6 @@ import { termText } from '../../lib/admin-api/replication.ts';
 import { ErrorReply, type MapReply, type ProtocolReply, type Reply } from '../../lib/redis/reply.ts';
 import { inDatabase } from '../../src/kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { CursorOpener } from '../../src/servers/resp/cursor-opener.ts';
 import { call } from '../clients/collection-calls.ts';
@@ -107,12 +106,7 @@ export class CursorReader {
     };
     const machine = primary && this.#random.pick(primary.machines);
     const { process, replica } = machine ?? {};
-    if (
-      machine === undefined ||
-      process === undefined ||
-      replica?.peerRegistry.cluster === undefined ||
-      replica.applier.store.state.agreedVersion < SINCE.extendedSearch
-    )
+    if (machine === undefined || process === undefined || replica?.peerRegistry.cluster === undefined)
       return end();
     const { code, args } = inDatabase(this.#database, 'write', request.code, request.args);
     time.schedule(TIMEOUT_MS, () => end());

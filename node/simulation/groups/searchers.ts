@@ -8,7 +8,6 @@ import { WORK_BUDGET_MIN } from '../../src/kv/limits.ts';
 import { isRerouted } from '../../src/kv/sharding/refusals.ts';
 import { inDatabase } from '../../src/kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure, type Outcome, type ReplySink } from '../../src/replica/replica-api.ts';
 import { call } from '../clients/collection-calls.ts';
@@ -109,7 +108,7 @@ export class Searchers {
     const primary = this.#primary();
     if (primary === undefined) return;
     const { process, replica } = this.#random.pick(primary.machines);
-    if (!hasDocuments(replica)) return;
+    if (!hasJoined(replica)) return;
     const { code, args } = inDatabase(database, 'write', request.code, request.args);
     const settle = (_token: number, outcome: Outcome): void => {
       if (outcome instanceof IndexingRefusal) this.#world.count('indexing over its budget');
@@ -119,7 +118,7 @@ export class Searchers {
 
   #search(group: Group, machine: Machine, type: KeyType, path: 'read' | 'stale'): void {
     const { process, replica } = machine;
-    if (process === undefined || !hasDocuments(replica)) return;
+    if (process === undefined || !hasJoined(replica)) return;
     const { count } = this.#world;
     const words = this.#calls.commands.search(type, this.#random.chance(0.1) ? LONG_QUERY : undefined);
     const scan = (): Reply => searchByScan(documentsOf(replica, type), words.slice(1));
@@ -162,11 +161,8 @@ export class Searchers {
   }
 }
 
-function hasDocuments(replica: AssembledReplica | undefined): replica is AssembledReplica {
-  return (
-    replica?.peerRegistry.cluster !== undefined &&
-    replica.applier.store.state.agreedVersion >= SINCE.documents
-  );
+function hasJoined(replica: AssembledReplica | undefined): replica is AssembledReplica {
+  return replica?.peerRegistry.cluster !== undefined;
 }
 
 function reading(words: Words): Call {

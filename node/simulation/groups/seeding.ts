@@ -1,5 +1,5 @@
 /** Writes the disks of a new group. A backup is read while its source keeps serving. */
-import { SINCE } from '../../src/paxos/cluster-version.ts';
+import { VERSION_SERVED_MIN } from '../../src/paxos/cluster-version.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { OpenBackup } from '../../src/storage/snapshot/backup.ts';
 import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts';
@@ -15,7 +15,7 @@ import type { Group } from './group.ts';
 /** Closes the backup, and starts the group as a standby, or as the target that is to become `shard`. */
 export function seedGroup(group: Group, backup: OpenBackup, time: Time, shard?: number): void {
   const rewriter = new SnapshotRewriter((source) => {
-    const version = Math.max(SINCE.replication, source.configurations.at(-1)?.configuration.version ?? 0);
+    const version = Math.max(VERSION_SERVED_MIN, source.configurations.at(-1)?.configuration.version ?? 0);
     const configuration = seededConfiguration(group, version);
     return standbyHeader(source, { cluster: group.id, configuration, peerEndpoints: [], shard });
   });

@@ -9,6 +9,7 @@ import type { RunContext } from '../run-context.ts';
 import { Process } from '../runtime/process.ts';
 import { Violation } from '../violation.ts';
 import type { PodNetwork } from './pod-network.ts';
+import { PASSED_FIELDS } from '../../src/link/testing/hello-fields.ts';
 
 const CLUSTER = 'c1'.repeat(16);
 const PORTS = { peerPort: 7379, redisPort: 6379, clusterPort: 5379, httpPort: 8379, adminPort: 9379 };
@@ -64,7 +65,13 @@ export class Pod {
     const diskState = { process, start: this.#starts, promised: BALLOT_NONE, held: 0 };
     const links = new WebSocketLinks(
       {
-        identity: () => ({ cluster: CLUSTER, replica: this.id, bootstrapped: true, diskState, supports: 1 }),
+        identity: () => ({
+          cluster: CLUSTER,
+          replica: this.id,
+          bootstrapped: true,
+          diskState,
+          ...PASSED_FIELDS,
+        }),
         listenHost: '0.0.0.0',
         listenPort: PORTS.peerPort,
         addresses: { host: this.host, ...PORTS },

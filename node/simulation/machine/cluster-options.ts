@@ -10,7 +10,7 @@ import { WATCH_LIMITS, type WatchLimits } from '../../src/watch/limits.ts';
 import type { Random } from '../random.ts';
 
 /**
- * A cluster may start at any earlier version, and is upgraded when its last replica runs the current release.
+ * A cluster may start at any earlier version. It must then rise to that of the previous release before it serves.
  * The number of choices stays at ten, so that a new version changes the runs of few seeds.
  */
 const VERSION_CHOICES = [
@@ -85,7 +85,7 @@ const LEASE_TIMINGS: readonly Timing[] = [TIMING, LONG_LEASE, LONG_LEASE];
 const TIMINGS: readonly Timing[] = [TIMING, TIMING, { ...TIMING, quickRoundsMin: 0 }];
 
 export interface ClusterOptions {
-  /** The newest version that the initial members support. */
+  /** The version of the first configuration. */
   readonly version: number;
   readonly alpha: number;
   readonly segmentBytes: number;

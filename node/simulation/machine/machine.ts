@@ -16,9 +16,8 @@ import {
   type Slot,
 } from '../../src/paxos/ballot.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
-import { SINCE, VERSION } from '../../src/paxos/cluster-version.ts';
+import { VERSION } from '../../src/paxos/cluster-version.ts';
 import type { Neighbours } from '../../src/replica/peers/peer-registry.ts';
-import type { PeerHistory } from '../../src/replica/peers/fork-evidence.ts';
 import type { CopiedDirectory } from '../../src/replica/health/quarantine-monitor.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import type { SnapshotSizes } from '../../src/storage/snapshot/keeper.ts';
@@ -80,7 +79,7 @@ export interface MachineOwner {
 export class Machine {
   readonly place: number;
   /**
-   * The newest version that the machine's release supports. It may run the current release or an older one.
+   * The newest version that the machine's release supports. It may run the current release or the previous one.
    */
   supports = VERSION;
   affordableScriptBytes = 0;
@@ -157,14 +156,6 @@ export class Machine {
   }
 
   /** What the replica says about its history in a hello. */
-  get history(): PeerHistory {
-    const { replica } = this;
-    return {
-      promised: replica?.core.diskAtStart.promised ?? BALLOT_NONE,
-      history: replica?.forkGuard.position,
-    };
-  }
-
   get log(): Started['log'] | undefined {
     return this.#started?.log;
   }
@@ -249,14 +240,14 @@ export class Machine {
         if (this.#linked.has(peer)) this.replica?.router.frame(peer, bytes);
       },
       pulse: (peer, leader) => {
-        if (this.#linked.has(peer) && this.supports >= SINCE.pulses) this.replica?.router.pulse(peer, leader);
+        if (this.#linked.has(peer)) this.replica?.router.pulse(peer, leader);
       },
     });
     return this.#overheard(self, links);
   }
 
   readonly #sendPulse = (leader: ReplicaId | undefined): void => {
-    if (this.supports >= SINCE.pulses) this.#network.sendPulse(this.place, leader);
+    this.#network.sendPulse(this.place, leader);
   };
 
   /**
@@ -377,23 +368,28 @@ export class Machine {
 
   /** What the replica reports in its hello. */
   get #memoryFigures(): MemoryFigures {
-    if (this.supports < SINCE.scriptMemory) return {};
     return { scriptMemory: this.affordableScriptBytes, dataMemory: this.dataBytes };
   }
 
   #linkUp(peer: ReplicaId): void {
     const replica = this.replica;
     const other = this.#owner.machines.find(({ id }) => id === peer);
-    if (replica === undefined || other === undefined || !this.#owner.mayLink(this, other)) {
+    const history = other?.replica?.forkGuard.position;
+    if (
+      replica === undefined ||
+      other === undefined ||
+      history === undefined ||
+      !this.#owner.mayLink(this, other)
+    ) {
       this.#waiting.add(peer);
       return;
     }
-    const fork = replica.forkGuard.judge(peer, other.history);
+    const fork = replica.forkGuard.judge(peer, history);
     assert(fork === undefined, `ForksNeverMerge: ${fork}`);
     this.#linked.add(peer);
     replica.router.hello(peer, {
       cluster: other.replica?.peerRegistry.cluster,
-      ...other.history,
+      history,
       supports: other.supports,
       ...other.#memoryFigures,
     });

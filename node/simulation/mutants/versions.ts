@@ -3,22 +3,21 @@ import type { Mutant } from './mutant.ts';
 
 const GATE = 'src/replica/writes/version-gate.ts';
 const GATE_TESTS = 'src/replica/writes/version-gate.test.ts';
-const NEEDED = 'src/kv/execution/version-needed.ts';
 
 export const VERSION_MUTANTS: readonly Mutant[] = [
   {
-    name: 'version: raised before all members support it',
-    file: 'src/replica/members/cluster-version-upgrade.ts',
-    replace: 'configuration.members.every(({ id }) => this.supports(id) >= version)',
-    by: 'configuration.members.some(({ id }) => this.supports(id) >= version)',
-    why: 'a member of an older release gets entries that it cannot apply',
-  },
-  {
     name: 'version: rises without a request',
     file: 'src/replica/members/cluster-version-upgrade.ts',
-    replace: 'version > VERSION_AUTOMATIC_MAX || ',
-    by: '',
+    replace: 'configurations.isServed ||',
+    by: 'configurations.version === VERSION ||',
     why: 'the previous release can no longer take over, although nobody has finished the upgrade',
+  },
+  {
+    name: 'version: the leader proposes writes below the served version',
+    file: 'src/replica/proposals/proposer.ts',
+    replace: 'if (!this.#core.configurations.isServed) return;\n    if (!mayWrite',
+    by: 'if (!mayWrite',
+    why: 'a request runs under the rules of an old version, which no server follows any more',
   },
   {
     name: 'version: a request ignores the members',
@@ -26,27 +25,6 @@ export const VERSION_MUTANTS: readonly Mutant[] = [
     replace: 'if (obstacles.length > 0) return',
     by: 'if (obstacles.length < 0) return',
     why: 'a member of an older release gets entries that it cannot apply',
-  },
-  {
-    name: 'version: gate admits every command',
-    file: GATE,
-    replace: 'if (isAgreedOn(code, args, version())) return write(code, args, sink, token);',
-    by: 'if (version() > 0) return write(code, args, sink, token);',
-    why: 'the log contains a command that an older release does not know',
-  },
-  {
-    name: 'version: wrapped commands are not checked',
-    file: NEEDED,
-    replace: 'version = Math.max(version, versionNeeded(inner.code, inner.args));',
-    by: 'version = Math.max(version, Math.min(0, inner.code));',
-    why: 'a transaction brings a new command into the log of an older cluster',
-  },
-  {
-    name: 'version: new options are not checked',
-    file: NEEDED,
-    replace: 'Math.max(command.since, command.versionOfArguments?.(args) ?? 0)',
-    by: 'command.since',
-    why: 'a newer replica executes an option that an older one rejects',
   },
   {
     name: 'version: later write overtakes a held one',

@@ -2,7 +2,6 @@
  * The language of scenarios: one command a line.
  *
  *     cluster 3 [alpha 2]     replicas A, B, C, each knowing the configuration as slot 1
- *     cluster 3 version 6     the same in another cluster version than 2
  *     spare D                 a fresh replica, with links to all others
  *     tick [A] 700            time passes, for all or for one
  *     campaign A              A's clock advances until it starts an election
@@ -53,8 +52,7 @@ function runCommands(world: World, lines: readonly string[]): string {
 }
 
 const COMMANDS: Readonly<Record<string, (world: World, words: readonly string[]) => void>> = {
-  cluster: (world, words) =>
-    world.form(number(words[0]), option(words, 'alpha', 256), option(words, 'version', 2)),
+  cluster: (world, words) => world.form(number(words[0]), option(words, 'alpha', 256)),
   tick: (world, words) =>
     world.tick(words.length === 1 ? world.all : [world.replica(id(words[0]))], number(words.at(-1))),
   campaign: (world, words) => world.campaign(world.replica(id(words[0]))),

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
+import { VERSION } from '../../src/paxos/cluster-version.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Value } from '../../src/paxos/entry.ts';
 import type { Chosen, Envelope, Event, Message } from '../../src/paxos/message.ts';
@@ -49,10 +50,10 @@ export class World {
   }
 
   /** Creates replicas that know only their configuration, which is in slot 1. */
-  form(replicaCount: number, alpha: number, version: number): void {
+  form(replicaCount: number, alpha: number): void {
     for (let id = 1; id <= replicaCount; id += 1) this.#replicas.push(new ScenarioReplica(id, this.#onStart));
     const configuration: Configuration = {
-      version,
+      version: VERSION,
       alpha,
       members: this.#replicas.map(({ id }) => ({ id, voter: true, addresses: ADDRESSES })),
       removed: [],

@@ -1,10 +1,7 @@
 /** The parameters of a run with standby clusters. */
-import { VERSION } from '../../src/paxos/cluster-version.ts';
+import { VERSION, VERSION_SERVED_MIN } from '../../src/paxos/cluster-version.ts';
 import type { RunOptions, World } from '../groups/world.ts';
 import type { Random } from '../random.ts';
-
-/** The oldest cluster version that a standby can follow. */
-const FOLLOWED_VERSION_OLDEST = 4;
 
 export interface StandbyRunOptions extends RunOptions {
   readonly standbys: number;
@@ -19,9 +16,7 @@ export function drawStandbyRunOptions(random: Random): StandbyRunOptions {
   return {
     standbys: random.chance(0.15) ? 2 : 1,
     largeGroupShare: random.chance(0.27) ? 0.6 : 0,
-    firstVersion: random.chance(0.2)
-      ? random.fork('version').integer(FOLLOWED_VERSION_OLDEST, VERSION - 1)
-      : VERSION,
+    firstVersion: random.chance(0.2) ? VERSION_SERVED_MIN : VERSION,
     replicatorsPerGroup: random.pick([1, 1, 2]),
     delayMeanMs: random.pick([0.3, 1, 2]),
     messageFaultShare: random.pick([0, 0.02, 0.08]),

@@ -54,9 +54,8 @@ const LONG_CODE = 0;
 const LONG_CODE_BYTES = 3;
 const ONE_BYTE_CODES = 256;
 /**
- * These codes are for commands that replicas log by themselves. Releases before 0.3.0 replay their log before
- * they compare versions, and crash on an unknown code. They skip a `kv.nop` with arguments, and so get far
- * enough to report that they are too old.
+ * These codes are for commands that replicas log by themselves. The stored format writes each of them as a
+ * `kv.nop` with arguments.
  */
 const FIRST_BOOKKEEPING_CODE = 221;
 const BOOKKEEPING_CODE_DIGITS = 3;

@@ -13,7 +13,7 @@
  *     7  accepted         ballot · mark 6 · gap 1 · clock ms 6
  *     8  heartbeat        ballot · from 6 · chosen 6 · round 6 · [lease ms 4]
  *     9  heartbeatReply   ballot · round 6 · mark 6 · clock ms 6 · [lease granted 1]
- *     10 readIndexRequest id 6 · promised ballot, left out below version 3
+ *     10 readIndexRequest id 6 · promised ballot, left out if there is none
  *     11 readIndexReply   id 6 · index 6
  *     12 fetch            from 6
  *     13 chosen           entries

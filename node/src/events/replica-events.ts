@@ -92,6 +92,7 @@ export type NoticeName =
   | 'read-failed'
   | 'request-refused'
   | 'script-budget-too-large'
+  | 'version-not-served'
   | 'safe-quota-not-enforced'
   | 'data-quota-overridden'
   | 'version-held'

@@ -12,6 +12,7 @@ import {
   refusalOf,
 } from './hello.ts';
 import type { Hello } from './hello.ts';
+import { PASSED_FIELDS } from './testing/hello-fields.ts';
 
 const ADDRESSES = {
   host: 'node-1.peers',
@@ -32,7 +33,7 @@ const MINE: Hello = {
   start: 3,
   promised: { round: 7, replica: 0xb0b },
   held: 41,
-  supports: 2,
+  ...PASSED_FIELDS,
   addresses: ADDRESSES,
   nonce: undefined,
 };
@@ -62,7 +63,10 @@ const hellos: fc.Arbitrary<Hello> = fc.record(
       { noNullPrototype: true },
     ),
     held: fc.integer({ min: 0, max: 2 ** 48 - 1 }),
-    supports: fc.nat(),
+    supports: fc.integer({ min: 7, max: 1_000 }),
+    scriptMemory: fc.nat(),
+    dataMemory: fc.nat(),
+    history: fc.constant(PASSED_FIELDS.history),
     addresses: fc.constant(ADDRESSES),
     nonce: fc.option(fc.stringMatching(/^[0-9a-f]{64}$/), { nil: undefined }),
   },
@@ -106,6 +110,9 @@ test('parseHello() names the field, the value and the rule', () => {
     ['sender', '000000000000', /hello\.sender must not be zero/],
     ['process', undefined, /hello\.process must be 16 hexadecimal digits: it is undefined/],
     ['receiver', 7, /hello\.receiver must be 12 hexadecimal digits: it is 7/],
+    ['supports', 6, /a release before 0\.6\.0, so stop all replicas .*: it is 6$/],
+    ['supports', undefined, /a release before 0\.6\.0/],
+    ['history', undefined, /hello\.history must be a record/],
     ['bootstrapped', 1, /hello\.bootstrapped must be a boolean: it is 1/],
     ['initialMembers', 'all', /hello\.initialMembers must be null or a list .*: it is "all"/],
     ['addresses', { ...ADDRESSES, redisPort: 0 }, /redisPort must be an integer from 1 to 65535: it is 0/],

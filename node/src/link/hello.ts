@@ -4,11 +4,12 @@
  * fields. Frames after it are binary. `docs/internals/protocol.md` has the fields one by one.
  */
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
+import { VERSION_SERVED_MIN } from '../paxos/cluster-version.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { EpochPosition, HistoryPosition } from '../paxos/rollback-detector.ts';
 import { decodeAddresses } from '../codec/configuration.ts';
 import { InvalidInput } from '../../lib/errors.ts';
-import { BALLOT_NONE, ballotText, replicaText } from '../paxos/ballot.ts';
+import { ballotText, replicaText } from '../paxos/ballot.ts';
 
 export const PROTOCOL = 'paxoskv-peer';
 export const VERSION = 1;
@@ -56,14 +57,13 @@ export interface Hello {
   /** The replica that the sender connects to; undefined in a probe. */
   readonly receiver: ReplicaId | undefined;
   readonly bootstrapped: boolean;
-  /** Undefined when the sender belongs to a cluster or runs an older release. */
+  /** Undefined when the sender belongs to a cluster. */
   readonly intent: Intent | undefined;
-  /** What the sender's disk held when its process started (see `DiskState`). Older releases send start 0. */
+  /** What the sender's disk held when its process started (see `DiskState`). */
   readonly start: number;
   readonly promised: Ballot;
   readonly held: Slot;
-  /** Releases before 0.6.0 leave it out. */
-  readonly history?: HistoryPosition | undefined;
+  readonly history: HistoryPosition;
   /** Where the sender can be reached. */
   readonly addresses: Addresses;
   /**
@@ -74,13 +74,10 @@ export interface Hello {
   readonly supports: number;
   /** The value of `--max-cluster-version`, if it is given. */
   readonly versionMax?: number | undefined;
-  /**
-   * The largest memory budget of scripts that the sender can afford, in bytes. Releases before 0.3.0 leave it
-   * out.
-   */
-  readonly scriptMemory?: number | undefined;
+  /** The largest memory budget of scripts that the sender can afford, in bytes. */
+  readonly scriptMemory: number;
   /** The largest data size that the sender can hold, in bytes. */
-  readonly dataMemory?: number | undefined;
+  readonly dataMemory: number;
   /** Only in the reply to a probe: why the sender would refuse a link to the probing process. */
   readonly objection?: ObjectionKind | undefined;
   /** 64 random hexadecimal digits, new for each hello. Undefined if the sender has no cluster secret. */
@@ -109,7 +106,7 @@ export function encodeHello(hello: Hello): string {
     start: hello.start,
     promised: ballotText(hello.promised),
     held: hello.held,
-    history: hello.history && {
+    history: {
       ...encodePosition(hello.history),
       forkPoints: hello.history.forkPoints.map(encodePosition),
     },
@@ -131,6 +128,7 @@ export function parseHello(value: unknown): Hello {
   const fields = value as Record<string, unknown>;
   only(fields, 'protocol', PROTOCOL);
   only(fields, 'version', VERSION);
+  const supports = parseSupports(fields['supports']);
   const nonce = parseNonce(fields);
   const bootstrapped = fields['bootstrapped'];
   if (typeof bootstrapped !== 'boolean') {
@@ -148,19 +146,22 @@ export function parseHello(value: unknown): Hello {
     bootstrapped,
     intent: parseIntent(fields),
     ...parseDiskState(fields),
-    ...parseHistory(fields['history']),
-    // Version 1 has no such field.
-    supports: fields['supports'] === undefined ? 1 : count(fields['supports'], 'supports'),
+    history: parseHistory(fields['history']),
+    supports,
     ...(fields['versionMax'] === undefined ? {} : { versionMax: count(fields['versionMax'], 'versionMax') }),
-    ...(fields['scriptMemory'] === undefined
-      ? {}
-      : { scriptMemory: count(fields['scriptMemory'], 'scriptMemory') }),
-    ...(fields['dataMemory'] === undefined ? {} : { dataMemory: count(fields['dataMemory'], 'dataMemory') }),
+    scriptMemory: count(fields['scriptMemory'], 'scriptMemory'),
+    dataMemory: count(fields['dataMemory'], 'dataMemory'),
     addresses: decodeAddresses(fields['addresses']),
     ...(fields['announces'] === true ? { announces: true } : {}),
     ...parseObjection(fields['objection']),
     ...nonce,
   };
+}
+
+function parseSupports(value: unknown): number {
+  if (value !== undefined && count(value, 'supports') >= VERSION_SERVED_MIN) return value as number;
+  const rule = `must be at least ${VERSION_SERVED_MIN}: the sender runs a release before 0.6.0, so stop all replicas and start them with the new release, or upgrade to 0.6.0 first (docs/operate/older-data.md)`;
+  throw new InvalidInput('hello.supports', value, rule);
 }
 
 /** A later release may know more objections. They make the probing process wait. */
@@ -171,7 +172,7 @@ function parseObjection(value: unknown): Pick<Hello, 'objection'> {
 }
 
 function parseIntent({ initialMembers: members, joins }: Record<string, unknown>): Intent | undefined {
-  if (members === undefined || members === null) return undefined;
+  if (members === null) return undefined;
   if (!Array.isArray(members) || members.length > INITIAL_MEMBERS_MAX) {
     const rule = `must be null or a list of at most ${INITIAL_MEMBERS_MAX} replicas`;
     throw new InvalidInput('hello.initialMembers', members, rule);
@@ -181,7 +182,6 @@ function parseIntent({ initialMembers: members, joins }: Record<string, unknown>
 }
 
 function parseDiskState(fields: Record<string, unknown>): Pick<Hello, 'start' | 'promised' | 'held'> {
-  if (fields['start'] === undefined) return { start: 0, promised: BALLOT_NONE, held: 0 };
   return {
     start: count(fields['start'], 'start'),
     promised: parseBallot(fields['promised'], 'promised'),
@@ -193,8 +193,7 @@ function encodePosition(position: EpochPosition): object {
   return { ...position, epoch: ballotText(position.epoch) };
 }
 
-function parseHistory(value: unknown): Pick<Hello, 'history'> {
-  if (value === undefined) return {};
+function parseHistory(value: unknown): HistoryPosition {
   const position = parsePosition(value, 'history');
   const { configuredFrom, isMember, forkPoints } = value as Record<string, unknown>;
   if (typeof isMember !== 'boolean')
@@ -202,12 +201,10 @@ function parseHistory(value: unknown): Pick<Hello, 'history'> {
   if (!Array.isArray(forkPoints))
     throw new InvalidInput('hello.history.forkPoints', forkPoints, 'must be a list');
   return {
-    history: {
-      ...position,
-      configuredFrom: count(configuredFrom, 'history.configuredFrom'),
-      isMember,
-      forkPoints: forkPoints.map((point: unknown) => parsePosition(point, 'history.forkPoints')),
-    },
+    ...position,
+    configuredFrom: count(configuredFrom, 'history.configuredFrom'),
+    isMember,
+    forkPoints: forkPoints.map((point: unknown) => parsePosition(point, 'history.forkPoints')),
   };
 }
 

@@ -11,7 +11,7 @@ export interface Location {
   readonly ip: string;
 }
 
-/** It is sent in a pong, and is longer than the pongs that releases up to 0.4.0 act on. */
+/** It is sent in a pong. */
 export function encodeLocation({ replica, ip }: Location): string {
   return `${replicaText(replica)} at ${ip}`;
 }

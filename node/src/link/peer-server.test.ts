@@ -11,6 +11,7 @@ import { PeerServer, PENDING_CONNECTIONS_MAX } from './peer-server.ts';
 import { encodeHello } from './hello.ts';
 import type { Hello } from './hello.ts';
 import { LINK_TIMING } from './link-timing.ts';
+import { PASSED_FIELDS } from './testing/hello-fields.ts';
 
 const HELLO: Hello = {
   purpose: 'consensus',
@@ -23,7 +24,7 @@ const HELLO: Hello = {
   start: 3,
   promised: { round: 7, replica: 0xb0b },
   held: 41,
-  supports: 2,
+  ...PASSED_FIELDS,
   addresses: {
     host: '127.0.0.1',
     peerPort: 1,

@@ -3,8 +3,7 @@
  * thread writes to the outgoing one, and the main thread reads the incoming one.
  *
  * Each end sends a random ticket over the consensus connection, and admits the pulse connection that presents
- * it. The liveness thread therefore needs neither the cluster secret nor a handshake. Releases before 0.3.0
- * ignore tickets and issue none.
+ * it. The liveness thread therefore needs neither the cluster secret nor a handshake.
  */
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';

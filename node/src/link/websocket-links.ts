@@ -47,14 +47,14 @@ export interface Identity {
   /** The cluster that this replica would bootstrap. Undefined if it already belongs to one. */
   readonly intent?: Intent | undefined;
   readonly diskState: DiskState;
-  readonly history?: HistoryPosition | undefined;
+  readonly history: HistoryPosition;
   /** The newest cluster version that this program supports. */
   readonly supports: number;
   /** The value of `--max-cluster-version`, if it is given. */
   readonly versionMax?: number | undefined;
   /** See `Hello`. */
-  readonly scriptMemory?: number;
-  readonly dataMemory?: number;
+  readonly scriptMemory: number;
+  readonly dataMemory: number;
 }
 
 export interface Peer extends PeerTarget {
@@ -282,20 +282,18 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerPortOwner {
   // Builds this replica's hello, for the peer server and the peer links.
 
   myHello(purpose: Purpose, receiver: ReplicaId | undefined): Hello {
-    const { cluster, replica, bootstrapped, intent, diskState, supports, ...limits } =
-      this.#options.identity();
-    const { versionMax, scriptMemory, dataMemory, history } = limits;
+    const { replica, intent, diskState, versionMax, ...identity } = this.#options.identity();
     const { addresses, announces, secrets, isSecretOptional } = this.#options;
     const nonce = secrets === undefined ? undefined : generateNonce();
-    const own = { cluster, sender: replica, bootstrapped, intent, ...diskState, addresses, supports };
     return {
       purpose,
       receiver,
-      ...own,
+      ...identity,
+      ...diskState,
+      sender: replica,
+      intent,
+      addresses,
       ...(versionMax === undefined ? {} : { versionMax }),
-      ...(scriptMemory === undefined ? {} : { scriptMemory }),
-      ...(dataMemory === undefined ? {} : { dataMemory }),
-      ...(history === undefined ? {} : { history }),
       nonce,
       ...(isSecretOptional && { isSecretOptional }),
       ...(announces === true ? { announces } : {}),

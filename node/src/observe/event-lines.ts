@@ -76,6 +76,7 @@ export const LINE_LEVELS = {
   'read-failed': 'error',
   'request-refused': 'info',
   'script-budget-too-large': 'warn',
+  'version-not-served': 'error',
   'plaintext-allowed': 'warn',
   'safe-quota-not-enforced': 'warn',
   'data-quota-overridden': 'warn',

@@ -15,12 +15,7 @@ export const VERSION = 8;
  * proposes nothing but the next version (invariant ServesOneVersion).
  */
 export const VERSION_SERVED_MIN = 7;
-/**
- * A cluster rises to this version as soon as all members support it. It passes it only on request, because the
- * previous release cannot take over afterwards (invariant NoSilentRise).
- */
-export const VERSION_AUTOMATIC_MAX = 6;
-/** The oldest version whose clusters this program can join and upgrade. */
+/** The oldest version whose entries this program can apply. */
 export const VERSION_OLDEST = 1;
 
 /**
@@ -131,6 +126,8 @@ export const SINCE = {
   importGuards: 8,
   /** Cursors have a share of their own, and their rows are computed outside the log. */
   cursorShare: 8,
+  /** The leader ends an exemption from the memory budget by itself. */
+  lapsingExemptions: 8,
 } as const;
 
 /**
@@ -139,3 +136,8 @@ export const SINCE = {
 export const OLDER_RELEASE = 'a member runs an older release, which does not support this: upgrade it first';
 /** The same for clients, whose request may also fail because the version is held. */
 export const VERSION_TOO_LOW = `${OLDER_RELEASE}. If all members are upgraded, remove --max-cluster-version if it is set, and run paxosctl upgrade finish (on Kubernetes, remove spec.engine.maxClusterVersion, and set spec.clusterVersion)`;
+
+/** Why a replica serves no client beside peers that keep the cluster below `VERSION_SERVED_MIN`. */
+export function notServedText(version: number): string {
+  return `the cluster uses version ${version}, but this release serves only from version ${VERSION_SERVED_MIN} on: run paxosctl upgrade finish of release 0.6.0, or stop all replicas and start them with this release (docs/operate/older-data.md)`;
+}

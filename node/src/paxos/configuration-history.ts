@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { ReplicaId, Slot } from './ballot.ts';
 import { type Configuration, isQuorum, type Member, type ActiveConfiguration } from './configuration.ts';
 import type { Value } from './entry.ts';
-import { VERSION_OLDEST } from './cluster-version.ts';
+import { VERSION_OLDEST, VERSION_SERVED_MIN } from './cluster-version.ts';
 
 const NO_REPLICAS: readonly ReplicaId[] = [];
 
@@ -31,6 +31,11 @@ export class ConfigurationHistory {
   /** The version that the cluster has agreed on, as far as it is known here: see `cluster-version.ts`. */
   get version(): number {
     return this.latest?.version ?? VERSION_OLDEST;
+  }
+
+  /** Whether the version is known to be one at which requests may run (invariant ServesOneVersion). */
+  get isServed(): boolean {
+    return this.version >= VERSION_SERVED_MIN;
   }
 
   /** The maximum number of slots in flight, or 0 while no configuration is known. */

@@ -17,7 +17,6 @@ import type { StepBuilder } from './step.ts';
 import { ReplicationStream } from './replication-stream.ts';
 import type { Timing } from './timing.ts';
 import { learnByVotes, ownVote } from './votes.ts';
-import { SINCE } from './cluster-version.ts';
 
 /** The first slot that the first configuration applies to: its entry is slot 1. */
 export const FIRST_CONFIGURED: Slot = 2;
@@ -102,9 +101,7 @@ export class Leader {
     this.#recovered = [...recovered];
     this.#last = acceptor.chosen;
     this.#ownDisk = new OwnDiskTimer(timing, nowMs);
-    this.#lease = new LeaseTerm(
-      lease && acceptor.configurations.version >= SINCE.leases ? timing.leaseMs : 0,
-    );
+    this.#lease = new LeaseTerm(lease ? timing.leaseMs : 0);
     const { latestFrom, alpha } = acceptor.configurations.withValues(acceptor.chosen, recovered);
     // No configuration applies before the first one. Until the others have received it, only the bootstrapped
     // replica responds.
@@ -498,7 +495,7 @@ export class Leader {
     // Reads under the lease need no round trip, and must not have to wait for one because of this.
     if (nowMs - this.#leaseReadAtMs < LEASE_READERS_MS) return;
     const mark = Math.min(this.#acceptor.durableThrough, this.#announceAt);
-    if (mark <= this.readIndex || this.#acceptor.configurations.version < SINCE.announcedVotes) return;
+    if (mark <= this.readIndex) return;
     const vote = ownVote(this.ballot, mark);
     for (const progress of this.#stream.progress.values()) {
       if (!this.#learnsByVotes(progress, mark)) continue;

@@ -33,7 +33,7 @@ export interface Prepare {
    * ignore the lease of that ballot for this prepare. A lease of a later leader still binds them.
    *
    * If it equals `ballot`, the sender leads only with the promises of all voters and connected peers, because
-   * it or a peer is quarantined. Earlier releases treat this as an ordinary prepare.
+   * it or a peer is quarantined.
    */
   readonly transferredFrom: Ballot;
 }

@@ -14,7 +14,6 @@ import { ExcusedPauses } from './excused-pauses.ts';
 import { Leader, type LeaderOptions } from './leader.ts';
 import { LeaderStickiness } from './leader-stickiness.ts';
 import type { Accept, Accepted, Event, Heartbeat, Message, Prepare, Step } from './message.ts';
-import { SINCE } from './cluster-version.ts';
 import {
   isQuarantineProbe,
   isUnanimous,
@@ -715,8 +714,7 @@ export class Paxos {
   #onRead(id: number, out: StepBuilder): void {
     if (this.#role.kind === 'leading') return this.#role.onRead(id, this.#nowMs, out);
     // The leader counts the ballot as this replica's answer to a heartbeat.
-    const namesBallot = this.configurations.version >= SINCE.ballotsInReads && this.#mayAnswerLeader();
-    const promised = namesBallot ? this.promised : BALLOT_NONE;
+    const promised = this.#mayAnswerLeader() ? this.promised : BALLOT_NONE;
     this.#remoteReads.ask(id, this.leader, promised, this.pausableMs, out);
   }
 

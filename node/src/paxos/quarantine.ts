@@ -16,8 +16,6 @@
  *   Copies that are a quorum by themselves also wait for every named peer, without a time limit (invariant
  *   CopiesAwaitNamedPeers). They elect one of them, in a round that sets their history apart.
  * - Forgotten leases: the quarantine lasts at least as long as a lease.
- *
- * The replica uses only messages that earlier releases understand.
  */
 import type { Acceptor } from './acceptor.ts';
 import { type Ballot, BALLOT_NONE, type ReplicaId, sameBallot, type Slot } from './ballot.ts';

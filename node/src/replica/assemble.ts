@@ -1,6 +1,8 @@
 /**
- * Builds a replica from its parts, in layers: each layer uses only the layers before it. The loop is built
- * last, so the parts reach it through `Turn`, which they must not call while they are being constructed.
+ * Builds a replica from its parts, in layers: each layer uses only the layers before it, and each part is
+ * given the parts that it needs by name. The few references to later parts are assignments after the
+ * construction. The loop is built last, so the parts reach it through `Turn`, which they must not call while
+ * they are being constructed.
  */
 import { FlowControl } from '../flow/flow-control.ts';
 import { COST_BYTES, REQUEST_BYTES } from '../flow/limits.ts';
@@ -96,7 +98,7 @@ export interface AssembledReplica {
 }
 
 export function assembleReplica(options: ReplicaOptions): AssembledReplica {
-  const { self, clock, observe, log, links, applier, pendingWrites, largeScripts } = options;
+  const { self, observe, log, applier, memory } = options;
   const turn: Turn = {
     step: (event) => loop.step(event),
     wake: () => loop.wake(),
@@ -107,63 +109,52 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   };
   applier.store.scripts.onLog = (bytes) =>
     observe({ kind: 'notice', name: 'script-log', text: Buffer.from(bytes, 'latin1').toString() });
-  const base = buildBase(options, () => membership.sickDiskTransfer.expectsSuccessor);
-  const membership: Membership = buildMembership(options, turn, base);
-  const requests = buildRequestPaths(options, turn, { ...base, ...membership });
-  const state = buildStateKeeping(options, turn, { ...base, ...membership, ...requests });
-  const layers = { ...base, ...membership, ...requests, ...state };
+  const base = buildBase(options);
+  const membership = buildMembership(options, turn, base);
+  const requests = buildRequestPaths(options, turn, base, membership);
+  const state = buildStateKeeping(options, turn, base, membership, requests);
+  const layers = { base, membership, requests, state };
   const clients = buildClientService(options, turn, layers);
+  const { core, peerQueries } = base;
+  const { proposer, relay, memoryAgreement } = requests;
   state.replication.onChange(() => {
-    requests.proposer.noteRoleChange();
+    proposer.noteRoleChange();
     clients.noteRoleChange();
   });
-  state.replication.onOwnershipChange((change) => layers.relay.noteOwnershipChange(change));
-  const flowMonitor = new FlowMonitor(layers.flow, { ...layers, applier, pendingWrites, links, clock });
-  const gatewayExpiry = new GatewayExpiry({
-    core: base.core,
-    log,
-    sessions: clients.sessions,
-    applier,
-    observe,
-  });
-  const parts = {
-    ...layers,
-    clients,
-    gatewayExpiry,
-    flowMonitor,
-    log,
-    links,
-    applier,
-    pendingWrites,
-    largeScripts,
-  };
-  const loop: Replica = new Replica(parts, options, options.restored.chosen);
-  const router = new PeerRouter(loop, { ...parts, observe });
-  const { admin, core, peerRegistry, versionUpgrade, drain, snapshots, backups, contentChecks } = parts;
+  state.replication.onOwnershipChange((change) => relay.noteOwnershipChange(change));
+  const gatewayExpiry = new GatewayExpiry({ core, log, sessions: clients.sessions, applier, observe });
+  const loop: Replica = buildLoop(options, layers, clients, gatewayExpiry);
   return {
     loop,
     clients,
     sessions: clients.sessions,
-    router,
-    admin,
-    replication: parts.replication,
-    servingGate: parts.servingGate,
+    router: buildRouter(options, layers, loop),
+    admin: membership.admin,
+    replication: state.replication,
+    servingGate: requests.servingGate,
     core,
     applier,
-    peerRegistry,
-    forkGuard: parts.forkGuard,
-    differences: parts.differences,
-    peerQueries: parts.peerQueries,
-    memoryUpdates: new MemoryUpdates({ ...parts, self, memory: options.memory }),
-    versionUpgrade,
-    quarantine: parts.quarantine,
-    drain,
-    flowMonitor,
-    pacer: parts.flow.pacer,
-    snapshots,
-    backups,
-    contentChecks,
+    peerRegistry: membership.peerRegistry,
+    forkGuard: base.forkGuard,
+    differences: base.differences,
+    peerQueries,
+    memoryUpdates: new MemoryUpdates({ self, memory, peerQueries, memoryAgreement }),
+    versionUpgrade: base.versionUpgrade,
+    quarantine: state.quarantine,
+    drain: membership.drain,
+    flowMonitor: requests.flowMonitor,
+    pacer: requests.flow.pacer,
+    snapshots: state.snapshots,
+    backups: state.backups,
+    contentChecks: state.contentChecks,
   };
+}
+
+interface Layers {
+  readonly base: Base;
+  readonly membership: Membership;
+  readonly requests: RequestPaths;
+  readonly state: StateKeeping;
 }
 
 /** The consensus core, and the state that most other parts share. */
@@ -183,19 +174,17 @@ interface Base {
   readonly differences: Differences;
 }
 
-function buildBase(options: ReplicaOptions, expectsSuccessor: () => boolean): Base {
+function buildBase(options: ReplicaOptions): Base {
   const { self, clock, observe, random, timing, lease, memory } = options;
   // The flow control windows of three replicas may all be waiting for the same disk.
   const { unwrittenBytesMax = Math.min(3 * memory.logBytes, UNWRITTEN_BYTES_MAX) } = options;
-  const { log, applier, pendingWrites } = options;
+  const { log, links, applier, pendingWrites, forkPointStore } = options;
   const windowBytes = memory.logCacheBytes;
   const isCopy = options.copied !== undefined;
   const { startedAtMs, restored } = options;
   const core = new Paxos({ self, timing, lease, random, windowBytes, isCopy, startedAtMs }, restored);
-  const outbox = new Outbox(options.links, observe);
+  const outbox = new Outbox(links, observe);
   const connected = new Set<ReplicaId>();
-  const versionUpgrade = new ClusterVersionUpgrade(self, core, options.versionMax);
-  const { supports } = versionUpgrade;
   const watchdog = new DiskWatchdog(log, observe);
   const identity = new ClusterIdentity(log, options.cluster);
   return {
@@ -205,20 +194,12 @@ function buildBase(options: ReplicaOptions, expectsSuccessor: () => boolean): Ba
     peerQueries: new PeerQueries(core, outbox, connected),
     identity,
     timeKeeper: new TimeKeeper(core, applier, outbox, { self, clock, observe }),
-    versionUpgrade,
+    versionUpgrade: new ClusterVersionUpgrade(self, core, options.versionMax),
     watchdog,
-    disk: new DiskMonitor(core, outbox, {
-      self,
-      log,
-      pendingWrites,
-      unwrittenBytesMax,
-      watchdog,
-      supports,
-      expectsSuccessor,
-    }),
+    disk: new DiskMonitor(core, outbox, { self, log, pendingWrites, unwrittenBytesMax, watchdog }),
     readiness: new Readiness(),
     lifecycle: new Lifecycle(applier, options.divergence),
-    forkGuard: new ForkGuard({ ...options, core, identity, isCopy }),
+    forkGuard: new ForkGuard({ self, core, applier, links, identity, isCopy, forkPointStore }),
     differences: new Differences(clock, observe),
   };
 }
@@ -239,7 +220,7 @@ function buildMembership(
 ): Membership {
   const { self, start, incarnation, addresses, timing, clock, observe } = options;
   const peerRegistry = new PeerRegistry(core, identity, { self, start, incarnation });
-  const memberHealth = new MemberHealth(core, { self, timing, connected, disk, versionUpgrade, turn });
+  const memberHealth = new MemberHealth(core, { self, timing, connected, disk, turn });
   const admin = new ClusterAdmin(core, {
     self,
     addresses,
@@ -255,6 +236,7 @@ function buildMembership(
     core.configurations.latest?.members.some(({ id, voter }) => voter && connected.has(id)) === true;
   const drain = new Drain(core, admin, { observe, hasTransferTarget });
   const sickDiskTransfer = new SickDiskTransfer(core, { self, disk, memberHealth, admin, observe });
+  disk.succession = sickDiskTransfer;
   return { peerRegistry, memberHealth, admin, sickDiskTransfer, drain };
 }
 
@@ -271,29 +253,37 @@ interface RequestPaths {
   readonly staleReads: StaleReads;
   readonly relay: MessageRelay;
   readonly flow: FlowControl;
+  readonly flowMonitor: FlowMonitor;
 }
 
-function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base & Membership): RequestPaths {
-  const { self, incarnation, clock, observe, random, readFailed, applier, pendingWrites } = options;
-  const { core, outbox, connected, timeKeeper, readiness, lifecycle, versionUpgrade } = parts;
+function buildRequestPaths(
+  options: ReplicaOptions,
+  { wake }: Turn,
+  base: Base,
+  { drain }: Membership,
+): RequestPaths {
+  const { self, incarnation, clock, observe, random, readFailed, links, memory } = options;
+  const { applier, pendingWrites, memoryPressure, lease, quorumLossTimeoutMs, standbyNewsMs } = options;
+  const { core, outbox, connected, peerQueries, timeKeeper, readiness, lifecycle, disk, watchdog } = base;
   const readGuard = new ReadGuard(readFailed);
-  const own = { scriptMemory: options.memory.commandBytes, dataMemory: options.memory.dataBytes };
-  const memoryAgreement = new MemoryAgreement(core, {
-    self,
-    own,
-    sharedCeiling: options.sharedCeiling,
-    applier,
-    connected,
-    versionUpgrade,
-    observe,
-  });
   const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
-  const write: WriteAdmission['write'] = (...request) => admission.write(...request);
-  const relay = new MessageRelay(core, outbox, { ...options, readiness, connected, wake, write });
-  const flow = buildFlowControl(options, pendingReads, relay, () => admission.heldWrites.cost);
-  const restartGuard = new RestartGuard({ ...options, core, peerQueries: parts.peerQueries });
+  const queues: LaterQueues = { heldWrites: { cost: 0 }, messages: { cost: 0 } };
+  const flow = buildFlowControl(options, pendingReads, queues);
+  const restartGuard = new RestartGuard({ core, applier, peerQueries, clock, observe, standbyNewsMs });
   const servingGate = new ServingGate(wake);
-  const availability = buildAvailability(options, parts, flow);
+  const availability = new Availability({
+    core,
+    drain,
+    lifecycle,
+    readiness,
+    stalls: flow.stalls,
+    pendingWrites,
+    disk,
+    watchdog,
+    links,
+    lease,
+    quorumLossTimeoutMs,
+  });
   const waitingReads = new WaitingReads({
     store: () => applier.store,
     nowMs: () => clock.nowMs(),
@@ -301,7 +291,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     availability,
     read: (code, args, sink, token) => pendingReads.add(code, args, sink, token, clock.nowMs()),
   });
-  const admission: WriteAdmission = new WriteAdmission({
+  const admission = new WriteAdmission({
     self,
     incarnation,
     clock,
@@ -310,59 +300,109 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     applier,
     pendingWrites,
     waitingReads,
-    versionUpgrade,
+    readiness,
     availability,
     lifecycle,
-    memoryPressure: options.memoryPressure,
+    memoryPressure,
     restartGuard,
     servingGate,
     queue: flow.writes,
     wake,
   });
+  const relay = new MessageRelay(core, outbox, {
+    self,
+    incarnation,
+    applier,
+    clock,
+    memory,
+    readiness,
+    connected,
+    wake,
+    write: (code, args, sink, token) => admission.write(code, args, sink, token),
+  });
+  queues.heldWrites = admission.heldWrites;
+  queues.messages = relay.pending;
+  const { memoryAgreement, proposer } = buildProposer(options, wake, base, flow, relay);
   return {
     availability,
     restartGuard,
     servingGate,
     admission,
     memoryAgreement,
-    proposer: new Proposer(core, applier, pendingWrites, outbox, {
-      ...options,
-      time: timeKeeper,
-      memoryAgreement,
-      isNewCluster: () => versionUpgrade.isNewCluster,
-      subscriptions: relay.broker.subscriptions,
-      pacer: flow.pacer,
-      round: flow.round,
-      wake,
-    }),
+    proposer,
     pendingReads,
     waitingReads,
     staleReads: new StaleReads(core, applier, readiness, { clock, random, time: timeKeeper, readFailed }),
     relay,
     flow,
+    flowMonitor: new FlowMonitor(flow, {
+      core,
+      pendingWrites,
+      pendingReads,
+      relay,
+      proposer,
+      applier,
+      links,
+      outbox,
+      connected,
+      clock,
+      watchdog,
+    }),
   };
 }
 
-function buildAvailability(
-  { pendingWrites, links, lease, quorumLossTimeoutMs }: ReplicaOptions,
-  parts: Base & Membership,
-  { stalls }: FlowControl,
-): Availability {
-  return new Availability({ ...parts, stalls, pendingWrites, links, lease, quorumLossTimeoutMs });
+function buildProposer(
+  options: ReplicaOptions,
+  wake: Turn['wake'],
+  { core, outbox, connected, timeKeeper }: Base,
+  { pacer, round }: FlowControl,
+  { broker }: MessageRelay,
+): Pick<RequestPaths, 'memoryAgreement' | 'proposer'> {
+  const { self, clock, after, observe, applier, pendingWrites, memory, sharedCeiling } = options;
+  const own = { scriptMemory: memory.commandBytes, dataMemory: memory.dataBytes };
+  const memoryAgreement = new MemoryAgreement(core, {
+    self,
+    own,
+    sharedCeiling,
+    applier,
+    connected,
+    observe,
+  });
+  const proposer = new Proposer(core, applier, pendingWrites, outbox, {
+    self,
+    clock,
+    after,
+    observe,
+    batchEagerBytes: options.batchEagerBytes,
+    dataQuotaBytes: options.dataQuotaBytes,
+    traceHook: options.traceHook,
+    time: timeKeeper,
+    memoryAgreement,
+    subscriptions: broker.subscriptions,
+    pacer,
+    round,
+    wake,
+  });
+  return { memoryAgreement, proposer };
+}
+
+/** The queues that flow control bounds, but that are built after it because they depend on it. */
+interface LaterQueues {
+  heldWrites: { readonly cost: number };
+  messages: { readonly cost: number };
 }
 
 function buildFlowControl(
   options: ReplicaOptions,
   pendingReads: PendingReads,
-  relay: MessageRelay,
-  heldCost: () => number,
+  queues: LaterQueues,
 ): FlowControl {
   const { applier, pendingWrites, memory, memoryPressure, defer } = options;
   const flow = new FlowControl({
-    writesInFlight: () => pendingWrites.cost + heldCost(),
+    writesInFlight: () => pendingWrites.cost + queues.heldWrites.cost,
     writeBytesInFlight: () =>
-      pendingWrites.bytes + REQUEST_BYTES * pendingWrites.count + COST_BYTES * heldCost(),
-    readsInFlight: () => pendingReads.cost + relay.pending.cost,
+      pendingWrites.bytes + REQUEST_BYTES * pendingWrites.count + COST_BYTES * queues.heldWrites.cost,
+    readsInFlight: () => pendingReads.cost + queues.messages.cost,
     costs: pendingWrites.costs,
     // The log has to hold the flow control windows of several replicas at once.
     get windowBytesMax() {
@@ -392,27 +432,45 @@ interface StateKeeping {
 function buildStateKeeping(
   options: ReplicaOptions,
   turn: Turn,
-  parts: Base & Membership & RequestPaths,
+  base: Base,
+  { peerRegistry }: Membership,
+  { admission, proposer, relay, flow, memoryAgreement, restartGuard, servingGate }: RequestPaths,
 ): StateKeeping {
-  const { clock, observe, defer, throttle, log, applier, pendingWrites, verifyIntervalMs } = options;
-  const { core, outbox, peerRegistry, admission, proposer, relay } = parts;
-  const snapshots = buildSnapshotKeeper(options, turn, parts);
+  const { self, clock, observe, defer, throttle, log, applier, pendingWrites, verifyIntervalMs } = options;
+  const { core, outbox, connected, peerQueries, differences, timeKeeper, disk } = base;
+  const snapshots = buildSnapshotKeeper(options, turn, base);
   const backups = new Backups(applier, core, () => peerRegistry.cluster, options);
   const contentChecks = new ContentChecks(
     { core, backups, write: (code, args, sink, token) => admission.write(code, args, sink, token) },
     { applier, clock, observe, defer, throttle, verifyIntervalMs },
   );
-  const digestComparison = new DigestComparison({ ...options, ...parts, contentChecks, wake: turn.wake });
+  const digestComparison = new DigestComparison({
+    self,
+    clock,
+    core,
+    applier,
+    contentChecks,
+    peerQueries,
+    differences,
+    wake: turn.wake,
+  });
   applier.onReplayedCheck = (primary, { slot }) =>
     contentChecks.beginReplayed(primary, (onAbort) => backups.openReplayed(primary, slot, onAbort));
   // The log has been replayed by now, so a restart does not report its flushes again.
   applier.onFlushed = new FlushReporter(applier.store.tallies, observe).report;
   const replication = new ReplicationService({
-    ...parts,
-    retention: snapshots.retention,
-    clock,
-    self: options.self,
+    self,
+    core,
     applier,
+    admission,
+    peerRegistry,
+    timeKeeper,
+    memoryAgreement,
+    disk,
+    retention: snapshots.retention,
+    restartGuard,
+    servingGate,
+    clock,
     observe,
     memoryPressure: options.memoryPressure,
   });
@@ -424,7 +482,7 @@ function buildStateKeeping(
     deliveries: relay.deliveries,
     beginCheck: () => contentChecks.begin(),
     endSlot: () => replication.review(),
-    pacer: parts.flow.pacer,
+    pacer: flow.pacer,
     get backlogBytesMax() {
       return options.memory.logBytes + logCacheBytes;
     },
@@ -448,8 +506,15 @@ function buildStateKeeping(
     digestComparison,
     replication,
     applyLoop,
-    quarantine: new QuarantineMonitor(core, admission, { ...options, step: turn.step }),
-    usageExchange: new UsageExchange({ ...parts, applier, clock }),
+    quarantine: new QuarantineMonitor(core, admission, {
+      copied: options.copied,
+      log,
+      applier,
+      clock,
+      observe,
+      step: turn.step,
+    }),
+    usageExchange: new UsageExchange({ applier, outbox, connected, clock, timeKeeper }),
   };
 }
 
@@ -486,18 +551,142 @@ function buildSnapshotKeeper(options: ReplicaOptions, turn: Turn, base: Base): S
 function buildClientService(
   options: ReplicaOptions,
   turn: Turn,
-  parts: Base & Membership & RequestPaths & StateKeeping,
+  { base, membership, requests, state }: Layers,
 ): ClientService {
   const { self, clock, random, observe, links, log, applier, pendingWrites, memoryPressure } = options;
-  const statusReporter = new StatusReporter({ ...parts, self, clock, links, applier, log, memoryPressure });
+  const { core, connected, timeKeeper, lifecycle, readiness, disk, differences, versionUpgrade } = base;
+  const { peerRegistry, drain, memberHealth } = membership;
+  const { availability, admission, servingGate, pendingReads, waitingReads, staleReads, relay, flow } =
+    requests;
+  const { snapshots, contentChecks, replication } = state;
+  const statusReporter = new StatusReporter({
+    self,
+    clock,
+    links,
+    log,
+    snapshots,
+    admission,
+    waitingReads,
+    connected,
+    core,
+    applier,
+    peerRegistry,
+    contentChecks,
+    replication,
+    differences,
+    lifecycle,
+    drain,
+    readiness,
+    disk,
+    memberHealth,
+    memoryPressure,
+    versionUpgrade,
+  });
   return new ClientService({
-    ...parts,
     clock,
     random,
     observe,
     turn,
+    core,
     applier,
+    timeKeeper,
+    lifecycle,
+    readiness,
+    availability,
+    admission,
+    servingGate,
     pendingWrites,
+    pendingReads,
+    waitingReads,
+    staleReads,
+    relay,
+    flow,
     statusReporter,
+  });
+}
+
+function buildLoop(
+  options: ReplicaOptions,
+  { base, membership, requests, state }: Layers,
+  clients: ClientService,
+  gatewayExpiry: GatewayExpiry,
+): Replica {
+  const { log, links, applier, pendingWrites, largeScripts } = options;
+  const { core, outbox, peerQueries, timeKeeper, forkGuard, versionUpgrade } = base;
+  const { lifecycle, readiness, disk, watchdog } = base;
+  const { peerRegistry, memberHealth, admin, sickDiskTransfer, drain } = membership;
+  const { flowMonitor, proposer, memoryAgreement, relay } = requests;
+  const { backups, applyLoop, snapshots, contentChecks, digestComparison } = state;
+  const { usageExchange, replication, quarantine } = state;
+  const parts = {
+    core,
+    log,
+    links,
+    outbox,
+    peerQueries,
+    timeKeeper,
+    clients,
+    gatewayExpiry,
+    flowMonitor,
+    pendingWrites,
+    proposer,
+    backups,
+    memoryAgreement,
+    relay,
+    applier,
+    applyLoop,
+    snapshots,
+    largeScripts,
+    contentChecks,
+    digestComparison,
+    usageExchange,
+    replication,
+    peerRegistry,
+    forkGuard,
+    memberHealth,
+    admin,
+    sickDiskTransfer,
+    versionUpgrade,
+    quarantine,
+    lifecycle,
+    readiness,
+    disk,
+    watchdog,
+    drain,
+  };
+  return new Replica(parts, options, options.restored.chosen);
+}
+
+function buildRouter(
+  { observe, applier, largeScripts }: ReplicaOptions,
+  { base, membership: { peerRegistry }, requests, state }: Layers,
+  loop: Replica,
+): PeerRouter {
+  const { core, connected, lifecycle, versionUpgrade, peerQueries, forkGuard, disk, timeKeeper } = base;
+  const { memoryAgreement, proposer, relay, flowMonitor, staleReads } = requests;
+  const { applyLoop, catchUpServer, snapshots, digestComparison, usageExchange } = state;
+  return new PeerRouter(loop, {
+    observe,
+    connected,
+    core,
+    applier,
+    lifecycle,
+    applyLoop,
+    peerRegistry,
+    versionUpgrade,
+    memoryAgreement,
+    largeScripts,
+    proposer,
+    catchUpServer,
+    snapshots,
+    relay,
+    peerQueries,
+    digestComparison,
+    forkGuard,
+    disk,
+    timeKeeper,
+    flowMonitor,
+    staleReads,
+    usageExchange,
   });
 }

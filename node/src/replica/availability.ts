@@ -5,7 +5,6 @@
 import type { StallDetector } from '../flow/stall-detector.ts';
 import type { Links } from '../link/links.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
-import { SINCE } from '../paxos/cluster-version.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import type { DiskMonitor } from './health/disk-monitor.ts';
 import type { DiskWatchdog } from './health/disk-watchdog.ts';
@@ -20,7 +19,7 @@ export interface AvailabilityOptions {
   readonly core: Pick<Paxos, 'role' | 'leader' | 'busyPeers' | 'configurations'>;
   readonly drain: Pick<Drain, 'reasons'>;
   readonly lifecycle: Pick<ReadonlyLifecycle, 'isClosed'>;
-  readonly readiness: Pick<Readiness, 'wasCaughtUp'>;
+  readonly readiness: Pick<Readiness, 'wasCaughtUp' | 'versionRefusal'>;
   readonly stalls: Pick<StallDetector, 'lateBeforeMs'>;
   readonly pendingWrites: Pick<PendingWrites, 'hasExpired'>;
   readonly disk: Pick<DiskMonitor, 'full'>;
@@ -56,11 +55,11 @@ export class Availability implements AvailabilityApi, RoutingApi {
   get servesGateways(): boolean {
     const { readiness, drain, lifecycle } = this.#options;
     const isStopping = lifecycle.isClosed || drain.reasons.length > 0;
-    return readiness.wasCaughtUp && !isStopping && this.clusterVersion >= SINCE.resumableSessions;
+    return readiness.wasCaughtUp && !isStopping;
   }
 
   get expectsOpeningFlags(): boolean {
-    return this.clusterVersion >= SINCE.dormantConnections;
+    return true;
   }
 
   get hasQuorum(): boolean {
@@ -130,7 +129,8 @@ export class Availability implements AvailabilityApi, RoutingApi {
     const { core, readiness } = this.#options;
     this.#firstTickMs ??= nowMs;
     const isStuck = this.#isStalled() && nowMs - this.#firstTickMs >= START_GRACE_MS;
-    if (!readiness.wasCaughtUp && core.role !== 'unjoined' && !isStuck) return;
+    const isDecided = readiness.wasCaughtUp || readiness.versionRefusal !== undefined;
+    if (!isDecided && core.role !== 'unjoined' && !isStuck) return;
     this.isStarting = false;
     for (const listener of this.#startListeners) listener();
   }

@@ -13,6 +13,7 @@ import type { Applier } from './apply/applier.ts';
 import type { Availability } from './availability.ts';
 import type { WaitingReads } from './blocking/waiting-reads.ts';
 import type { ReadonlyLifecycle } from './health/lifecycle.ts';
+import type { Readiness } from './health/readiness.ts';
 import type { StatusReporter } from './status/status.ts';
 import { LEADERLESS_GRACE_MS, READ_WORK_MAX } from './limits.ts';
 import type { FlowControl } from '../flow/flow-control.ts';
@@ -39,6 +40,7 @@ export interface ClientServiceOptions {
   readonly applier: Pick<Applier, 'store' | 'applied' | 'isPrimary' | 'notPrimary'>;
   readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
   readonly lifecycle: ReadonlyLifecycle;
+  readonly readiness: Pick<Readiness, 'versionRefusal'>;
   readonly availability: Availability;
   readonly admission: WriteAdmission;
   readonly servingGate: ServingGate;
@@ -198,29 +200,29 @@ export class ClientService implements ReplicaApi {
     this.#options.admission.heldWrites.review();
   }
 
-  /** Fails the requests that cannot proceed for lack of a leader, a quorum or progress. */
+  /** Fails the requests that cannot proceed for lack of a leader, a quorum, progress or a served version. */
   expireRequests(nowMs: number): void {
     const { pendingWrites, pendingReads, relay, core, flow } = this.#options;
     const { lateBeforeMs } = flow.stalls;
     pendingWrites.expire(lateBeforeMs);
     relay.pending.expire(lateBeforeMs);
     if (pendingReads.count > 0) pendingReads.expire(lateBeforeMs);
-    if (core.leader !== undefined) {
-      this.#leaderlessSinceMs = undefined;
-      return;
-    }
-    this.#leaderlessSinceMs ??= nowMs;
-    if (nowMs - this.#leaderlessSinceMs < LEADERLESS_GRACE_MS) return;
-    pendingWrites.refuseUnsubmitted(NO_LEADER);
-    this.#options.admission.heldWrites.refuseAll(NO_LEADER);
-    pendingReads.refuseQueued(nowMs, NO_LEADER);
+    const { versionRefusal } = this.#options.readiness;
+    if (versionRefusal !== undefined) relay.pending.expire(Infinity);
+    this.#leaderlessSinceMs = core.leader === undefined ? (this.#leaderlessSinceMs ?? nowMs) : undefined;
+    const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= LEADERLESS_GRACE_MS;
+    const reason = isLeaderless ? NO_LEADER : versionRefusal;
+    if (reason === undefined) return;
+    pendingWrites.refuseUnsubmitted(reason);
+    this.#options.admission.heldWrites.refuseAll(reason);
+    pendingReads.refuseQueued(nowMs, reason);
   }
 
   /** Asks the core for one read index that covers all queued reads. Called in every turn. */
   startReadRound(): void {
     const { pendingReads, admission, core, clock, turn } = this.#options;
     admission.arrivalClock.advance();
-    if (!pendingReads.hasQueued || core.leader === undefined) return;
+    if (!pendingReads.hasQueued || core.leader === undefined || !core.configurations.isServed) return;
     const nowMs = clock.nowMs();
     turn.step({ kind: 'read', id: pendingReads.startRound(nowMs), nowMs });
   }

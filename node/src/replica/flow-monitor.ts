@@ -3,7 +3,6 @@ import type { FlowControl } from '../flow/flow-control.ts';
 import { SlowRounds } from '../flow/slow-rounds.ts';
 import type { Links } from '../link/links.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
-import { SINCE } from '../paxos/cluster-version.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import type { Applier } from './apply/applier.ts';
 import type { Outbox } from './peers/outbox.ts';
@@ -80,7 +79,7 @@ export class FlowMonitor {
       core.chosen,
       leader !== undefined && core.acceptedThrough > core.chosen,
     );
-    if (leader === undefined || core.role === 'leader' || core.configurations.version < SINCE.pacing) return;
+    if (leader === undefined || core.role === 'leader') return;
     // One slow disk must not set the pace of the whole cluster.
     if (this.#options.watchdog.isSlow) return;
     if (flow.lagReporter.isDue(nowMs, applier.applied, core.lastHeard))

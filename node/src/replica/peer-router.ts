@@ -22,19 +22,20 @@ import type { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts
 import type { MessageRelay } from './pubsub/message-relay.ts';
 import type { StaleReads } from './reads/stale-reads.ts';
 import type { Replica } from './replica.ts';
+import type { HistoryPosition } from '../paxos/rollback-detector.ts';
 import type { TimeKeeper } from './time/time-keeper.ts';
 import type { LargeScripts } from './members/large-scripts.ts';
 import type { Proposer } from './proposals/proposer.ts';
 import type { MemoryFigures, MemoryAgreement } from './members/memory-agreement.ts';
 import type { CatchUpServer } from './peers/catch-up-server.ts';
-import type { PeerHistory } from './peers/fork-evidence.ts';
 import type { ForkGuard } from './peers/fork-guard.ts';
 import { messageText } from './peers/message-text.ts';
 import type { PeerQueries } from './peers/peer-queries.ts';
 import type { PeerRegistry } from './peers/peer-registry.ts';
 
 /** The fields of a peer's hello that the replica uses. */
-export interface PeerHello extends MemoryFigures, PeerHistory {
+export interface PeerHello extends MemoryFigures {
+  readonly history: HistoryPosition;
   readonly cluster: string | undefined;
   /** The highest cluster version that the peer supports. */
   readonly supports: number;
@@ -83,7 +84,7 @@ export class PeerRouter {
   hello(peer: ReplicaId, hello: PeerHello): void {
     const { peerRegistry, versionUpgrade, memoryAgreement, forkGuard } = this.#options;
     if (hello.cluster !== undefined) peerRegistry.join(hello.cluster);
-    forkGuard.noteHello(peer, hello);
+    forkGuard.noteHello(peer, hello.history);
     versionUpgrade.note(peer, hello.supports, hello.versionMax);
     memoryAgreement.note(peer, hello);
   }

@@ -9,7 +9,6 @@ import { compareBallots, type Slot } from '../paxos/ballot.ts';
 import type { ActiveConfiguration, Member } from '../paxos/configuration.ts';
 import { provenChosen } from '../paxos/acceptor.ts';
 import { ConfigurationHistory } from '../paxos/configuration-history.ts';
-import { SINCE } from '../paxos/cluster-version.ts';
 import type { Done } from '../storage/files/files.ts';
 import { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { WalOptions, Recovered } from '../storage/write-ahead-log.ts';
@@ -104,7 +103,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
         replay.run(recovered, (replayError) => {
           if (applier.failure !== undefined && options.halted === undefined) throw replayError;
           if (replayError !== undefined && applier.failure === undefined) return fail(done, replayError);
-          countStart(log, recovered, configurations.version, (identity) => {
+          countStart(log, recovered, (identity) => {
             const parts = {
               log,
               snapshots,
@@ -172,17 +171,9 @@ function begin(
   return { replica, log, recovered, isHalted, failure };
 }
 
-/**
- * A log created by an older release begins to count the replica's starts only once no replica of such a
- * release can join the cluster.
- */
-function countStart(
-  log: WriteAheadLog,
-  recovered: Recovered,
-  version: number,
-  done: (recovered: Recovered) => void,
-): void {
-  if (recovered.start > 0 || version < SINCE.startCounts) return done(recovered);
+/** A log of cluster version 1 has no count of the replica's starts. */
+function countStart(log: WriteAheadLog, recovered: Recovered, done: (recovered: Recovered) => void): void {
+  if (recovered.start > 0) return done(recovered);
   log.countStarts();
   log.whenDurable(() => done({ ...recovered, start: 1 }));
   log.flush();

@@ -3,7 +3,6 @@ import type { FollowedRun } from '../../lib/admin-api/replication.ts';
 import { stampOf } from '../codec/entry-records.ts';
 import { entryRecord } from '../codec/wal-record.ts';
 import type { Slot } from '../paxos/ballot.ts';
-import { VERSION_AUTOMATIC_MAX } from '../paxos/cluster-version.ts';
 import type { Entry } from '../paxos/entry.ts';
 
 /** A run is a single request in the standby's log. Only a run with one entry may be larger. */
@@ -61,9 +60,8 @@ export function* runsOf(
   };
 }
 
-/** The highest version in the excerpt that a cluster reaches only on request, if there is one. */
+/** The version that the standby needs for the configurations in the excerpt, if it has any. */
 export function requestedVersionIn({ entries }: Pick<Excerpt, 'entries'>): number | undefined {
   const last = entries.findLast(({ value }) => value.kind === 'configuration')?.value;
-  const version = last?.kind === 'configuration' ? last.configuration.version : 0;
-  return version > VERSION_AUTOMATIC_MAX ? version : undefined;
+  return last?.kind === 'configuration' ? last.configuration.version : undefined;
 }

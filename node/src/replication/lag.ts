@@ -1,7 +1,7 @@
 /**
  * How far a standby is behind. The log times of two clusters cannot be subtracted, because either stays ahead
  * for hours after its clocks were wrong. A standby therefore records by its own clocks when it was current.
- * Only a standby without that record, such as one at cluster version 5, relies on the primary's log time.
+ * Only a standby without that record, which older data may lack, relies on the primary's log time.
  */
 import type { CurrentAt } from '../../lib/admin-api/replication.ts';
 import type { Following, ReplicationState } from './state.ts';

@@ -1,7 +1,6 @@
 /** The replication states with which new clusters begin. */
 import { isInProgress, isSharded } from '../../lib/admin-api/replication.ts';
 import { InvalidInput } from '../../lib/errors.ts';
-import { SINCE } from '../paxos/cluster-version.ts';
 import {
   type Following,
   initialState,
@@ -63,12 +62,11 @@ export function standbyState(source: SeedSource, standby: NewStandby): SavedRepl
           completeThroughMs: Math.max(data.timeMs, role === 'primary' ? (standby.completeThroughMs ?? 0) : 0),
         };
   const clockMs = role === 'primary' ? standby.clockMs : state.currentAt?.clockMs;
-  const knowsTime = clockMs !== undefined && standby.version >= SINCE.standbyTimes;
   return {
     ...initialState(cluster),
     ...sharedPart(state),
     // If the log time of the snapshot is ahead, the lag is too high by that much until the first run.
-    ...(knowsTime && { currentAt: { logTimeMs: clockMs, clockMs } }),
+    ...(clockMs !== undefined && { currentAt: { logTimeMs: clockMs, clockMs } }),
     role: 'standby',
     peerEndpoints: standby.peerEndpoints,
     following,

@@ -52,7 +52,7 @@ export interface ReplicationState
   /** Null unless the role is `standby`. */
   readonly following: Following | null;
   /**
-   * When this cluster last had every write, unless it is a primary. It is absent before `SINCE.standbyTimes`.
+   * When this cluster last had every write, unless it is a primary. Older data may lack it.
    */
   readonly currentAt?: CurrentAt;
 }

@@ -4,12 +4,10 @@
  */
 import {
   type FollowedRun,
-  isRosterStep,
   type ReplicationStep,
   type RosterStep,
   type SubmittedStep,
 } from '../../lib/admin-api/replication.ts';
-import { SINCE } from '../paxos/cluster-version.ts';
 
 /** What the smallest member of the standby can afford. It is logged so that all members stop alike. */
 export interface Capacity {
@@ -31,16 +29,6 @@ export interface LoggedRun extends FollowedRun {
   readonly step: 'follow';
   readonly cluster: string;
   readonly capacity: Capacity;
-}
-
-const TIME_FIELDS = new Set(['primaryTimeMs', 'clockMs', 'withoutTtls', 'completeThroughMs']);
-
-/** Returns the cluster version that a step needs if it or one of its fields was added later, or 0. */
-export function versionOfStep(step: SubmittedStep): number {
-  if (isRosterStep(step)) return SINCE.standbyRoster;
-  if (step.step === 'fenceShard') return SINCE.shardFences;
-  const hasTimes = Object.entries(step).some(([name, value]) => TIME_FIELDS.has(name) && value !== undefined);
-  return hasTimes ? SINCE.standbyTimes : 0;
 }
 
 export function encodeStep(cluster: string, step: SubmittedStep): string[] {

@@ -1,6 +1,6 @@
 /**
  * The lists of peer addresses in a data directory, with one address on each line. They tell a copy of the
- * directory whom to wait for. Earlier releases ignore them.
+ * directory whom to wait for.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { type PeerAddress, peerText } from '../../lib/net/peer-address.ts';

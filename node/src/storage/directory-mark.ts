@@ -1,8 +1,7 @@
 /**
  * Distinguishes a copy of a data directory from the original. At each start, a replica creates an empty file
  * whose name contains that file's own inode number and birth time. A copy has the same name, but is a
- * different file. The marks hold no data, so they need no free blocks and cannot be torn. Earlier releases
- * ignore them.
+ * different file. The marks hold no data, so they need no free blocks and cannot be torn.
  *
  * A copy that is written over the original keeps the original's files, and so its mark. To recognize that, a
  * running replica keeps replacing a second file, the stamp, which contains its own inode number and birth

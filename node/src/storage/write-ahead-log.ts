@@ -60,7 +60,7 @@ export interface Recovered {
   readonly chosen: Slot;
   /**
    * How often the replica has been started, including this time. The count is on disk before any peer learns
-   * it. It is 0 if the log was begun by an older release, which cannot read such a count (see `countStarts`).
+   * it. It is 0 in a log of cluster version 1, which has no such count (see `countStarts`).
    */
   readonly start: number;
   /** The last entry written for each slot above `chosen`, in slot order. */
@@ -391,7 +391,7 @@ export class WriteAheadLog {
     if (this.#buffer.add({ kind: 'skipped', slot })) this.#durability.appended();
   }
 
-  /** Begins to count starts, with this one as the first. No older release can read the log after that. */
+  /** Begins to count starts, with this one as the first. */
   countStarts(): void {
     if (this.#buffer.add({ kind: 'start', number: 1 })) this.#durability.appended();
   }

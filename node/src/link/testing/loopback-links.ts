@@ -16,6 +16,7 @@ import type { PulseDialler } from '../pulse-link.ts';
 import { systemTransport } from '../system-transport.ts';
 import { WebSocketLinks } from '../websocket-links.ts';
 import type { Identity, Peer } from '../websocket-links.ts';
+import { PASSED_FIELDS } from './hello-fields.ts';
 
 export const QUICK: LinkTiming = {
   pingIntervalMs: 20,
@@ -78,7 +79,7 @@ export async function start(context: TestContext, given: Given): Promise<Replica
     replica: given.id,
     bootstrapped: cluster !== undefined,
     diskState,
-    supports: 1,
+    ...PASSED_FIELDS,
   };
   const links = new WebSocketLinks(
     {
@@ -152,7 +153,7 @@ export function helloOf(sender: ReplicaId, receiver: ReplicaId, fields: Partial<
     start: 1,
     promised: BALLOT_NONE,
     held: 0,
-    supports: 1,
+    ...PASSED_FIELDS,
     addresses: ADDRESSES,
     nonce: undefined,
     ...fields,

@@ -14,7 +14,7 @@ import { type FaultClock, FaultTracker } from '../../../lib/logging/fault-tracke
 import type { Observer } from '../../events/replica-events.ts';
 import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';
-import { VERSION } from '../../paxos/cluster-version.ts';
+import { VERSION, VERSION_SERVED_MIN } from '../../paxos/cluster-version.ts';
 import { ALPHA } from '../../replica/limits.ts';
 import { type PeerAddress, peerText, samePeer } from '../../../lib/net/peer-address.ts';
 import { suggestedCommand } from '../../../lib/suggested-command.ts';
@@ -177,7 +177,7 @@ export class Bootstrap {
         return `replica ${claims} announces ${peerText(target)}, but replica ${answering} answers there: start ${claims} with a --host that all replicas can reach`;
       }
       if (hello.intent === undefined) {
-        return `${nameOf(hello)} runs an older release, which cannot take part in bootstrapping: start it with this release`;
+        return `${nameOf(hello)} is not ready to take part in bootstrapping`;
       }
       members.add(hello.sender);
     }
@@ -210,7 +210,7 @@ export class Bootstrap {
     for (const { hello } of answers) {
       if (hello === undefined || hello.sender === self) continue;
       // The highest version that all initial members support and allow.
-      version = Math.min(version, hello.supports, hello.versionMax ?? VERSION);
+      version = Math.min(version, hello.supports, Math.max(hello.versionMax ?? VERSION, VERSION_SERVED_MIN));
       members.set(hello.sender, { id: hello.sender, voter: true, addresses: hello.addresses });
     }
     const position = peers.findIndex((peer) => samePeer(peer, addresses));

@@ -25,7 +25,7 @@ import { parsePeer } from './peer-list.ts';
 import { parseSentinelChoice, SENTINEL_SPECS, type SentinelChoice } from './sentinel-options.ts';
 import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options.ts';
 import { QUORUM_LOSS_TIMEOUT_MS } from '../../replica/limits.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
+import { VERSION_OLDEST, VERSION_SERVED_MIN } from '../../paxos/cluster-version.ts';
 import { HANDOVER_DELAY_MS } from '../../sharding/split-finisher.ts';
 
 type Ports = Omit<Addresses, 'host'>;
@@ -304,9 +304,8 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
     quorumLossTimeoutMs: line.durationMs('quorum-loss-timeout', 0) ?? 0,
     handoverDelayMs: line.durationMs('handover-delay', 0, HANDOVER_DELAY_MS_MAX) ?? 0,
-    // Removing a member raises the version to `SINCE.changes`, so no lower version can be held.
     versionMax: line.has('max-cluster-version')
-      ? line.integer('max-cluster-version', SINCE.changes, HELD_VERSION_MAX)
+      ? Math.max(line.integer('max-cluster-version', VERSION_OLDEST, HELD_VERSION_MAX), VERSION_SERVED_MIN)
       : undefined,
     finishUpgradeAfterMs: line.durationMs('finish-upgrade-after', FINISH_UPGRADE_AFTER_MS_MIN) ?? Infinity,
     lease: line.has('lease'),

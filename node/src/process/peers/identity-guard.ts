@@ -73,7 +73,7 @@ export class IdentityGuard {
   check(peer: ReplicaId, hello: Hello): Refusal | undefined {
     const { peerRegistry, core, forkGuard } = this.#options.replica;
     // This comes first, because what one history knows about a replica must not stop it in the other.
-    const fork = forkGuard.judge(peer, hello);
+    const fork = forkGuard.judge(peer, hello.history);
     if (fork !== undefined) {
       this.onForked(peer, fork);
       return { reason: fork, forked: true };

@@ -70,10 +70,7 @@ function describeRefusal(status: Status, machine: MachineUsage): WritesRefused |
   }
 }
 
-/**
- * A replica knows the usage of its own disk only. A member that runs an older release reports a full disk
- * only to its leader.
- */
+/** A replica knows the usage of its own disk only. */
 function diskMessage(status: Status, members: readonly ReplicaId[], machine: MachineUsage): string {
   const { diskUsedBytes, diskTotalBytes } = machine;
   const names = members.map((id) =>

@@ -91,6 +91,11 @@ export class Applier {
     return this.#log.applied;
   }
 
+  /** The cluster version at the last applied slot. The store of a standby has that of its primary instead. */
+  get ownVersion(): number {
+    return this.#log.version;
+  }
+
   /** True while the store holds part of the slot after `applied`. No snapshot may be taken then. */
   get isWithinSlot(): boolean {
     return this.#paused !== undefined || this.#failure !== undefined || this.#store.isReleased;

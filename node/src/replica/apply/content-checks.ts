@@ -10,7 +10,6 @@ import type { ContentChecksStatus, ContentCheckStatus } from '../../../lib/admin
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { Slot } from '../../paxos/ballot.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { ReplicationState } from '../../replication/state.ts';
 import type { BackupSource, OpenBackup } from '../../storage/snapshot/backup.ts';
@@ -133,7 +132,6 @@ export class ContentChecks {
     const { clock } = this.#options;
     const { core } = this.#replica;
     if (core.role !== 'leader' || this.#open.length > 0 || clock.nowMs() < this.#dueAtMs) return;
-    if (core.configurations.version < SINCE.contentChecks) return;
     this.#dueAtMs = clock.nowMs() + Math.min(RETRY_MS, this.#intervalMs());
     // `begin` schedules the next check. After a failure, the time above applies.
     this.request(() => undefined);

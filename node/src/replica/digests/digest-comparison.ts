@@ -3,8 +3,7 @@
  * OutvotedStops). In each round, it sends some of its digests to all connected peers. Each peer reports what
  * differs, and answers with its own digests of those slots, as far as it has them.
  *
- * A replica judges only itself, so no peer can stop it by a message. Peers before release 0.6.0 answer
- * without digests.
+ * A replica judges only itself, so no peer can stop it by a message.
  */
 import type { Divergence } from '../../../lib/admin-api/divergence.ts';
 import { CHECKPOINT_STRIDES } from '../../kv/state/digest-history.ts';

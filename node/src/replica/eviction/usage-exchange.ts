@@ -36,7 +36,6 @@ export class UsageExchange {
     usage.review(timeKeeper.nowMs);
     const hints = usage.takeHints();
     if (hints.length === 0) return;
-    // Usage is tracked only from cluster version 4 on, so every member knows this message.
     const message = { kind: 'usage', hints } as const;
     for (const peer of connected) outbox.send(peer, message);
   }

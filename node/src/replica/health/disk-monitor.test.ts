@@ -27,8 +27,6 @@ function monitorUnderTest(full: boolean, unwrittenBytes = 0) {
       pendingWrites,
       unwrittenBytesMax: 1_000,
       watchdog: { isHung: false },
-      supports: () => 5,
-      expectsSuccessor: () => false,
     }),
   };
 }
@@ -76,10 +74,9 @@ test('while too much waits for the disk, a replica takes in and requests nothing
       isBehind,
     );
     assert.equal(monitor.mustDrop({ kind: 'snapshotOffer', slot: 7, bytes: 100 }), isBehind);
-    assert.equal(monitor.mustWait({ kind: 'fetch', from: 7 }), isBehind);
+    assert.equal(monitor.isBacklogged, isBehind);
     // Peers may need the entries that this replica holds.
     assert.equal(monitor.mustDrop({ kind: 'fetch', from: 7 }), false);
-    assert.equal(monitor.mustWait({ kind: 'chosen', entries: [] }), false);
     assert.equal(monitor.mustDrop({ kind: 'full' }), false);
   }
 });

@@ -11,7 +11,6 @@
  * leader stops proposing.
  */
 import type { PeerMessage } from '../../codec/peer-message.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { WriteAheadLog } from '../../storage/write-ahead-log.ts';
@@ -35,16 +34,14 @@ export interface DiskMonitorOptions {
   readonly self: ReplicaId;
   readonly log: Pick<WriteAheadLog, 'full' | 'exhausted' | 'retrySpace' | 'unwrittenBytes' | 'probe'>;
   readonly watchdog: Pick<DiskWatchdog, 'isHung'>;
-  /** Returns the highest cluster version that a peer supports. */
-  readonly supports: (peer: ReplicaId) => number;
-  /** Whether this leader is about to be replaced by one that has space. */
-  readonly expectsSuccessor: () => boolean;
   /** The limit on log records that wait for the disk. */
   readonly unwrittenBytesMax: number;
   readonly pendingWrites: Pick<PendingWrites, 'refuseUnsubmitted'>;
 }
 
 export class DiskMonitor implements LogSpace {
+  /** Says whether this leader is about to be replaced by one that has space. That part is built later. */
+  succession: { readonly expectsSuccessor: boolean } = { expectsSuccessor: false };
   readonly #core: Paxos;
   readonly #outbox: Outbox;
   readonly #options: DiskMonitorOptions;
@@ -78,7 +75,6 @@ export class DiskMonitor implements LogSpace {
     // The disk that filled up first lacks the last entries. Once the data has stopped growing, a little more
     // space lets this replica vote again, and receive the deletions that free its disk.
     log.retrySpace(this.#lacksQuorumWithSpace() && this.#core.role !== 'leader');
-    if (this.#core.configurations.version < SINCE.fullDisks) return;
     for (const id of this.#members()) if (id !== self) this.#outbox.send(id, { kind: 'full' });
   }
 
@@ -88,7 +84,7 @@ export class DiskMonitor implements LogSpace {
   }
 
   #staysFull(): boolean {
-    return this.#options.log.full && !this.#options.expectsSuccessor();
+    return this.#options.log.full && !this.succession.expectsSuccessor;
   }
 
   /** True if the member's disk is full, although the members that have space are a quorum. */
@@ -145,17 +141,6 @@ export class DiskMonitor implements LogSpace {
   /** True for an incoming message that must be dropped because too much is waiting for the disk. */
   mustDrop({ kind }: PeerMessage): boolean {
     return CARRIES_ENTRIES.has(kind) && this.isBacklogged;
-  }
-
-  /**
-   * True for an outgoing message that must not be sent now. The answer to a fetch would be dropped, and a
-   * leader of an earlier release would take a heartbeat reply as proof that this replica has caught up.
-   */
-  mustWait({ kind }: PeerMessage): boolean {
-    if (kind !== 'heartbeatReply') return kind === 'fetch' && this.isBacklogged;
-    const { watchdog, supports } = this.#options;
-    if (!watchdog.isHung || this.#lacksQuorumWithSpace()) return false;
-    return supports(this.#core.promised.replica) < SINCE.diskProbes;
   }
 
   /** True while too many records wait for the disk. */

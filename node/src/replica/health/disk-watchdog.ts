@@ -7,7 +7,7 @@ import { DISK_HUNG_MS, DISK_PROBE_MS, DISK_SLOW_MS } from '../limits.ts';
  * A busy replica learns late that a write has finished, so a longer gap between ticks counts only this much.
  */
 const COUNTED_TICK_MS_MAX = 50;
-/** The leader normally asks for a probe first, but a leader of release 0.3.0 or earlier does not. */
+/** The leader normally asks for a probe first. */
 const IDLE_MS_MAX = 1.5 * DISK_PROBE_MS;
 
 export const DISK_HUNG = `its disk has not completed a write for ${DISK_HUNG_MS / 1_000} seconds`;

@@ -51,7 +51,7 @@ class Scene {
 
 const DONE: AdminAnswer = { kind: 'done', already: false, text: 'another one leads' };
 
-function refused(code: 'not-done' | 'not-caught-up' | 'older-release'): AdminAnswer {
+function refused(code: 'not-done' | 'not-caught-up'): AdminAnswer {
   return { kind: 'refused', code, reason: `it is ${code}` };
 }
 
@@ -84,15 +84,11 @@ test('a leader waits until another one is known to lead', () => {
   assert.deepEqual(scene.notices, ['shutting down: 000000000002 leads']);
 });
 
-test('a leader without other voters goes on at once, and so does one whose peers do not support transfers', () => {
+test('a leader without other voters goes on at once', () => {
   const alone = new Scene(SELF);
   alone.hasTransferTarget = false;
   assert.ok(alone.begin().isDone);
   assert.deepEqual(alone.transfers, []);
-  const old = new Scene(SELF).begin();
-  old.answer(refused('older-release'));
-  assert.ok(old.isDone);
-  assert.equal(old.transfers.length, 1);
 });
 
 test('while no voter has caught up, a leader tries again until its time is over', () => {

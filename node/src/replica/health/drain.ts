@@ -89,12 +89,6 @@ export class Drain {
     }
     this.#lastRefusal = answer.reason;
     if (answer.code === 'not-done') this.#transfers += 1;
-    // Most refusals are temporary, because voters catch up and membership changes complete. A refusal because
-    // of an older release is permanent.
-    else if (answer.code === 'older-release') {
-      this.#transfers = DRAIN_TRANSFERS_MAX;
-      this.#finish(`leadership was not transferred: ${answer.reason}`);
-    }
   }
 
   #finish(text: string): void {

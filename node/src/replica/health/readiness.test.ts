@@ -7,7 +7,7 @@ function caughtUpAtMs(appliedAt: (nowMs: number) => number): number | undefined 
   const readiness = new Readiness();
   for (let nowMs = 0; nowMs < 60_000; nowMs += 10) {
     const chosen = 10_000 + nowMs / 10;
-    if (readiness.note(nowMs, Math.min(appliedAt(nowMs), chosen - 3), chosen)) return nowMs;
+    if (readiness.note(nowMs, Math.min(appliedAt(nowMs), chosen - 3), chosen, 8)) return nowMs;
   }
   return undefined;
 }
@@ -27,4 +27,20 @@ test('a replica that stays seconds behind does not become ready', () => {
     caughtUpAtMs((nowMs) => 9_800 + nowMs / 10),
     undefined,
   );
+});
+
+test('below version 7, a replica is not ready, and names the remedy once the version has failed to rise', () => {
+  const readiness = new Readiness();
+  const pass = (fromMs: number, untilMs: number, applied: number, version: number): void => {
+    for (let nowMs = fromMs; nowMs < untilMs; nowMs += 100) readiness.note(nowMs, applied, 5_000, version);
+  };
+  // A new member replays the old entries of a cluster that has risen long ago.
+  pass(0, 60_000, 10, 1);
+  assert.equal(readiness.versionRefusal, undefined);
+  pass(60_000, 62_000, 5_000, 6);
+  assert.deepEqual([readiness.wasCaughtUp, readiness.versionRefusal], [false, undefined]);
+  pass(62_000, 70_000, 5_000, 6);
+  assert.match(readiness.versionRefusal ?? '', /uses version 6.*paxosctl upgrade finish/);
+  pass(70_000, 70_100, 5_000, 7);
+  assert.deepEqual([readiness.wasCaughtUp, readiness.versionRefusal], [true, undefined]);
 });

@@ -10,7 +10,7 @@ import type { Addresses, Configuration, Member } from '../../paxos/configuration
 import type { Leader } from '../../paxos/leader.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { NOOP } from '../../paxos/entry.ts';
-import { OLDER_RELEASE, SINCE, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
+import { VERSION, VERSION_SERVED_MIN } from '../../paxos/cluster-version.ts';
 import { TRANSFER_MS_MAX } from '../../paxos/leader.ts';
 import type { AdminAnswer, AdminDone, AdminRefusal, BootstrapRequest, ReplicaAdmin } from '../admin-api.ts';
 import type { Applier } from '../apply/applier.ts';
@@ -127,7 +127,8 @@ export class ClusterAdmin implements ReplicaAdmin {
       if (proposer !== undefined && leadership !== proposer)
         return refusal('unknown-outcome', LEADER_CHANGED);
       if (leadership === undefined) return this.#notLeader();
-      if (configuration === undefined || !leadership.mayConfigure) return undefined;
+      if (configuration === undefined || !configurations.isServed || !leadership.mayConfigure)
+        return undefined;
       const obstacles = this.#obstaclesTo(version, configuration);
       if (obstacles.length > 0) return refusal('upgrade-blocked', obstacles.join('; '));
       proposer = leadership;
@@ -157,9 +158,10 @@ export class ClusterAdmin implements ReplicaAdmin {
       const own: Member = { id: this.#options.self, voter: true, addresses: this.#options.addresses };
       const others = request.members.filter((member) => member.id !== own.id);
       const members = [own, ...others.map((member) => ({ ...member, voter: true }))];
-      // Unless the caller knows better, other members may run an older release.
-      const wanted = request.version ?? (others.length > 0 ? VERSION_OLDEST : Infinity);
-      const version = Math.min(wanted, this.#options.versionUpgrade.allowedBy(own.id));
+      // Unless the caller knows better, other members may run the previous release.
+      const wanted = request.version ?? (others.length > 0 ? VERSION_SERVED_MIN : VERSION);
+      const { versionMax = VERSION } = this.#options.versionUpgrade.versionsOf(own.id) ?? {};
+      const version = Math.max(Math.min(wanted, versionMax, VERSION), VERSION_SERVED_MIN);
       this.createCluster(cluster, { version, alpha: ALPHA, members, removed: [] });
       this.#wait(done, ADMIN_DEADLINE_MS, () =>
         this.#options.peerRegistry.cluster === cluster
@@ -254,7 +256,8 @@ export class ClusterAdmin implements ReplicaAdmin {
     if (leadership === undefined) return this.#notLeader();
     const configuration = configurations.latest;
     // A new leader does not know yet what its predecessor has changed.
-    if (configuration === undefined || !leadership.barrierChosen) return undefined;
+    if (configuration === undefined || !leadership.barrierChosen || !configurations.isServed)
+      return undefined;
     const { changeUnderWay } = leadership;
     const { supports } = this.#options.versionUpgrade;
     const view = { configuration, changeUnderWay, caughtUp: this.#options.memberHealth.caughtUp, supports };
@@ -310,7 +313,6 @@ export class ClusterAdmin implements ReplicaAdmin {
     const { leadership, configurations, chosen } = this.#core;
     if (leadership === undefined) return this.#notLeader();
     if (to === this.#options.self) return finished(`${replicaText(to)} is already the leader`, true);
-    if (configurations.version < SINCE.transfers) return refusal('older-release', OLDER_RELEASE);
     if (leadership.transferTarget !== undefined) {
       return refusal(
         'transfer-under-way',

@@ -1,14 +1,11 @@
 /**
- * Raises the cluster version. The leader does this through the log, one version at a time, as soon as the
- * hellos of all members show that they support the next one, and that none of them holds the version with
- * `--max-cluster-version`. Beyond `VERSION_AUTOMATIC_MAX`, it waits for a request to `ClusterAdmin`. See
- * `paxos/cluster-version.ts`.
+ * Records which cluster versions the members support, and raises a cluster that has older data to the oldest
+ * version that is served. Later versions need a request to `ClusterAdmin`. See `paxos/cluster-version.ts`.
  */
 import type { ReplicaId } from '../../paxos/ballot.ts';
-import { FIRST_CONFIGURED } from '../../paxos/leader.ts';
+import { VERSION } from '../../paxos/cluster-version.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
-import { VERSION, VERSION_AUTOMATIC_MAX, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
 
 export interface MemberVersions {
   readonly supports: number;
@@ -19,7 +16,6 @@ export interface MemberVersions {
 export class ClusterVersionUpgrade {
   readonly #core: Paxos;
   readonly #versions = new Map<ReplicaId, MemberVersions>();
-  #isNewCluster = false;
 
   constructor(self: ReplicaId, core: Paxos, versionMax?: number) {
     this.#core = core;
@@ -34,48 +30,19 @@ export class ClusterVersionUpgrade {
     return this.#versions.get(id);
   }
 
-  /**
-   * True if this replica has raised the cluster from the oldest version, with which it was bootstrapped,
-   * while all members ran this release. Every release raises the version as soon as all members have
-   * connected, so a cluster that has run under an earlier release is no longer at the oldest version.
-   */
-  get isNewCluster(): boolean {
-    return this.#isNewCluster;
-  }
-
-  /** Whether a member has reported that it does not support this version. */
-  hasMemberBelow(version: number): boolean {
-    const members = this.#core.configurations.latest?.members ?? [];
-    return members.some(({ id }) => (this.#versions.get(id)?.supports ?? VERSION) < version);
-  }
-
-  /** Returns the highest version to which the replica lets this program raise the cluster. */
-  allowedBy(id: ReplicaId): number {
-    return Math.min(this.#versions.get(id)?.versionMax ?? VERSION, VERSION);
-  }
-
-  /** Whether the cluster does not rise to this version by itself, although its members may support it. */
-  isHeldBelow(version: number): boolean {
-    const { latest } = this.#core.configurations;
-    if (latest === undefined || latest.version >= version) return false;
-    return version > VERSION_AUTOMATIC_MAX || latest.members.some(({ id }) => this.allowedBy(id) < version);
-  }
-
   /** Records the highest versions that a peer supports and allows, from its hello. */
   note(peer: ReplicaId, supports: number, versionMax?: number): void {
     this.#versions.set(peer, { supports, versionMax });
   }
 
-  /** Proposes the next version if all members support it. Called in every turn. */
+  /**
+   * Proposes the next version until the cluster can serve. Called in every turn. A quorum is enough, so that a
+   * lost member keeps no data closed. Links admit only peers that support these versions.
+   */
   review(step: (event: Event) => void): void {
-    const configuration = this.#core.configurations.latest;
-    if (configuration === undefined) return;
-    const version = configuration.version + 1;
-    if (this.isHeldBelow(version) || this.#core.leadership?.mayConfigure !== true) return;
-    if (!configuration.members.every(({ id }) => this.supports(id) >= version)) return;
-    const isAsBootstrapped = this.#core.configurations.all.at(-1)?.from === FIRST_CONFIGURED;
-    if (isAsBootstrapped && configuration.version === VERSION_OLDEST)
-      this.#isNewCluster = !this.hasMemberBelow(VERSION);
-    step({ kind: 'configure', configuration: { ...configuration, version } });
+    const { configurations, leadership } = this.#core;
+    const { latest } = configurations;
+    if (configurations.isServed || latest === undefined || leadership?.mayConfigure !== true) return;
+    step({ kind: 'configure', configuration: { ...latest, version: latest.version + 1 } });
   }
 }

@@ -7,16 +7,13 @@
  * machine therefore makes no disk look slower than the others.
  */
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { type Member, quorumMark } from '../../paxos/configuration.ts';
-import { NOOP } from '../../paxos/entry.ts';
 import type { Leader } from '../../paxos/leader.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Timing } from '../../paxos/timing.ts';
 import type { DiskMonitor } from '../health/disk-monitor.ts';
 import { CAUGHT_UP_SLOTS_MAX, DISK_HUNG_MS, DISK_PROBE_MS, DISK_SLOWER_FACTOR } from '../limits.ts';
 import type { Turn } from '../turn.ts';
-import type { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
 import { ConfirmationTimer } from './confirmation-timer.ts';
 
 /** If the quorum depended on a member that is slower than this, writes would come close to their timeout. */
@@ -26,8 +23,7 @@ export interface MemberHealthOptions {
   readonly self: ReplicaId;
   readonly timing: Timing;
   readonly connected: ReadonlySet<ReplicaId>;
-  readonly disk: Pick<DiskMonitor, 'isFullInMinority' | 'fullMembers' | 'probe'>;
-  readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'hasMemberBelow'>;
+  readonly disk: Pick<DiskMonitor, 'isFullInMinority' | 'probe'>;
   readonly turn: Pick<Turn, 'step' | 'wake'>;
 }
 
@@ -122,16 +118,11 @@ export class MemberHealth {
     else if (leadership.last > this.#last) timer.noteImmediate();
   }
 
-  /** Makes every member write to its disk. Members of earlier releases do that only for a new slot. */
+  /** Makes every member write to its disk. */
   #probe(leadership: Leader): void {
-    const { disk, versionUpgrade, turn } = this.#options;
     this.#idleMs = 0;
     if (leadership.last > this.#core.chosen || !leadership.mayConfigure) return;
-    if (versionUpgrade.hasMemberBelow(SINCE.diskProbes) && disk.fullMembers.length === 0) {
-      turn.step({ kind: 'propose', value: NOOP, urgent: true });
-      return turn.wake();
-    }
-    disk.probe();
+    this.#options.disk.probe();
     for (const { id } of this.#members()) {
       const confirmed = leadership.diskOf(id);
       const timer = this.#timers.get(id);

@@ -138,16 +138,6 @@ test('every proposed configuration has a quorum of voters that are caught up, or
   );
 });
 
-test('members change only when all support it, but a lost member can always be removed', () => {
-  const older = { ...configuration([A, B, C]), version: 1 };
-  const mixed = view({ configuration: older, supports: (id) => (id === C ? 1 : 2) });
-  for (const change of [add(D), remove(A)]) {
-    assert.equal(refusal(decide(change, mixed)), 'older-release');
-  }
-  const without = proposed(decide(remove(C), mixed));
-  assert.deepEqual([without.version, without.removed], [2, [C]]);
-});
-
 test('a learner whose program is too old for the cluster is not promoted', () => {
   const learning = configuration([A, B, C], 256, [D]);
   const old = view({

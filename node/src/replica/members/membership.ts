@@ -12,7 +12,6 @@ import {
   MEMBERS_MAX,
   REMOVED_MAX,
 } from '../../paxos/configuration.ts';
-import { OLDER_RELEASE, SINCE } from '../../paxos/cluster-version.ts';
 import { hostAndPort } from '../../../lib/addresses.ts';
 
 export type Change =
@@ -58,9 +57,6 @@ export function decide(change: Change, view: MembershipView): Decision {
       'change-under-way',
       'another membership change is in progress: try again when it is complete',
     );
-  }
-  if (view.configuration.version < SINCE.changes && change.kind !== 'remove') {
-    return refuse('older-release', OLDER_RELEASE);
   }
   switch (change.kind) {
     case 'addLearner':
@@ -135,15 +131,8 @@ function remove(id: ReplicaId, view: MembershipView): Decision {
   const member = memberOf(configuration, id);
   if (member === undefined) return unknown(id, configuration);
   const members = configuration.members.filter((each) => each !== member);
-  // A permanently lost member cannot be upgraded, and must not block the upgrade of the others. So the
-  // removal also raises the version.
-  const version = Math.max(configuration.version, SINCE.changes);
-  const isRaise = version > configuration.version;
-  if (isRaise && !members.every((each) => view.supports(each.id) >= version)) {
-    return refuse('older-release', OLDER_RELEASE);
-  }
   const removed = [...configuration.removed, id].slice(-REMOVED_MAX);
-  const change = propose({ ...configuration, version, removed }, members);
+  const change = propose({ ...configuration, removed }, members);
   return member.voter ? proposeIfSafe(change, view) : change;
 }
 

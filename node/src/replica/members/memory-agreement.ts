@@ -6,9 +6,8 @@
  * A member's figure can lower a limit even after the link to that member has gone down. Raising a limit needs
  * a link to every member, because an absent member may be small, or may have been restarted with less memory.
  *
- * An upgrade must not make a working cluster refuse requests, and nothing in its state shows how large its
- * data or its scripts become in the course of a month. So only a new cluster enforces these limits without
- * being asked to. Any other is exempt: it has no safe quota, and keeps the budget of release 0.2.0.
+ * A cluster whose data predates these limits is exempt: it has no safe quota, and keeps a fixed budget. It loses
+ * the exemption once its data fits, but not before it can no longer be rolled back.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -28,12 +27,13 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { type Capacity, UNLIMITED } from '../../replication/step-command.ts';
 import type { Applier } from '../apply/applier.ts';
-import type { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
 import type { LeaderCommandSource } from '../bundles/leader-commands.ts';
 
 const MIB = 1024 * 1024;
+/** The share of the safe quota within which data fits. Enforcing the quota then refuses and evicts nothing. */
+const FITTING_SHARE = 0.9;
 
-/** What a replica can afford, in bytes. Release 0.2.0 states neither figure. */
+/** What a replica can afford, in bytes. */
 export interface MemoryFigures {
   /** The largest memory budget of scripts. */
   readonly scriptMemory?: number | undefined;
@@ -51,7 +51,6 @@ export interface MemoryAgreementOptions {
   readonly sharedCeiling?: MemoryFigures | undefined;
   readonly applier: Pick<Applier, 'store'>;
   readonly connected: ReadonlySet<ReplicaId>;
-  readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'isNewCluster'>;
   readonly observe: Observer;
 }
 
@@ -151,11 +150,7 @@ export class MemoryAgreement implements LeaderCommandSource {
     const { affordableBytes } = store.scripts.host;
     // An exempt cluster gets the warning about its quota instead.
     if (bytes <= affordableBytes || loggedSafeQuota(store.state)?.isEnforced === false) return;
-    const remedy =
-      store.rules.fixedMemoryBudgetBytes !== undefined
-        ? 'The budget can be lowered when all members run release 0.3.0 or later. Until then, a script can exhaust the memory of this replica'
-        : 'The leader will lower the budget. To keep it, give this replica more memory';
-    const text = `scripts may use ${mebibytesText(bytes)}, but this replica can afford only ${mebibytesText(affordableBytes)}. ${remedy}`;
+    const text = `scripts may use ${mebibytesText(bytes)}, but this replica can afford only ${mebibytesText(affordableBytes)}. The leader will lower the budget. To keep it, give this replica more memory`;
     this.#options.observe({ kind: 'notice', name: 'script-budget-too-large', text });
   }
 
@@ -165,12 +160,11 @@ export class MemoryAgreement implements LeaderCommandSource {
     this.#reportedQuota = quota;
     const text =
       `the smallest member can safely hold ${mebibytesText(quota.bytes)} of data, but this is not enforced, so clients can exhaust ` +
-      `its memory. If the data and the scripts of this cluster fit, run CONFIG SET ${ENFORCE_MEMORY_SETTING} yes`;
+      `its memory. With ${ENFORCE_MEMORY_SETTING} auto, it will be enforced once the upgrade is finished and the data fits`;
     this.#options.observe({ kind: 'notice', name: 'safe-quota-not-enforced', text });
   }
 
   #dueBudgetBytes(): number | undefined {
-    if (this.#core.configurations.version < SINCE.scriptMemory) return undefined;
     const current = this.#proposedBytes ?? loggedScriptMemory(this.#options.applier.store.state);
     const smallest = this.#smallest('scriptMemory', current, SCRIPT_BUDGET_BYTES_DEFAULT);
     const bytesMin = this.#isEnforced() ? 0 : SCRIPT_BUDGET_BYTES_EXEMPT;
@@ -179,7 +173,6 @@ export class MemoryAgreement implements LeaderCommandSource {
   }
 
   #dueQuota(): SafeQuota | undefined {
-    if (this.#core.configurations.version < SINCE.safeQuota) return undefined;
     const current = this.#proposedQuota ?? loggedSafeQuota(this.#options.applier.store.state);
     const bytes = this.#smallest('dataMemory', current?.bytes, Infinity);
     if (bytes === Infinity) return undefined;
@@ -187,16 +180,17 @@ export class MemoryAgreement implements LeaderCommandSource {
     return isSameQuota(wanted, current) ? undefined : wanted;
   }
 
-  /** This does not depend on the figures, so it cannot be wrong while some of them are unknown. */
   #isEnforced(): boolean {
-    const { applier, versionUpgrade } = this.#options;
-    const { state } = applier.store;
+    const { state, quota } = this.#options.applier.store;
     const setting = settingOf(state.definitions, ENFORCE_MEMORY_SETTING);
     if (setting !== 'auto') return setting === 'yes';
     const current = this.#proposedQuota ?? loggedSafeQuota(state);
     // The revision does not show whether there has been a key, because a forced promotion raises it.
     const hasHadKeys = state.revision > 0 && state.createSequence > 0;
-    return current?.isEnforced ?? (!hasHadKeys || versionUpgrade.isNewCluster);
+    if (current === undefined) return !hasHadKeys;
+    if (current.isEnforced || this.#core.configurations.version < SINCE.lapsingExemptions)
+      return current.isEnforced;
+    return quota.usedBytes <= FITTING_SHARE * this.#smallest('dataMemory', current.bytes, Infinity);
   }
 
   /** `unknownBytes` stands in for a member that has stated nothing, as long as the log has set no limit. */

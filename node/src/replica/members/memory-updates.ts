@@ -1,8 +1,6 @@
 /** Corrects the memory figures of a replica's hello after its container has been resized. */
 import type { MemoryBudget } from '../../../lib/memory/budget.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
-import type { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
 import type { PeerQueryApi } from '../replica-api.ts';
 import type { MemoryAgreement } from './memory-agreement.ts';
 
@@ -14,7 +12,6 @@ export interface MemoryUpdatesOptions {
   readonly memory: MemoryBudget;
   readonly peerQueries: PeerQueryApi;
   readonly memoryAgreement: Pick<MemoryAgreement, 'note'>;
-  readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'supports'>;
 }
 
 export class MemoryUpdates {
@@ -38,12 +35,11 @@ export class MemoryUpdates {
    * Call this every second. The figures are repeated, because a query can be lost and a hello can be late.
    */
   review(): void {
-    const { self, memory, peerQueries, memoryAgreement, versionUpgrade } = this.#options;
+    const { self, memory, peerQueries, memoryAgreement } = this.#options;
     this.#wasResized ||= memory.limitBytes !== this.#initialBytes;
     if (!this.#wasResized) return;
     memoryAgreement.note(self, { scriptMemory: memory.commandBytes, dataMemory: memory.dataBytes });
     const words = [QUERY, self, memory.commandBytes, memory.dataBytes].map(String);
-    for (const peer of peerQueries.peers)
-      if (versionUpgrade.supports(peer) >= SINCE.memoryUpdates) peerQueries.ask(peer, words, () => {});
+    for (const peer of peerQueries.peers) peerQueries.ask(peer, words, () => {});
   }
 }

@@ -5,7 +5,6 @@
  */
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { ReplicaAdmin } from '../admin-api.ts';
 import type { DiskMonitor } from '../health/disk-monitor.ts';
@@ -99,8 +98,7 @@ export class SickDiskTransfer {
     if (this.#core.leadership === undefined) return undefined;
     const isFull = disk.isFullInMinority(self);
     const ownMs = memberHealth.latencyMs(self);
-    if ((!isFull && ownMs < DISK_SLOW_MS) || this.#core.configurations.version < SINCE.transfers)
-      return undefined;
+    if (!isFull && ownMs < DISK_SLOW_MS) return undefined;
     const peersMs = memberHealth.quorumLatencyMs(memberHealth.caughtUp.difference(new Set([self])));
     if (isFull) return peersMs < Infinity ? 'full' : undefined;
     if (ownMs < DISK_SLOWER_FACTOR * peersMs) return undefined;

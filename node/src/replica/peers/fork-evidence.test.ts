@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import type { HistoryPosition } from '../../paxos/rollback-detector.ts';
 import { A, B, C, configuration } from '../../paxos/testing/members.ts';
 import { forkEvidence } from './fork-evidence.ts';
@@ -13,12 +12,7 @@ function at(applied: number, round: number, configuredFrom = 2): HistoryPosition
 
 /** What A, whose members are `members`, says about B. */
 function judge(own: HistoryPosition, history: HistoryPosition, members = [A]): string | undefined {
-  return forkEvidence(own, configuration(members), B, { history, promised: BALLOT_NONE });
-}
-
-/** Whether A takes B for a fork, if B runs an earlier release and has promised `round`. */
-function earlier(round: number, own: HistoryPosition, members = [A]): boolean {
-  return forkEvidence(own, configuration(members), B, { promised: { round, replica: C } }) !== undefined;
+  return forkEvidence(own, configuration(members), B, history);
 }
 
 test('a replica that only lags is not a fork, whichever end judges', () => {
@@ -27,7 +21,7 @@ test('a replica that only lags is not a fork, whichever end judges', () => {
   assert.equal(judge(ahead, behind, [A, B]), undefined);
   assert.equal(judge(ahead, { ...behind, isMember: false }), undefined);
   const withoutB = configuration([A, C], 2, [], [B]);
-  assert.equal(forkEvidence(ahead, withoutB, B, { history: behind, promised: BALLOT_NONE }), undefined);
+  assert.equal(forkEvidence(ahead, withoutB, B, behind), undefined);
 });
 
 test('a later leadership at an earlier slot is a fork', () => {
@@ -48,12 +42,4 @@ test('a known peer that has passed a fork point under an earlier leadership is a
   assert.match(judge(at(3_000, 4, 2_000), copy, [A, B]) ?? '', /at slot 12, the other/);
   assert.equal(judge(copy, at(11, 4), [A, B]), undefined);
   assert.equal(judge(copy, at(3_000, RESTORED), [A, B]), undefined);
-});
-
-test('a peer of an earlier release is a fork if it is unknown, and has promised before a restore', () => {
-  assert.equal(earlier(4, at(12, RESTORED)), true);
-  assert.equal(earlier(4, at(12, RESTORED), [A, B]), false);
-  assert.equal(earlier(4, at(12, 9)), false);
-  assert.equal(earlier(0, at(12, RESTORED)), false);
-  assert.equal(earlier(RESTORED, at(12, RESTORED + 3)), false);
 });

@@ -4,31 +4,20 @@
  * rules compare positions in the two histories, so they need no common slot, and cannot raise a false alarm:
  * in one history, a later slot never has an earlier leadership or configuration.
  */
-import { type Ballot, ballotText, compareBallots, type ReplicaId } from '../../paxos/ballot.ts';
+import { ballotText, compareBallots, type ReplicaId } from '../../paxos/ballot.ts';
 import { type Configuration, REMOVED_MAX } from '../../paxos/configuration.ts';
-import { ROUNDS_SKIPPED } from '../../paxos/quarantine.ts';
-import type { DiskState, EpochPosition, HistoryPosition } from '../../paxos/rollback-detector.ts';
-
-export interface PeerHistory extends Pick<DiskState, 'promised'> {
-  /** Releases before 0.6.0 leave it out. */
-  readonly history?: HistoryPosition | undefined;
-}
+import type { EpochPosition, HistoryPosition } from '../../paxos/rollback-detector.ts';
 
 /** Returns why the two histories cannot be the same, or undefined. `configuration` belongs to `own`. */
 export function forkEvidence(
   own: HistoryPosition,
   configuration: Configuration,
   peer: ReplicaId,
-  { history, promised }: PeerHistory,
+  history: HistoryPosition,
 ): string | undefined {
   const { members, removed } = configuration;
   const isStranger =
     !members.some(({ id }) => id === peer) && !removed.includes(peer) && removed.length < REMOVED_MAX;
-  if (history === undefined) {
-    return isStranger && isBeforeRestore(promised, own.epoch)
-      ? 'one became a member before the other was restored from a copy, which does not know it'
-      : undefined;
-  }
   if (isStranger && history.isMember && history.configuredFrom <= own.applied)
     return `one was a member at slot ${history.configuredFrom}, but the other has passed that slot without it`;
   return contradiction(own, history) ?? contradiction(history, own);
@@ -42,11 +31,6 @@ function contradiction(one: HistoryPosition, other: HistoryPosition): string | u
   if (one.configuredFrom < other.configuredFrom && other.configuredFrom <= one.applied)
     return `the members changed at slot ${other.configuredFrom} for one, but not for the other`;
   return undefined;
-}
-
-/** Only an election among copies raises the round this far: see `restoreRound`. */
-function isBeforeRestore(promised: Ballot, epoch: Ballot): boolean {
-  return promised.round > 0 && epoch.round - promised.round > ROUNDS_SKIPPED / 2;
 }
 
 function positionText({ applied, epoch }: EpochPosition): string {

@@ -16,10 +16,7 @@ test('a peer that connects just before a copy applies its first slot as the lead
     links: { disconnect: (peer) => void disconnected.push(peer) },
   });
   const epoch = { round: 4, replica: B };
-  const hello = {
-    promised: epoch,
-    history: { applied: 3_000, epoch, configuredFrom: 2_000, isMember: true, forkPoints: [] },
-  };
+  const hello = { applied: 3_000, epoch, configuredFrom: 2_000, isMember: true, forkPoints: [] };
   assert.equal(guard.judge(B, hello), undefined);
   guard.noteHello(B, hello);
   guard.review();

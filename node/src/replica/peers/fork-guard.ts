@@ -4,7 +4,7 @@ import { type Ballot, type ReplicaId, replicaText, sameBallot } from '../../paxo
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { HistoryPosition } from '../../paxos/rollback-detector.ts';
 import type { Applier } from '../apply/applier.ts';
-import { forkEvidence, type PeerHistory } from './fork-evidence.ts';
+import { forkEvidence } from './fork-evidence.ts';
 import { ForkPoints, type ForkPointStore } from './fork-points.ts';
 import type { ClusterIdentity } from './peer-registry.ts';
 
@@ -21,7 +21,7 @@ export interface ForkGuardOptions {
 export class ForkGuard {
   readonly #options: ForkGuardOptions;
   /** What each connected peer has said in its hello. */
-  readonly #linked = new Map<ReplicaId, PeerHistory>();
+  readonly #linked = new Map<ReplicaId, HistoryPosition>();
   readonly #forkPoints: ForkPoints;
   #reviewedEpoch: Ballot;
 
@@ -46,7 +46,7 @@ export class ForkGuard {
   }
 
   /** Returns the reason why this peer of the same cluster must not be linked, if there is one. */
-  judge(peer: ReplicaId, history: PeerHistory): string | undefined {
+  judge(peer: ReplicaId, history: HistoryPosition): string | undefined {
     const { self, core } = this.#options;
     const { latest } = core.configurations;
     const evidence = latest && forkEvidence(this.position, latest, peer, history);
@@ -55,9 +55,9 @@ export class ForkGuard {
     return `replicas ${names} have different histories, as after a start from an old copy, and stay disconnected: ${evidence}`;
   }
 
-  noteHello(peer: ReplicaId, history: PeerHistory): void {
+  noteHello(peer: ReplicaId, history: HistoryPosition): void {
     this.#linked.set(peer, history);
-    this.#forkPoints.adopt(history.history?.forkPoints ?? []);
+    this.#forkPoints.adopt(history.forkPoints);
   }
 
   linkDown(peer: ReplicaId): void {

@@ -5,13 +5,12 @@
  */
 import type { QueryMessage } from '../../codec/query-message.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { QUERY_MS_MAX } from '../limits.ts';
 import type { PeerQueryApi, QueryHandler } from '../replica-api.ts';
 import type { Outbox } from './outbox.ts';
 
-type Core = Pick<Paxos, 'pausableMs'> & { readonly configurations: { readonly version: number } };
+type Core = Pick<Paxos, 'pausableMs'>;
 
 interface OpenQuery {
   readonly peer: ReplicaId;
@@ -35,17 +34,13 @@ export class PeerQueries implements PeerQueryApi {
   }
 
   get peers(): readonly ReplicaId[] {
-    return this.#mayAsk() ? [...this.#connected] : [];
-  }
-
-  #mayAsk(): boolean {
-    return !this.#isClosed && this.#core.configurations.version >= SINCE.peerQueries;
+    return this.#isClosed ? [] : [...this.#connected];
   }
 
   ask(peer: ReplicaId, words: readonly string[], done: OpenQuery['done']): void {
     this.#lastId += 1;
     const id = this.#lastId;
-    if (this.#mayAsk() && this.#outbox.send(peer, { kind: 'query', id, words }))
+    if (!this.#isClosed && this.#outbox.send(peer, { kind: 'query', id, words }))
       this.#open.set(id, { peer, sentMs: this.#core.pausableMs, done });
     else done(undefined);
   }

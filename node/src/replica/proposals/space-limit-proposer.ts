@@ -11,14 +11,11 @@ import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import { Failure } from '../replica-api.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
-import type { Paxos } from '../../paxos/paxos.ts';
 import type { Applier } from '../apply/applier.ts';
 import { LEADER_DISK_FULL } from '../space-failures.ts';
 import type { LeaderCommandSource, NextBatch } from '../bundles/leader-commands.ts';
 
 export class SpaceLimitProposer implements LeaderCommandSource {
-  readonly #core: Paxos;
   readonly #applier: Applier;
   #diskFull = false;
   readonly #quotaBytes: number | undefined;
@@ -26,8 +23,7 @@ export class SpaceLimitProposer implements LeaderCommandSource {
   #slot: Slot = 0;
 
   /** A `quotaBytes` of 0 means no quota. Undefined keeps the quota that the cluster already has. */
-  constructor(core: Paxos, applier: Applier, quotaBytes: number | undefined) {
-    this.#core = core;
+  constructor(applier: Applier, quotaBytes: number | undefined) {
     this.#applier = applier;
     this.#quotaBytes = quotaBytes;
   }
@@ -42,7 +38,6 @@ export class SpaceLimitProposer implements LeaderCommandSource {
 
   /** True if the limits should change, and no earlier proposal is still in flight. */
   isDue(): boolean {
-    if (this.#core.configurations.version < SINCE.spaceLimits) return false;
     const { store, applied } = this.#applier;
     const current = store.state.growth;
     const wanted = this.#wanted();

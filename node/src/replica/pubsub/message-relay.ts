@@ -9,7 +9,6 @@ import type { Published, PubSubMessage } from '../../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { type ReplicaId, sameBallot } from '../../paxos/ballot.ts';
-import { VERSION_TOO_LOW, SINCE } from '../../paxos/cluster-version.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { Broker } from '../../pubsub/broker.ts';
@@ -20,7 +19,7 @@ import { Sequencer } from '../../pubsub/sequencer.ts';
 import type { Outbox } from '../peers/outbox.ts';
 import { PendingMessages } from './pending-messages.ts';
 import type { Readiness } from '../health/readiness.ts';
-import { Failure, type OwnershipChange, type ReplicaApi, type ReplySink } from '../replica-api.ts';
+import type { ReplicaApi, ReplySink } from '../replica-api.ts';
 import type { ReplicaOptions } from '../replica-options.ts';
 
 export interface RelayOptions extends Pick<
@@ -53,7 +52,7 @@ export class MessageRelay {
     this.#options = options;
     this.#peers = {
       send: (peer, message) => {
-        if (peer !== self) return this.#isSupportedByCluster() && outbox.send(peer, message);
+        if (peer !== self) return outbox.send(peer, message);
         this.receive(self, message);
         return true;
       },
@@ -97,15 +96,8 @@ export class MessageRelay {
     if (from !== null && from.slots.last !== to?.slots.last) this.deliveries.noteMessageFromLog();
   }
 
-  #isSupportedByCluster(): boolean {
-    return this.#core.configurations.version >= SINCE.messages;
-  }
-
   publish(message: ChannelMessage, sink: ReplySink, token: number): void {
-    // A replica that has no configuration yet queues the message.
-    if (this.#isSupportedByCluster() || this.#core.configurations.latest === undefined)
-      this.#pending.add(message, sink, token);
-    else sink.settle(token, new Failure('notDone', VERSION_TOO_LOW));
+    this.#pending.add(message, sink, token);
   }
 
   /** The messages of this replica's clients that await their reply. */
@@ -153,14 +145,14 @@ export class MessageRelay {
   /** Sends, sequences and delivers queued messages. Called before each round of proposals. */
   work(): void {
     const { self, applier, connected, memory } = this.#options;
-    const { leader, leadership, promised } = this.#core;
+    const { leader, leadership, promised, configurations } = this.#core;
     if (leadership === undefined) this.#sequencer?.decline();
     else if (this.#sequencer?.ballot !== leadership.ballot) {
       this.#sequencer?.decline();
       const peers = { send: this.#peers.send.bind(this.#peers), nowMs: () => this.#core.pausableMs };
       this.#sequencer = new Sequencer(leadership.ballot, [...connected, self], peers);
     }
-    const isOpen = leader !== undefined && sameBallot(applier.epoch, promised);
+    const isOpen = leader !== undefined && sameBallot(applier.epoch, promised) && configurations.isServed;
     this.#pending.work(isOpen ? promised : undefined, applier.isPrimary);
     // Hold messages during a leadership transfer: the batch could arrive after those of the next leader.
     if (isOpen && leadership?.roomToPropose === true) this.#sequencer?.broadcast(leadership.last);

@@ -109,9 +109,12 @@ export class StaleReads {
     if (this.#core.role === 'unjoined')
       return new Failure('notDone', 'this replica has not joined a cluster');
     if (this.#applier.failure !== undefined) return new Failure('notDone', 'this replica has halted');
-    if (!this.#readiness.wasCaughtUp) {
-      return new Failure('notDone', 'this replica has not caught up with a leader since it started');
-    }
+    const { wasCaughtUp, versionRefusal } = this.#readiness;
+    if (!wasCaughtUp)
+      return new Failure(
+        'notDone',
+        versionRefusal ?? 'this replica has not caught up with a leader since it started',
+      );
     const { store } = this.#applier;
     if (store.isReleased) return new Failure('notDone', 'this replica is loading a snapshot');
     const reply = this.#guard.begin(store, code, args, { nowMs: this.#time.nowMs, random: this.#random() });

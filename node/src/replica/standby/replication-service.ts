@@ -13,13 +13,12 @@ import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { MemoryPressure } from '../../flow/guard/pressure.ts';
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
-import { SINCE, VERSION_TOO_LOW } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import { isPermanent } from '../../replication/problems.ts';
 import { initialState, type ReplicationState, servedOwnership } from '../../replication/state.ts';
 import { replicationStatus } from '../../replication/status.ts';
-import { encodeRun, encodeStep, versionOfStep } from '../../replication/step-command.ts';
+import { encodeRun, encodeStep } from '../../replication/step-command.ts';
 import type { LogRetention } from '../../storage/snapshot/log-retention.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { DiskMonitor } from '../health/disk-monitor.ts';
@@ -151,7 +150,7 @@ export class ReplicationService implements ReplicationApi {
   submit(cluster: string, step: SubmittedStep, done: StepDone): void {
     const { applier, retention } = this.#options;
     const obstacle = step.step === 'enable' ? enableObstacle(applier.store, retention.hasStandby) : undefined;
-    const refusal = this.#refuseCluster(cluster) ?? this.#refuseVersion(step) ?? obstacle;
+    const refusal = this.#refuseCluster(cluster) ?? obstacle;
     if (refusal !== undefined) return this.#answer(refusal, done);
     if (step.step === 'enlist') this.#options.restartGuard.noteNews(step.standby);
     this.#log(encodeStep(cluster, this.#withClock(step)), done);
@@ -215,15 +214,10 @@ export class ReplicationService implements ReplicationApi {
     return named === cluster ? undefined : `this is cluster ${cluster}, not ${named}`;
   }
 
-  /** Neither an older member nor an older standby could read the step. */
-  #refuseVersion(step: SubmittedStep): string | undefined {
-    return this.#options.core.configurations.version < versionOfStep(step) ? VERSION_TOO_LOW : undefined;
-  }
-
   /** A primary that stops serving records up to which time, by a wall clock, it has every write. */
   #withClock(step: SubmittedStep): SubmittedStep {
-    const { core, clock } = this.#options;
-    if (core.configurations.version < SINCE.standbyTimes || this.ownership !== null) return step;
+    const { clock } = this.#options;
+    if (this.ownership !== null) return step;
     if (step.step === 'fence') return { ...step, completeThroughMs: step.completeThroughMs ?? 0 };
     if (step.step !== 'open' && step.step !== 'give') return step;
     return { ...step, clockMs: Math.max(0, Math.floor(clock.clockMs())) };

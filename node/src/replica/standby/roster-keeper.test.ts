@@ -1,19 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VERSION } from '../../paxos/cluster-version.ts';
-import { ConfigurationHistory } from '../../paxos/configuration-history.ts';
 import { LogRetention } from '../../storage/snapshot/log-retention.ts';
 import { FORGET_MS, RosterKeeper } from './roster-keeper.ts';
-import { configurationOf, primaryAndStandby } from './testing/logged-cluster.ts';
+import { primaryAndStandby } from './testing/logged-cluster.ts';
 
-function keeperAt(version: number) {
-  const [primary, standby] = primaryAndStandby(version);
+function scene() {
+  const [primary, standby] = primaryAndStandby(VERSION);
   const clock = { nowMs: () => primary.nowMs };
   const retention = new LogRetention(clock, () => undefined);
-  const configurations = new ConfigurationHistory([{ from: 1, configuration: configurationOf(version) }]);
   const restartGuard = { awaited: [] as string[] };
   const keeper = new RosterKeeper({
-    core: { role: 'leader', configurations },
+    core: { role: 'leader' },
     applier: primary.applier,
     retention,
     restartGuard,
@@ -24,7 +22,7 @@ function keeperAt(version: number) {
 }
 
 test('a standby is recorded while it reads, and forgotten a day after it has stopped', () => {
-  const { primary, standby, retention, keeper } = keeperAt(VERSION);
+  const { primary, standby, retention, keeper } = scene();
   keeper.noteReader(standby.id);
   standby.follow(primary);
   assert.equal(standby.state.standbys, undefined);
@@ -40,7 +38,7 @@ test('a standby is recorded while it reads, and forgotten a day after it has sto
 });
 
 test('a standby is not forgotten while a restarted primary waits for it', () => {
-  const { primary, standby, restartGuard, keeper } = keeperAt(VERSION);
+  const { primary, standby, restartGuard, keeper } = scene();
   keeper.noteReader(standby.id);
   restartGuard.awaited.push(standby.id);
   for (let day = 0; day < 3; day += 1) {
@@ -51,14 +49,8 @@ test('a standby is not forgotten while a restarted primary waits for it', () => 
 });
 
 test('a switchover records the former primary', () => {
-  const { primary, standby, keeper } = keeperAt(VERSION);
+  const { primary, standby, keeper } = scene();
   keeper.noteReader(standby.id);
   primary.switchTo(standby);
   assert.deepEqual([primary.state.standbys, standby.state.standbys], [undefined, [primary.id]]);
-});
-
-test('nothing is recorded at cluster version 5', () => {
-  const { primary, standby, keeper } = keeperAt(5);
-  keeper.noteReader(standby.id);
-  assert.equal(primary.applier.replication, undefined);
 });

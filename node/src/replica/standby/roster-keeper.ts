@@ -1,6 +1,5 @@
 /** Records the standbys that read the log of a primary, and forgets those that have long stopped. */
 import type { RosterStep } from '../../../lib/admin-api/replication.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { refuseRosterStep, rosterOf } from '../../replication/roster.ts';
 import { initialState } from '../../replication/state.ts';
@@ -15,7 +14,7 @@ export const FORGET_MS = 24 * 3_600_000;
 const RETRY_MS = 1_000;
 
 export interface RosterKeeperOptions {
-  readonly core: Pick<Paxos, 'role' | 'configurations'>;
+  readonly core: Pick<Paxos, 'role'>;
   readonly applier: Pick<Applier, 'replication'>;
   /** The replicas share the requests to retain the log, so the leader knows of every reader. */
   readonly retention: Pick<LogRetention, 'isHeldFor'>;
@@ -37,9 +36,8 @@ export class RosterKeeper {
   }
 
   noteReader(standby: string): void {
-    const { core, applier } = this.#options;
-    if (core.configurations.version < SINCE.standbyRoster || rosterOf(applier.replication).includes(standby))
-      return;
+    const { applier } = this.#options;
+    if (rosterOf(applier.replication).includes(standby)) return;
     const step: RosterStep = { step: 'enlist', standby };
     if (refuseRosterStep(applier.replication ?? initialState(''), step) === undefined) this.#submit(step);
   }

@@ -7,7 +7,6 @@ import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Leader } from '../../paxos/leader.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Applier } from '../apply/applier.ts';
 import { LOG_TIME_AHEAD_MS, LOG_TIME_MS } from '../limits.ts';
 import { LogTime } from './log-time.ts';
@@ -42,13 +41,9 @@ export class TimeKeeper {
     this.#time.advanceTo(applier.stampMs, options.clock.nowMs());
   }
 
-  /**
-   * The time from which reads compute TTLs. In a cluster with an older release it is the local wall clock, as
-   * in that release.
-   */
+  /** The time from which reads compute TTLs. */
   get nowMs(): number {
     const { clock } = this.#options;
-    if (this.#core.configurations.version < SINCE.logTimes) return Math.floor(clock.clockMs());
     return Math.floor(Math.max(this.#applier.stampMs, this.#time.at(clock.nowMs())));
   }
 
@@ -122,7 +117,6 @@ export class TimeKeeper {
   }
 
   #sendTime(peers: readonly ReplicaId[]): void {
-    if (this.#core.configurations.version < SINCE.logTimes) return;
     const timeMs = Math.floor(this.#time.at(this.#options.clock.nowMs()));
     if (timeMs === 0) return;
     const message = { kind: 'logTime', timeMs } as const;

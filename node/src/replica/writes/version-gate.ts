@@ -1,20 +1,18 @@
 /**
- * Keeps a command out of the log until the cluster has agreed on the version that it needs. If a member runs
- * an older release, the command is refused immediately. Otherwise it waits, because this replica has not
- * learned the version yet, or the leader is about to raise it.
+ * Keeps a command out of the log unless the cluster has agreed on the version that it needs. The command waits
+ * only while this replica is catching up, and so may not have learned the version yet.
  */
-import { isAgreedOn, versionNeeded } from '../../kv/execution/version-needed.ts';
+import { isAgreedOn } from '../../kv/execution/version-needed.ts';
 import { VERSION_TOO_LOW } from '../../paxos/cluster-version.ts';
 import { STALL_MS_MAX } from '../../flow/limits.ts';
 import { Failure, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 
 const NOT_AGREED =
-  'this replica cannot confirm yet that all members support this command: it has just started, or a member is down during an upgrade';
+  'this replica cannot confirm yet that all members support this command: it has not caught up since it started';
 
 export interface VersionGateOptions {
   readonly version: () => number;
-  /** Whether a member has reported that it does not support this version. */
-  readonly hasMemberBelow: (version: number) => boolean;
+  readonly isVersionKnown: () => boolean;
   readonly nowMs: () => number;
   /** Receives the writes that pass the gate. */
   readonly write: ReplicaApi['write'];
@@ -37,12 +35,11 @@ export class VersionGate {
   }
 
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    const { version, hasMemberBelow, nowMs, write } = this.#options;
+    const { version, isVersionKnown, nowMs, write } = this.#options;
     const earlier = this.#held.size === 0 ? undefined : this.#held.get(sink);
     if (earlier === undefined) {
       if (isAgreedOn(code, args, version())) return write(code, args, sink, token);
-      if (hasMemberBelow(versionNeeded(code, args)))
-        return sink.settle(token, new Failure('notDone', VERSION_TOO_LOW));
+      if (isVersionKnown()) return sink.settle(token, new Failure('notDone', VERSION_TOO_LOW));
       this.#held.set(sink, []);
     }
     this.#held.get(sink)?.push({ code, args, token, deadlineMs: nowMs() + STALL_MS_MAX });
@@ -51,13 +48,12 @@ export class VersionGate {
   /** Passes or refuses the held writes. Called in every turn. */
   review(): void {
     if (this.#held.size === 0) return;
-    const { version, hasMemberBelow, nowMs, write } = this.#options;
+    const { version, isVersionKnown, nowMs, write } = this.#options;
     for (const [sink, writes] of this.#held) {
       for (let first = writes[0]; first !== undefined; first = writes[0]) {
         const { code, args, token, deadlineMs } = first;
         if (isAgreedOn(code, args, version())) write(code, args, sink, token);
-        else if (hasMemberBelow(versionNeeded(code, args)))
-          sink.settle(token, new Failure('notDone', VERSION_TOO_LOW));
+        else if (isVersionKnown()) sink.settle(token, new Failure('notDone', VERSION_TOO_LOW));
         else if (nowMs() >= deadlineMs) sink.settle(token, new Failure('notDone', NOT_AGREED));
         else break;
         writes.shift();

@@ -15,7 +15,7 @@ import { WHOLE_REQUEST_BYTES_MAX } from '../../kv/limits.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { encodedBytes } from '../../kv/wrappers/uploaded-request.ts';
 import type { MemoryPressure } from '../../flow/guard/pressure.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
+import { VERSION_SERVED_MIN } from '../../paxos/cluster-version.ts';
 import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
@@ -25,7 +25,7 @@ import type { Availability } from '../availability.ts';
 import { WaitingClients } from '../blocking/waiting-clients.ts';
 import type { WaitingReads } from '../blocking/waiting-reads.ts';
 import type { ReadonlyLifecycle } from '../health/lifecycle.ts';
-import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
+import type { Readiness } from '../health/readiness.ts';
 import { Failure, type ReplySink } from '../replica-api.ts';
 import type { ServingGate } from '../sharding/serving-gate.ts';
 import type { Clock } from '../clock.ts';
@@ -47,7 +47,7 @@ export interface WriteAdmissionOptions {
   readonly applier: Pick<Applier, 'store' | 'applied' | 'isPrimary' | 'notPrimary' | 'replication'>;
   readonly pendingWrites: PendingWrites;
   readonly waitingReads: WaitingReads;
-  readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'hasMemberBelow' | 'isHeldBelow'>;
+  readonly readiness: Pick<Readiness, 'wasCaughtUp'>;
   readonly availability: Pick<Availability, 'isCutOff'>;
   readonly lifecycle: ReadonlyLifecycle;
   readonly memoryPressure: MemoryPressure;
@@ -66,7 +66,7 @@ export class WriteAdmission {
   readonly #options: WriteAdmissionOptions;
 
   constructor(options: WriteAdmissionOptions) {
-    const { self, incarnation, clock, core, applier, versionUpgrade, queue, availability } = options;
+    const { self, incarnation, clock, core, applier, readiness, queue, availability } = options;
     this.#options = options;
     this.arrivalClock = new ArrivalClock(clock);
     const { servingGate, pendingWrites } = options;
@@ -77,9 +77,9 @@ export class WriteAdmission {
     };
     this.heldWrites = new HeldWrites({ restartGuard, pendingWrites, write: this.#admit });
     this.versionGate = new VersionGate({
-      version: () => core.configurations.version,
-      hasMemberBelow: (version) =>
-        versionUpgrade.hasMemberBelow(version) || versionUpgrade.isHeldBelow(version),
+      // The proposer holds all writes back until the cluster has this version.
+      version: () => Math.max(core.configurations.version, VERSION_SERVED_MIN),
+      isVersionKnown: () => readiness.wasCaughtUp,
       nowMs: () => clock.nowMs(),
       write: this.#route,
     });
@@ -122,11 +122,10 @@ export class WriteAdmission {
     else this.#enqueue(code, args, waitingReads.wrapSink(code, args, sink), token);
   };
 
-  /** Servers keep large reads out of the log, and apply lower limits until the cluster supports uploads. */
+  /** Servers keep large reads out of the log. */
   needsUpload(code: number, args: readonly string[]): boolean {
     return (
       encodedBytes(args) > WHOLE_REQUEST_BYTES_MAX &&
-      this.#options.core.configurations.version >= SINCE.largeRequests &&
       // Uploads are part of the store, which a standby must not change.
       code !== INTERNAL.replicate &&
       commandByCode(code)?.access === 'write'

@@ -11,7 +11,6 @@ import {
   type ReplicationStep,
 } from '../../../lib/admin-api/replication.ts';
 import { isPermanent } from '../problems.ts';
-import { versionOfStep } from '../step-command.ts';
 import { cancellingStep, closingStep, nextHandoverNumber } from './handover-steps.ts';
 import { givingStep, obstacleToGiving, type PeerObservation } from './readiness.ts';
 
@@ -62,8 +61,7 @@ export function openingStep(
 function fencingStep(own: ReplicationStatus, { term, promotion }: ReplicationStatus): ReplicationStep {
   const step = { step: 'fence', lineage: own.lineage, promotions: term.promotions } as const;
   if (promotion === null || term.promotions !== own.term.promotions + 1) return step;
-  const timed = { ...step, completeThroughMs: promotion.completeThroughMs };
-  return own.version >= versionOfStep(timed) ? timed : step;
+  return { ...step, completeThroughMs: promotion.completeThroughMs };
 }
 
 function stepWhileOpen(
@@ -104,14 +102,8 @@ function stepOfStandby({ own, peer, isCancelled }: Observation): ReplicationStep
   const hasOtherVersion = announced?.phase === 'given' && peer?.status.version !== own.version;
   if (isCancelled === true || isPermanent(problem) || hasOtherVersion) return { step: 'decline', number };
   const hasReplayedGive = handover === own.handover && handover.phase === 'given';
-  if (hasReplayedGive && following.verifiedSlot === following.slot) {
-    const timed: ReplicationStep | undefined = primary && {
-      step: 'take',
-      number,
-      primaryTimeMs: primary.timeMs,
-    };
-    return timed !== undefined && own.version >= versionOfStep(timed) ? timed : { step: 'take', number };
-  }
+  if (hasReplayedGive && following.verifiedSlot === following.slot)
+    return { step: 'take', number, ...(primary && { primaryTimeMs: primary.timeMs }) };
   const isStuck = problem !== null && (problem.cause !== 'unreachable' || following.lagMs > DECLINE_LAG_MS);
   return isStuck ? { step: 'decline', number } : undefined;
 }

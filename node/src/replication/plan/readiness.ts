@@ -3,7 +3,6 @@
  * that no TTL ends early.
  */
 import type { ReplicationStatus, ReplicationStep } from '../../../lib/admin-api/replication.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 
 /** Writes pause until the standby has caught up. This is twice the interval of a replicator's heartbeats. */
 const LAG_MS_MAX = 500;
@@ -42,13 +41,8 @@ export function obstacleToGiving(
   const differenceMs = status.timeMs - primary.timeMs;
   const clock = `the clock of the ${taker} is ${Math.round(Math.abs(differenceMs))} ms`;
   const slowness = `the clusters took ${Math.round(uncertaintyMs)} ms to respond, which is too long to compare their clocks`;
-  const isCurrent = primary.version >= SINCE.standbyTimes;
-  if (!isCurrent && isSlow(peer)) return slowness;
-  // A new shard of an older release does not adopt the log time of its source, but waits for it.
-  if (!isCurrent && status.target !== null && -differenceMs > CLOCK_DIFFERENCE_MS_MAX + uncertaintyMs)
-    return `${clock} behind, and the limit is ${CLOCK_DIFFERENCE_MS_MAX} ms before cluster version ${SINCE.standbyTimes}`;
   if (!mayEndTtlsEarly(primary, peer)) return undefined;
-  const hasNoTtls = isCurrent && primary.hasTtls === false;
+  const hasNoTtls = primary.hasTtls === false;
   if (hasNoTtls && differenceMs + uncertaintyMs <= leadMsMax) return undefined;
   if (differenceMs <= CLOCK_DIFFERENCE_MS_MAX + uncertaintyMs) return slowness;
   return hasNoTtls

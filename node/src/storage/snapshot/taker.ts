@@ -18,7 +18,6 @@
 import { SnapshotWriter } from './format/snapshot.ts';
 import type { StoreView } from '../../kv/database/store-view.ts';
 import type { Slot } from '../../paxos/ballot.ts';
-import { OLDER_RELEASE, SINCE } from '../../paxos/cluster-version.ts';
 import type { Done } from '../files/files.ts';
 import { CopyAllowance } from './copy-allowance.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
@@ -213,11 +212,10 @@ export class SnapshotTaker {
    * is durable, or an error if there is no space or nothing to save.
    */
   request(done: Done<Slot>): void {
-    const { applier, cluster, core } = this.#parts;
+    const { applier, cluster } = this.#parts;
     if (this.#closed || cluster() === undefined || applier.applied === 0) {
       return done(new Error('this replica is shutting down, or belongs to no cluster yet'), 0);
     }
-    if (core.configurations.version < SINCE.snapshots) return done(new Error(OLDER_RELEASE), 0);
     if (this.#requests.length >= REQUESTS_MAX) {
       return done(new Error(`${REQUESTS_MAX} requests are waiting, which is the limit: try again later`), 0);
     }
@@ -243,13 +241,11 @@ export class SnapshotTaker {
   /** Called at the end of every turn. */
   takeIfDue(nowMs: number): void {
     if (this.#requests.length > 0) this.#answerRequests();
-    // A replica of an older release could not catch up from a truncated log.
-    const isSupported = this.#parts.core.configurations.version >= SINCE.snapshots;
     const progress = this.#progress(nowMs);
-    const isDue = isSupported && progress > 1;
+    const isDue = progress > 1;
     this.#reserveSpace();
-    const needsSpace = isSupported && this.#parts.log.full && this.#grownBytes > 0;
-    const isRequired = isSupported && this.#isRequired();
+    const needsSpace = this.#parts.log.full && this.#grownBytes > 0;
+    const isRequired = this.#isRequired();
     if (!isDue && !needsSpace && !isRequired && this.#requests.length === 0) return;
     if (this.#current !== undefined || nowMs < this.#notBeforeMs || this.#parts.applier.isWithinSlot) return;
     if (needsSpace) this.#notBeforeMs = nowMs + SNAPSHOT_SPACE_RETRY_MS;

@@ -4,7 +4,7 @@
  */
 import { InvalidInput } from '../../../../lib/errors.ts';
 import { Digest } from '../../../kv/state/digest.ts';
-import { SINCE, VERSION } from '../../../paxos/cluster-version.ts';
+import { VERSION, VERSION_SERVED_MIN } from '../../../paxos/cluster-version.ts';
 import type { Configuration } from '../../../paxos/configuration.ts';
 import { type NewStandby, standbyState } from '../../../replication/seeds.ts';
 import { CHUNK_HEADER_BYTES, ChunkBuffer, sealChunk, type SnapshotChunk } from './chunk.ts';
@@ -27,7 +27,7 @@ export function standbyHeader(
 ): SnapshotHeader {
   const { replication, ...position } = source.applier;
   const version = source.configurations.at(-1)?.configuration.version ?? VERSION;
-  const versionMin = Math.max(SINCE.replication, version);
+  const versionMin = Math.max(VERSION_SERVED_MIN, version);
   if (configuration.version < versionMin)
     throw new InvalidInput(
       'the cluster version of the standby',
