@@ -7,7 +7,7 @@ export const CLOCK_MUTANTS: readonly Mutant[] = [
   {
     name: 'clock accident: give refuses a standby that is ahead without TTLs',
     file: READINESS,
-    replace: 'isCurrent && primary.hasTtls === false',
+    replace: 'primary.hasTtls === false',
     by: 'false',
     why: 'no switchover succeeds for hours after the clocks of the standby were ahead',
     subject: 'standby',

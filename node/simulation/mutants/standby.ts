@@ -241,13 +241,6 @@ const CLOCKS_AND_PROMOTION: readonly Mutant[] = [
     why: 'a primary whose clock is ahead ends locks early',
   },
   {
-    name: 'give refuses a standby that is behind',
-    file: 'src/replication/plan/readiness.ts',
-    replace: '!isCurrent && status.target !== null && -differenceMs',
-    by: '-differenceMs',
-    why: 'no switchover succeeds for hours after the clocks of the primary were ahead',
-  },
-  {
     name: 'lag compares log times',
     file: 'src/replication/lag.ts',
     replace: 'currentAt?.logTimeMs ?? following.completeThroughMs',

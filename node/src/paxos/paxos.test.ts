@@ -200,7 +200,7 @@ test('a follower asks its leader for an index, and answers only to an id that it
   const replica = new CoreUnderTest(B, restored());
   replica.hear(A, heartbeat(1, A));
   assert.deepEqual(replica.read(7).messages, [
-    { to: A, message: { kind: 'readIndexRequest', id: 7, promised: BALLOT_NONE } },
+    { to: A, message: { kind: 'readIndexRequest', id: 7, promised: { round: 1, replica: A } } },
   ]);
   assert.deepEqual(replica.hear(A, { kind: 'readIndexReply', id: 8, index: 9 }).reads, []);
   assert.deepEqual(replica.hear(A, { kind: 'readIndexReply', id: 7, index: 9 }).reads, [{ id: 7, index: 9 }]);

@@ -65,13 +65,3 @@ test('of five voters, a follower waits for a round', () => {
   const step = leader.hear(C, { kind: 'readIndexRequest', id: 7, promised: ballot });
   assert.deepEqual([askedIn(step), ofKind(step.messages, 'readIndexReply')], [[B, C, D, E], []]);
 });
-
-test('a follower names its ballot only when every member can read it', () => {
-  const named = [2, 3].map((version) => {
-    const configurations = [{ from: 2, configuration: { ...configuration([A, B, C]), version } }];
-    const follower = new CoreUnderTest(B, restored({ configurations }));
-    follower.hear(A, heartbeat(1, A));
-    return ofKind(follower.read(1).messages, 'readIndexRequest')[0]?.message.promised;
-  });
-  assert.deepEqual(named, [BALLOT_NONE, { round: 1, replica: A }]);
-});

@@ -1,13 +1,12 @@
 /** When a leader sends its own vote to followers. The scenarios show how they use it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SINCE } from './cluster-version.ts';
 import { CoreUnderTest, lead, ofKind, restored } from './testing/core-under-test.ts';
 import { A, B, C, configuration } from './testing/members.ts';
 
 /** A leads with a valid lease, streams to B and C, and knows that slot 2 is chosen. */
-function leading(version: number = SINCE.announcedVotes) {
-  const configurations = [{ from: 2, configuration: { ...configuration([A, B, C]), version } }];
+function leading() {
+  const configurations = [{ from: 2, configuration: configuration([A, B, C]) }];
   const leader = new CoreUnderTest(A, restored({ configurations }), () => 0, true);
   const ballot = lead(leader);
   let last = 1;
@@ -42,10 +41,6 @@ test('the leader announces its vote only for a slot that a client of a follower 
   const { write } = leading();
   assert.deepEqual(write(false), []);
   assert.deepEqual(write(true), [B, C]);
-});
-
-test('the leader announces no vote in an earlier cluster version', () => {
-  assert.deepEqual(leading(5).write(true), []);
 });
 
 test('a read under the lease waits for the vote that the leader has announced', () => {

@@ -249,14 +249,15 @@ test('the highest cluster version comes from its option, or else from its variab
     stdout: {},
   };
   assert.partialDeepStrictEqual(parseOptions(['--dir=d'], surroundings), {
-    versionMax: 4,
+    // Nothing holds a cluster below the version at which it serves.
+    versionMax: 7,
     quorumLossTimeoutMs: 7_000,
   });
   assert.partialDeepStrictEqual(parseOptions(['--dir=d', '--max-cluster-version', '9'], surroundings), {
     versionMax: 9,
   });
-  for (const value of ['1', '0.3.0', '256'])
-    refuses(['--dir=d', `--max-cluster-version=${value}`], /^--max-cluster-version must be .*2 to 255/);
+  for (const value of ['0', '0.3.0', '256'])
+    refuses(['--dir=d', `--max-cluster-version=${value}`], /^--max-cluster-version must be .*1 to 255/);
 });
 
 test('beyond loopback, a replica needs both credentials or an explicit exception', () => {

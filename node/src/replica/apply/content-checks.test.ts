@@ -6,11 +6,11 @@ import { type CheckedReplica, ContentChecks } from './content-checks.ts';
 import { Failure } from '../replica-api.ts';
 
 /** Checks of a real store. The test plays the log and the event loop. */
-function setUp(role: string, version: number, verifyIntervalMs: number) {
+function setUp(role: string, verifyIntervalMs: number) {
   const caller = new Caller();
   const world = { applied: 0, nowMs: 0, writes: 0, openViews: 0, steps: [] as (() => void)[] };
   const replica: CheckedReplica = {
-    core: { role, configurations: { version } } as CheckedReplica['core'],
+    core: { role } as CheckedReplica['core'],
     backups: {
       openBackup: () => {
         const view = caller.store.openView();
@@ -57,7 +57,7 @@ function setUp(role: string, version: number, verifyIntervalMs: number) {
 }
 
 test('a check takes many steps, and a replica that meets many checks finishes the first and the newest', () => {
-  const { caller, world, checks, applyCheck, runSteps } = setUp('follower', 4, 0);
+  const { caller, world, checks, applyCheck, runSteps } = setUp('follower', 0);
   for (let key = 0; key < 2_000; key += 1) caller.words('SET', `key:${key}`, 'x'.repeat(1_000));
   for (let count = 0; count < 40; count += 1) applyCheck();
   assert.equal(checks.latest, undefined);
@@ -72,7 +72,7 @@ test('a check takes many steps, and a replica that meets many checks finishes th
 });
 
 test('when the store is replaced, its digests are forgotten and waiting requests fail', () => {
-  const { world, checks, applyCheck, runSteps } = setUp('follower', 4, 0);
+  const { world, checks, applyCheck, runSteps } = setUp('follower', 0);
   applyCheck();
   runSteps();
   applyCheck();
@@ -84,8 +84,8 @@ test('when the store is replaced, its digests are forgotten and waiting requests
   assert.deepEqual(outcomes, [new Failure('unknown', 'replaced')]);
 });
 
-function requestTimes(role: string, version: number, intervalMs: number): number[] {
-  const { world, checks, applyCheck, runSteps } = setUp(role, version, intervalMs);
+function requestTimes(role: string, intervalMs: number): number[] {
+  const { world, checks, applyCheck, runSteps } = setUp(role, intervalMs);
   const times: number[] = [];
   for (; world.nowMs <= 150_000; world.nowMs += 1_000) {
     checks.tick();
@@ -97,9 +97,8 @@ function requestTimes(role: string, version: number, intervalMs: number): number
   return times;
 }
 
-test('only a leader on version 4 requests scheduled checks, one interval after the last check', () => {
-  assert.deepEqual(requestTimes('leader', 4, 60_000), [60_000, 120_000]);
-  assert.deepEqual(requestTimes('leader', 4, 0), []);
-  assert.deepEqual(requestTimes('leader', 3, 60_000), []);
-  assert.deepEqual(requestTimes('follower', 4, 60_000), []);
+test('only a leader requests scheduled checks, one interval after the last check', () => {
+  assert.deepEqual(requestTimes('leader', 60_000), [60_000, 120_000]);
+  assert.deepEqual(requestTimes('leader', 0), []);
+  assert.deepEqual(requestTimes('follower', 60_000), []);
 });

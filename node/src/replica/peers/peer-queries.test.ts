@@ -4,8 +4,8 @@ import type { PeerMessage } from '../../codec/peer-message.ts';
 import { PeerQueries } from './peer-queries.ts';
 
 /** Replica 2 is connected, and the link to replica 3 takes no frames. */
-function setUp(version = 4) {
-  const core = { pausableMs: 0, configurations: { version } };
+function setUp() {
+  const core = { pausableMs: 0 };
   const sent: PeerMessage[] = [];
   const send = (peer: number, message: PeerMessage): boolean => peer === 2 && sent.push(message) > 0;
   const queries = new PeerQueries(core, { send }, new Set([2, 3]));
@@ -48,10 +48,4 @@ test('a query ends at once if it cannot be sent, its link goes down, or the repl
   queries.close();
   ask(2);
   assert.deepEqual(answers, [undefined, undefined, undefined, undefined]);
-});
-
-test('no query is sent while a member may run an older release', () => {
-  const { sent, queries, answers, ask } = setUp(3);
-  ask(2);
-  assert.deepEqual([queries.peers, sent, answers], [[], [], [undefined]]);
 });

@@ -78,15 +78,15 @@ test('the range is given only to a current, archived target of this split whose 
   assert.equal(next('open', target(), { archiveObstacle: 'no backup' }), 'wait');
 });
 
-const stepAt = (version: number, hasTtls: boolean, leadMs: number): string =>
-  next('open', target({ version, timeMs: 900_000 + leadMs }), {
-    source: { ...source('open'), version, hasTtls, timeMs: 900_000 },
+const stepAt = (hasTtls: boolean, leadMs: number): string =>
+  next('open', target({ timeMs: 900_000 + leadMs }), {
+    source: { ...source('open'), hasTtls, timeMs: 900_000 },
   });
 
-test('a target may be behind at cluster version 6, and a little ahead while no key has a TTL', () => {
-  assert.deepEqual([stepAt(6, true, -600_000), stepAt(5, true, -600_000)], ['give', 'wait']);
+test('a target may be behind, and a little ahead while no key has a TTL', () => {
+  assert.equal(stepAt(true, -600_000), 'give');
   assert.deepEqual(
-    [stepAt(6, false, 3_000), stepAt(6, true, 3_000), stepAt(6, false, 600_000)],
+    [stepAt(false, 3_000), stepAt(true, 3_000), stepAt(false, 600_000)],
     ['give', 'wait', 'wait'],
   );
 });

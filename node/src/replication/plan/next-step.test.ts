@@ -103,7 +103,7 @@ test('the clocks are an obstacle only while a TTL could end early, and the log c
     [20_000, 5_000],
   ] as const) {
     assert.deepEqual(stepFor({ hasTtls: false }, timeMs, uncertaintyMs), { ...give, withoutTtls: true });
-    for (const fields of [{ hasTtls: true }, {}, { hasTtls: false, version: 5 }])
+    for (const fields of [{ hasTtls: true }, {}])
       assert.equal(stepFor(fields, timeMs, uncertaintyMs), undefined, JSON.stringify(fields));
   }
   assert.deepEqual(stepFor({ hasTtls: false }, 20_000, 10), give);
@@ -127,18 +127,13 @@ test('a standby takes over only after it has replayed and verified the handover'
   assert.equal(stepOf(standby({ handover: GIVEN }), { ...PRIMARY, ...PROMOTED }), undefined);
 });
 
-test('a standby takes over at the log time of its primary, once its cluster version allows that', () => {
-  for (const [version, more] of [
-    [5, {}],
-    [6, { primaryTimeMs: 9_000 }],
-  ] as const) {
-    const peer = { status: { ...GIVING, version, timeMs: 9_000 }, hasAllVoters: true, uncertaintyMs: 10 };
-    assert.deepEqual(nextStep({ own: standby({ version, handover: GIVEN }), peer }), {
-      step: 'take',
-      number: 3,
-      ...more,
-    });
-  }
+test('a standby takes over at the log time of its primary', () => {
+  const peer = { status: { ...GIVING, timeMs: 9_000 }, hasAllVoters: true, uncertaintyMs: 10 };
+  assert.deepEqual(nextStep({ own: standby({ handover: GIVEN }), peer }), {
+    step: 'take',
+    number: 3,
+    primaryTimeMs: 9_000,
+  });
 });
 
 test('a standby declines a handover that it cannot complete', () => {
@@ -156,16 +151,19 @@ test('only a promotion in its own lineage fences a primary', () => {
 
 test('a fence says since when writes are missing, if the promoted cluster can know that', () => {
   const promotion = { atMs: 900, completeThroughMs: 700 };
-  const fenceOf = (version: number, promotions: number): unknown => {
+  const fenceOf = (promotions: number): unknown => {
     const status = standby({ role: 'primary', term: { promotions, handover: 2 }, promotion });
     return nextStep({
-      own: { ...PRIMARY, version },
+      own: PRIMARY,
       peer: { status, hasAllVoters: true, uncertaintyMs: 10 },
     });
   };
   const fence = { step: 'fence', lineage: 'S', promotions: 1 };
   assert.deepEqual(
-    [fenceOf(6, 1), fenceOf(5, 1), fenceOf(6, 2)],
-    [{ ...fence, completeThroughMs: 700 }, fence, { ...fence, promotions: 2 }],
+    [fenceOf(1), fenceOf(2)],
+    [
+      { ...fence, completeThroughMs: 700 },
+      { ...fence, promotions: 2 },
+    ],
   );
 });
