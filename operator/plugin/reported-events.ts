@@ -29,8 +29,8 @@ export const REPORTED_EVENTS = words(`
   shard-messages-lost shard-reached shard-slots shard-split shard-unreachable sharding-refusals
   shutting-down snapshot-dropped snapshot-given-up snapshot-installed snapshot-taken split-waiting
   standby-awaited standby-promoted standby-silent standby-stopped started step-logged step-refused stopping
-  stranger switchover tls traces-lost traces-variable-refused unavailable version-held version-not-served
-  writes-refused writes-resumed
+  stranger switchover tls traces-lost traces-variable-refused unavailable upgrade-blocked upgrade-countdown
+  upgrade-finished version-held version-not-served writes-refused writes-resumed
 `);
 
 export const REPORTED_FIELDS = words(`

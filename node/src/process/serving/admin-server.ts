@@ -51,6 +51,7 @@ export function makeAdminServer(setup: Needs, parts: AdminServerParts): AdminSer
     queries: replica.peerQueries,
     directory: shards,
     logReaders: () => readers.recent(),
+    notice: events.notice,
   });
   const upgrade = (): ShardUpgrade | undefined => finisher.shardAnswer();
   return new AdminServer({
