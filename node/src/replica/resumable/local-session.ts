@@ -13,6 +13,7 @@ import { returningDatabasesOf } from '../../kv/state/unconfirmed-pops.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { ErrorReply } from '../../../lib/redis/reply.ts';
+import { VERSION_TOO_LOW } from '../../paxos/cluster-version.ts';
 import { Failure, failureReply, type Outcome, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 import { isSpaceFailure } from '../space-failures.ts';
 import { QueuedRequest, type RequestOwner } from './queued-request.ts';
@@ -207,7 +208,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
     const isFirst = request === this.#first;
     if (stored === undefined || outcome === FENCED) return this.noteFenced();
     // Resuming the connection would not help, so the client gets the error of a direct connection.
-    if (outcome instanceof Failure && isSpaceFailure(outcome))
+    if (outcome instanceof Failure && (isSpaceFailure(outcome) || isVersionFailure(outcome)))
       return this.attempted(request, failureReply(outcome));
     if (outcome instanceof Failure)
       return this.fail(isFirst ? outcome : new Failure('unknown', outcome.reason));
@@ -282,6 +283,10 @@ export class LocalSession implements AttachedSession, RequestOwner {
       request.deliver(this.#failure);
     }
   }
+}
+
+function isVersionFailure({ kind, reason }: Failure): boolean {
+  return kind === 'notDone' && reason === VERSION_TOO_LOW;
 }
 
 export function lossOf(error: ErrorReply): SessionLoss {
