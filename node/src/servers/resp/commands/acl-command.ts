@@ -55,7 +55,6 @@ export function aclCommand(table: Table): ConnectionCommand {
     summary: 'Manage users',
     difference: 'Users belong to the whole cluster',
     group: 'server',
-    since: 3,
     flags: ['noscript', 'loading', 'stale'],
     isGuarded: true,
     subcommands: [

@@ -35,7 +35,6 @@ export const CLIENT_COMMAND = containerCommand({
   syntax: 'CLIENT subcommand [arg ...]',
   summary: 'Manage connections',
   group: 'connection',
-  since: 2,
   flags: ['noscript', 'loading', 'stale'],
   subcommands: [
     subcommand({
@@ -86,7 +85,6 @@ export const CLIENT_COMMAND = containerCommand({
     subcommand({
       syntax: 'UNBLOCK id [TIMEOUT|ERROR]',
       summary: 'Unblock a client that is waiting in a blocking command, on any replica',
-      since: 3,
       run: unblock,
     }),
     subcommand({
@@ -95,14 +93,12 @@ export const CLIENT_COMMAND = containerCommand({
         'Delay all commands of Redis clients, or only their writes, for the given number of milliseconds',
       difference:
         'Covers the Redis port and the cluster port of one replica. Does not pause other replicas, the HTTP API or key expiry',
-      since: 4,
       run: pause,
     }),
     subcommand({
       syntax: 'UNPAUSE',
       summary: 'Resume the paused clients of this replica',
       difference: 'Runs immediately, even during `CLIENT PAUSE ALL`',
-      since: 4,
       run: ({ server }) => {
         server.pause.end();
         return OK;

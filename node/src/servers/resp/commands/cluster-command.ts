@@ -39,7 +39,6 @@ const CLUSTER = onlyOnClusterPort(
     summary: 'Describe the cluster',
     difference: 'Works only on the cluster port. A cluster without shards appears as one shard',
     group: 'cluster',
-    since: 2,
     flags: ['stale'],
     subcommands: [
       subcommand({
@@ -86,14 +85,12 @@ const CLUSTER = onlyOnClusterPort(
         syntax: 'GETKEYSINSLOT slot count',
         summary: 'Return keys that this shard has in the hash slot',
         difference: SCANS_THE_SHARD,
-        since: 5,
         tips: ['nondeterministic_output'],
         run: getKeysInSlot,
       }),
       subcommand({
         syntax: 'MYSHARDID',
         summary: 'Return the id of this shard',
-        since: 5,
         tips: ['nondeterministic_output'],
         run: ({ server }) => sharedId(server.topology.status()),
       }),
@@ -101,7 +98,6 @@ const CLUSTER = onlyOnClusterPort(
         subcommand({
           syntax: `${name} node-id`,
           summary: 'Return the other members of the shard that this node leads',
-          since: 5,
           tips: ['nondeterministic_output'],
           run: (caller, [, id]) => clusterReplicas(mapOf(caller), id),
         }),
@@ -117,7 +113,6 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
     summary: 'Accept stale reads',
     difference: 'Works on both the Redis port and the cluster port',
     group: 'cluster',
-    since: 2,
     flags: ['loading', 'stale', 'fast'],
     shard: 'any',
     run: ({ client }) => {
@@ -130,7 +125,6 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
     summary: 'Return to linearizable reads',
     difference: 'Works on both the Redis port and the cluster port',
     group: 'cluster',
-    since: 2,
     flags: ['loading', 'stale', 'fast'],
     shard: 'any',
     run: ({ client }) => {
@@ -144,7 +138,6 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
       summary: 'Follow an ASK redirection',
       difference: 'Has no effect, because all keys of a hash slot change shards at once',
       group: 'cluster',
-      since: 2,
       flags: ['fast'],
       shard: 'any',
       run: () => OK,

@@ -35,7 +35,6 @@ export function commandCommand(table: () => ReadonlyMap<string, CommandEntry>): 
     syntax: 'COMMAND [subcommand [arg ...]]',
     summary: 'Describe all commands',
     group: 'server',
-    since: 2,
     flags: ['loading', 'stale'],
     tips: ['nondeterministic_output_order'],
     subcommands: subcommandsOf(pages),
@@ -86,7 +85,6 @@ function subcommandsOf(pages: () => Pages): Subcommand[] {
     subcommand({
       syntax: 'GETKEYSANDFLAGS command [arg ...]',
       summary: 'Return the keys of a command and their access flags',
-      since: 3,
       run: (_caller, args) => listKeys(pages(), args, ({ key, flags }) => [key, statuses(flags)]),
     }),
   ];

@@ -83,10 +83,8 @@ for (const command of TABLE_COMMANDS) {
 function fromStateMachine(command: Command): TableCommand {
   return {
     ...command,
-    since: 0,
     subcommands: command.subcommands.map((each) => ({
       ...each,
-      since: 0,
       arity: arityOf(each.parameters, 2),
     })),
     isGuarded: command.channels === undefined ? undefined : true,

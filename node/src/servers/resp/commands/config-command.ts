@@ -53,7 +53,6 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
   summary: 'Read and change parameters',
   difference: 'Only some parameters can be changed, and a change applies to the whole cluster',
   group: 'server',
-  since: 2,
   flags: ['admin', 'noscript', 'loading', 'stale'],
   subcommands: [
     subcommand({
@@ -84,7 +83,6 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
     subcommand({
       syntax: 'REWRITE',
       summary: 'Has no effect, because settings are persisted when they are set',
-      since: 3,
       tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
       run: () => OK,
     }),

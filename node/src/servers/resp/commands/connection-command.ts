@@ -27,8 +27,6 @@ type Delegate<Args extends readonly string[] = readonly string[]> = (
 
 interface Declaration<Syntax extends string> extends CommandTexts<Syntax>, RoutingDeclaration {
   readonly group: CommandGroup;
-  /** The cluster version of the first release that had the command. It is used only in the reference. */
-  readonly since: number;
   readonly flags: readonly CommandFlag[];
   /** Only where the arity of Redis does not follow from the syntax. */
   readonly arity?: number;
@@ -41,8 +39,6 @@ interface Declaration<Syntax extends string> extends CommandTexts<Syntax>, Routi
 }
 
 interface SubcommandDeclaration<Syntax extends string> extends CommandTexts<Syntax>, RoutingDeclaration {
-  /** Only if the subcommand is newer than its container. */
-  readonly since?: number;
   readonly arity?: number;
   /** The arguments begin with the name of the subcommand. */
   readonly run: Run<ArgumentsOf<`CONTAINER ${Syntax}`>>;
@@ -58,7 +54,6 @@ export interface Description {
   readonly difference: string;
   /** Redis's convention: the names count, and −n means at least n words. */
   readonly arity: number;
-  readonly since: number;
   readonly routing: Routing;
 }
 
@@ -89,10 +84,10 @@ export interface Subcommand extends Description {
 
 /** `nameWords` is 2 for a subcommand. */
 export function describe(
-  declaration: CommandTexts & RoutingDeclaration & { arity?: number; since?: number },
+  declaration: CommandTexts & RoutingDeclaration & { arity?: number },
   nameWords: 1 | 2,
 ): Description {
-  const { syntax, summary, difference = '', arity, since = 0 } = declaration;
+  const { syntax, summary, difference = '', arity } = declaration;
   const { name, parameters } = splitSyntax(syntax);
   return {
     name,
@@ -100,7 +95,6 @@ export function describe(
     summary,
     difference,
     arity: arity ?? arityOf(parameters, nameWords),
-    since,
     routing: routingOf(declaration),
   };
 }

@@ -79,7 +79,6 @@ export const INFO_COMMAND = connectionCommand({
   difference:
     'Reports the fields that apply to PaxosKV, and adds a paxoskv section. Behind a gateway, the keys, the memory and the main counters cover all shards',
   group: 'server',
-  since: 2,
   flags: ['loading', 'stale'],
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   waitsFor: 'writes',

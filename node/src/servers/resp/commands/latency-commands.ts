@@ -14,7 +14,6 @@ export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
     summary: 'Inspect slow commands',
     difference: 'Durations include waiting for the disk and the quorum',
     group: 'server',
-    since: 2,
     flags: ['admin', 'loading', 'stale'],
     waitsFor: 'writes',
     subcommands: [
@@ -46,7 +45,6 @@ export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
     summary: 'Inspect latency spikes',
     difference: 'Durations include waiting for the disk and the quorum',
     group: 'server',
-    since: 2,
     flags: ['admin', 'noscript', 'loading', 'stale'],
     waitsFor: 'writes',
     subcommands: [
@@ -70,21 +68,18 @@ export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
       subcommand({
         syntax: 'GRAPH event',
         summary: 'Return a graph of the spikes of the event',
-        since: 3,
         tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],
         run: graph,
       }),
       subcommand({
         syntax: 'DOCTOR',
         summary: 'Return a latency analysis with advice',
-        since: 3,
         tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],
         run: doctor,
       }),
       subcommand({
         syntax: 'HISTOGRAM [command ...]',
         summary: 'Return latency histograms for the named commands, or for all',
-        since: 3,
         tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],
         run: histograms,
       }),

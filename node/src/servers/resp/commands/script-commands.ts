@@ -32,7 +32,6 @@ export const SCRIPT_CONTAINERS: readonly ConnectionCommand[] = [
     syntax: 'SCRIPT subcommand [arg ...]',
     summary: 'Manage scripts',
     group: 'scripting',
-    since: 3,
     flags: ['noscript'],
     subcommands: [
       ...Object.values(SCRIPT).map(delegated),
@@ -49,7 +48,6 @@ export const SCRIPT_CONTAINERS: readonly ConnectionCommand[] = [
     syntax: 'FUNCTION subcommand [arg ...]',
     summary: 'Manage libraries of functions',
     group: 'scripting',
-    since: 3,
     flags: ['noscript'],
     subcommands: [...Object.values(FUNCTION).map(delegated), KILL],
   }),

@@ -13,7 +13,6 @@ export const SEARCH_CONFIG_COMMAND: ConnectionCommand = containerCommand({
   summary: 'Read and change the default dialect of search',
   difference: 'From Redis 8.0; the only option is `DEFAULT_DIALECT`',
   group: 'search',
-  since: 7,
   flags: ['admin', 'noscript'],
   subcommands: [
     subcommand({

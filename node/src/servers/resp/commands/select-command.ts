@@ -17,7 +17,6 @@ export const SELECT_COMMAND: TableCommand = {
     syntax: 'SELECT index',
     summary: 'Choose a database',
     group: 'connection',
-    since: 2,
     flags: ['loading', 'stale', 'fast'],
   }),
   transaction: 'select',

@@ -15,13 +15,11 @@ export const TRACKING_SUBCOMMANDS: readonly Subcommand[] = [
   subcommand({
     syntax: 'TRACKING (ON|OFF) [REDIRECT id] [BCAST] [PREFIX prefix ...] [OPTIN] [OPTOUT] [NOLOOP]',
     summary: 'Get invalidations for the keys that this client may have cached',
-    since: 3,
     run: switchTracking,
   }),
   subcommand({
     syntax: 'CACHING (YES|NO)',
     summary: 'Choose whether the keys of the next command are tracked, in OPTIN or OPTOUT mode',
-    since: 3,
     shard: 'any',
     run: caching,
   }),

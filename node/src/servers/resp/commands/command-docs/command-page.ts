@@ -15,7 +15,6 @@ export interface CommandPage {
   /** How it differs from Redis. Empty if it does not. */
   readonly difference: string;
   readonly arity: number;
-  readonly since: number;
   readonly routing: Routing;
   readonly entry: CommandEntry;
   readonly subcommands: readonly CommandPage[];
@@ -38,7 +37,6 @@ function pageOfCommand(entry: CommandEntry): CommandPage {
 
 function pageOf(entry: CommandEntry, name: string, description: Description): CommandPage {
   const { parameters: syntax, summary, difference, arity, routing } = description;
-  const since = Math.max(description.since, entry.facts.since);
   return {
     name,
     group: entry.facts.group,
@@ -46,7 +44,6 @@ function pageOf(entry: CommandEntry, name: string, description: Description): Co
     summary,
     difference,
     arity,
-    since,
     routing,
     entry,
     subcommands: [],
