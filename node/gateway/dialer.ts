@@ -4,7 +4,6 @@ import { backoffMs, type BackoffPolicy } from '../lib/retry/backoff.ts';
 import type { LinkStatus } from '../lib/gateway-protocol/frames.ts';
 import type { LinkRequest } from '../lib/gateway-protocol/handshake.ts';
 import type { SocketBuffers } from '../lib/net/socket-buffers.ts';
-import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { ClusterTls } from './cluster-tls.ts';
 import type { Gateway } from './core/gateway.ts';
 import type { Link } from './core/link.ts';
@@ -177,13 +176,8 @@ export class Dialer {
 }
 
 function problemOf(status: LinkStatus, isSuperseded: boolean): string | undefined {
-  const { cluster, role, version, isServing, hasQuorum } = status;
+  const { cluster, role, isServing, hasQuorum } = status;
   if (cluster === '') return 'it is starting, or has not joined a cluster yet';
-  if (version > 0 && version < SINCE.resumableSessions)
-    return (
-      `the cluster version is ${version}, but gateways need ${SINCE.resumableSessions}. ` +
-      'It rises by itself once all members support that version, unless --max-cluster-version holds it back'
-    );
   if (!isServing) return 'it is not serving clients';
   if (role === 'fenced' || isSuperseded) return 'another cluster has become the primary';
   return hasQuorum ? undefined : 'it has no quorum';

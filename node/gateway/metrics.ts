@@ -92,7 +92,7 @@ export const GATEWAY_METRICS: readonly GatewayMetric[] = [
   ),
   metric(
     'round_trip_seconds',
-    'The shortest recent round-trip time to a replica. Absent until it is known, and below cluster version 6.',
+    'The shortest recent round-trip time to a replica. Absent until it is known.',
     ({ gateway }) =>
       Object.fromEntries(
         [...gateway.links.keys()].flatMap(({ socket, distance: { roundTripMs } }) =>

@@ -109,7 +109,7 @@ export class ReplicaSocket implements LinkSocket {
     if (this.#reader === undefined) return this.#receiveAnswer(chunk);
     const problem = this.#reader.feed(chunk);
     if (problem !== undefined) this.close(`it violated the protocol: ${problem}`);
-    else if (!this.#hasAskedForLocations && this.#link?.lastStatus?.canLocate === true) {
+    else if (!this.#hasAskedForLocations && this.#link?.lastStatus !== undefined) {
       this.#hasAskedForLocations = true;
       this.frames.locate(this.#options.target);
     }
@@ -137,7 +137,7 @@ export class ReplicaSocket implements LinkSocket {
 /** The error for an unknown command quotes the gateway's key, which must not be logged. */
 function describeRefusal(answer: string): string {
   if (/^-(?:ERR unknown command|NOAUTH)/.test(answer))
-    return 'it does not support gateways. Upgrade it to PaxosKV 0.4.0 or later';
+    return 'it does not support gateways. Upgrade the cluster as docs/operate/older-data.md describes';
   if (answer.includes('speaks TLS'))
     return 'it requires TLS. Set --cluster-ca-file, or --standby-ca-file for the standby';
   if (answer.startsWith('-')) return `it refused the link: ${answer.slice(1, ANSWER_BYTES_MAX).trim()}`;

@@ -7,17 +7,13 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { freePort } from '../../node/lib/net/free-port.ts';
-import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { paxosctlAt, succeeds } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { GATEWAY_PROGRAM, RealGateway } from '../testing/real-gateway.ts';
-import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
 import { LossyLinks } from './testing/lossy-links.ts';
-
-const OLD_RELEASE = releaseNamed('0.3.0');
 
 test('without a cluster, the gateway is live but not ready, and bad options end it with code 2', async (t) => {
   const unused = await freePort();
@@ -46,25 +42,6 @@ test('without a cluster, the gateway is live but not ready, and bad options end 
   }
   assert.equal(await gateway.stop(), 0);
 });
-
-test(
-  'the gateway becomes ready when a cluster of 0.3.0 is upgraded',
-  { skip: sourcesMissing(OLD_RELEASE) },
-  async (t) => {
-    const cluster = await RealCluster.start(t, 3, { program: programsOf(OLD_RELEASE).replica });
-    const gateway = await RealGateway.start(cluster, { t, awaitsReadiness: false });
-    await gateway.logged(/does not support gateways/);
-    assert.doesNotMatch(gateway.output, /[\da-f]{32}/, 'the key of the gateway is not logged');
-    for (const index of cluster.indexes) {
-      assert.equal((await gateway.get('/readyz')).code, 503);
-      await cluster.kill(index);
-      cluster.restartWith(index, NO_CREDENTIALS);
-      await gateway.logged(/the cluster version is 4, but gateways need 5/);
-    }
-    await gateway.ready();
-    assert.equal(await (await RespConnection.open(gateway.port)).ask('INCR', 'n'), ':1\r\n');
-  },
-);
 
 test('a replica that has no cluster yet is not reported as outdated', async (t) => {
   const cluster = await RealCluster.startUnjoined(t, 1);

@@ -4,7 +4,7 @@ import { divergenceAdvice } from '../../lib/admin-api/divergence.ts';
 import { haltAdvice } from '../../lib/admin-api/halt.ts';
 import { loadingText } from '../../lib/admin-api/loading.ts';
 import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
-import { olderGatewaysText, unfinishedNote } from '../../lib/upgrade/unfinished.ts';
+import { unfinishedNote } from '../../lib/upgrade/unfinished.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
@@ -84,7 +84,7 @@ async function showOnce(invocation: Invocation, before: string): Promise<ExitCod
   for (const note of replicationNotes(joinedReplicas(found)[0]?.replication)) output.note(note);
   for (const note of capacityNotes(joinedReplicas(found))) output.note(note);
   const replicas = joinedReplicas(found);
-  for (const note of [databasesText(found), unfinishedNote(replicas), olderGatewaysText(replicas)])
+  for (const note of [databasesText(found), unfinishedNote(replicas)])
     if (note !== undefined) output.note(note);
   const progress = found.reached.map(({ status }) => ({ ...status, name: status.id }));
   const advice = haltAdvice(progress, found.unreached.length);

@@ -5,14 +5,8 @@ import { GatewayBench } from './testing/gateway-bench.ts';
 const POP = 'BRPOP jobs 0\r\n';
 const JOB = '*2\r\n$4\r\njobs\r\n$1\r\na\r\n';
 
-function benchOfVersion7(): GatewayBench {
-  const bench = new GatewayBench();
-  bench.report({ version: 7 });
-  return bench;
-}
-
 test('a client that half-closes behind a pop gets a prompt reply, which counts as written', () => {
-  const bench = benchOfVersion7();
+  const bench = new GatewayBench();
   const [leader] = bench.replicas;
   const application = bench.connect(POP);
   application.connection.finish();
@@ -25,7 +19,7 @@ test('a client that half-closes behind a pop gets a prompt reply, which counts a
 });
 
 test('a late reply is not written after the input has ended', () => {
-  const bench = benchOfVersion7();
+  const bench = new GatewayBench();
   const [leader] = bench.replicas;
   const application = bench.connect(POP);
   bench.pass(500);
@@ -37,7 +31,7 @@ test('a late reply is not written after the input has ended', () => {
 });
 
 test('a pop that is read together with the end of its input after a pause is late', () => {
-  const bench = benchOfVersion7();
+  const bench = new GatewayBench();
   bench.nowMs += 5_000;
   bench.pass(50);
   const application = bench.connect(POP);
@@ -46,7 +40,7 @@ test('a pop that is read together with the end of its input after a pause is lat
 });
 
 test('a reply that is discarded for a closed socket does not count as written', () => {
-  const bench = benchOfVersion7();
+  const bench = new GatewayBench();
   const [leader, follower] = bench.replicas;
   const write = 'INCR n\r\n';
   bench.connect(write + POP).connection.closed();
@@ -58,7 +52,7 @@ test('a reply that is discarded for a closed socket does not count as written', 
 });
 
 test('a note is repeated, and its connection renewed, until a replica has applied it', () => {
-  const bench = benchOfVersion7();
+  const bench = new GatewayBench();
   const [leader] = bench.replicas;
   const application = bench.connect(POP);
   application.connection.closed();
@@ -73,7 +67,7 @@ test('a note is repeated, and its connection renewed, until a replica has applie
 });
 
 test('a reply that has partly passed through makes the note uncertain', () => {
-  const bench = benchOfVersion7();
+  const bench = new GatewayBench();
   const [leader] = bench.replicas;
   const application = bench.connect(POP);
   leader.send(1, '', 0, { isResumable: false });
@@ -84,7 +78,7 @@ test('a reply that has partly passed through makes the note uncertain', () => {
 });
 
 test('a half-closed client keeps its stream while a long reply passes through', () => {
-  const bench = benchOfVersion7();
+  const bench = new GatewayBench();
   const [leader] = bench.replicas;
   const input = `GET long\r\n${POP}`;
   const application = bench.connect(input);
@@ -94,16 +88,4 @@ test('a half-closed client keeps its stream while a long reply passes through', 
   bench.pass(1_000);
   leader.send(1, `ng\r\n${JOB}`, input.length);
   assert.equal(application.output, `$4\r\nlong\r\n${JOB}`);
-});
-
-test('a cluster of version 6 gets no note, and a late reply is still written', () => {
-  const bench = new GatewayBench();
-  const [leader] = bench.replicas;
-  const application = bench.connect(POP);
-  application.connection.finish();
-  bench.pass(1_000);
-  leader.send(1, JOB, POP.length);
-  leader.link.end(1, 'the input has ended');
-  bench.pass(50);
-  assert.deepEqual([application.output, leader.notes, bench.gateway.isDrained], [JOB, [], true]);
 });

@@ -52,7 +52,6 @@ export class CloseNotes {
   }
 
   send(link: Link): void {
-    if (!link.tracksDeliveries) this.remove(this.connections);
-    else if (!this.isEmpty) link.socket.frames.notes(this.#notes.values().take(NOTES_MAX).toArray());
+    if (!this.isEmpty) link.socket.frames.notes(this.#notes.values().take(NOTES_MAX).toArray());
   }
 }

@@ -300,7 +300,7 @@ export class Connection implements RoutedConnection, BufferUser {
     if (this.#wantsStream || this.hasUnanswered || !shard.isAvailable) return false;
     // By the time that the connection is used, its last replica may be the best one again.
     this.upstream.forgetReplica();
-    if (shard.replicas.preferred?.allowsDormancy === true && !state.isNamed) return false;
+    if (!state.isNamed) return false;
     this.#wantsStream = true;
     this.routeAndSend();
     return true;
@@ -393,7 +393,7 @@ export class Connection implements RoutedConnection, BufferUser {
 
   /** Whether the elements of a pop are safer in their list than in a reply, now that the input has ended. */
   #mayHaveGivenUp(): boolean {
-    if (this.upstream.shard.replicas.preferred?.tracksDeliveries !== true) return false;
+    if (this.upstream.shard.replicas.preferred === undefined) return false;
     if (this.#buffers.output.isClosed) return true;
     const isLate = this.#context.tickMs - this.#awaitingSinceMs >= LATE_POP_MS;
     // Cutting the input would break off a long reply that the client may still be reading.
@@ -503,7 +503,7 @@ export class Connection implements RoutedConnection, BufferUser {
     const { input } = this.#buffers;
     const fanOut = this.#router?.fanOut;
     if (fanOut !== undefined) stream.visit(fanOut.after);
-    if (input.unsentBytes > 0 && this.upstream.spreadsChannels) {
+    if (input.unsentBytes > 0) {
       stream.noteChannelsElsewhere(this.#router?.subscriptions.channelsElsewhere ?? 0);
       if (this.#router?.hasRoutedAll !== true) stream.noteUnrouted();
     }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RENEW_INTERVAL_MS } from '../../lib/gateway-protocol/limits.ts';
 import { GatewayBench, PlayedReplica } from './testing/gateway-bench.ts';
 
 test('a connection resumes at its checkpoint, and output after the checkpoint is delivered once', () => {
@@ -113,7 +114,7 @@ test('a drain resumes a worker between two requests, and closes it only if it st
   assert.deepEqual(bench.closings, ['shutdown']);
 });
 
-test('the quorum timeout closes only the connections that wait, and the next renewal omits them', () => {
+test('the quorum timeout closes only the connections that wait, and renewals omit them after their notes', () => {
   const bench = new GatewayBench();
   const [first, second] = bench.replicas;
   const applications = ['', '', 'a', ''].map((input) => bench.connect(input));
@@ -128,7 +129,10 @@ test('the quorum timeout closes only the connections that wait, and the next ren
   );
   bench.report({ hasQuorum: true });
   bench.pass(50);
-  assert.equal(JSON.stringify(second.renewals), '[[4,[[1,2],[4,4]]]]');
+  assert.equal(JSON.stringify(second.renewals), '[[4,[[1,4]]]]');
+  second.link.noted([3]);
+  bench.pass(RENEW_INTERVAL_MS);
+  assert.equal(JSON.stringify(second.renewals.at(-1)), '[4,[[1,2],[4,4]]]');
 });
 
 test('a connection that every replica detaches is retried slowly, and not for ever', () => {

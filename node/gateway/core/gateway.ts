@@ -287,7 +287,6 @@ export class Gateway implements LinkListener {
     const ranges = rangesOf([...open, ...shard.notes.connections]);
     link.socket.frames.renew(this.#lastConnection, ranges);
     shard.hasSessions = ranges.length > 0;
-    if (!link.allowsDormancy) return;
     const answers = [...this.connections]
       .filter((connection) => connection.hasReached(shard) && connection.hasLostStream)
       .map(({ number, checkpoint }): Answer => [number, checkpoint.answered]);

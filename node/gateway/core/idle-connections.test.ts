@@ -39,21 +39,6 @@ test('the renewal confirms the replies of idle connections', () => {
   assert.deepEqual([second.streams.size, second.answers], [0, [[[1, 3]]]]);
 });
 
-test('below cluster version 6, idle connections are resumed gradually', () => {
-  const bench = new GatewayBench();
-  const [first, second] = bench.replicas;
-  bench.report({ version: 5 });
-  for (let count = 0; count < 300; count += 1) bench.connect();
-  first.link.closed();
-  bench.pass(1_000);
-  assert.equal(second.streams.size, 100);
-  bench.pass(100);
-  assert.deepEqual(
-    [second.streams.size, second.answers, second.stream(1).opening.isSettled],
-    [300, [], undefined],
-  );
-});
-
 test('an idle connection follows a new leader only when it is used', () => {
   const bench = new GatewayBench();
   const [first, , third] = bench.replicas;

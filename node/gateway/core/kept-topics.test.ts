@@ -46,15 +46,15 @@ test('the next replica fetches the subscriptions as of the last checkpoint', () 
   assert.deepEqual(fetchAll(third, 1), staying);
 });
 
-test('a few subscriptions are listed in the state, and continue from the list of an older replica', () => {
+test('a few subscriptions are listed in the state', () => {
   const bench = new GatewayBench();
   const [first, second, third] = bench.replicas;
   bench.connect('a');
-  const state = JSON.stringify({ subscriptions: { ...POSITION, topics: [['channel', 'a']] } });
-  first.send(1, '', 1, { state, isPinned: true });
+  const state = { subscriptions: { ...POSITION, topics: [['channel', 'a']] } };
+  report(first, 1, [['channel', 'a', true]], 1);
   first.link.closed();
   bench.pass(50);
-  assert.equal(second.stream(1).opening.state, state);
+  assert.deepEqual(JSON.parse(second.stream(1).opening.state), state);
   report(second, 1, [['pattern', 'b*', true]], 2);
   second.link.closed();
   bench.pass(1_000);

@@ -9,13 +9,18 @@ import type {
   ReplicaFrames,
 } from '../../lib/gateway-protocol/frames.ts';
 import type { TopicChange } from '../../lib/gateway-protocol/topics.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
+import { VERSION_SERVED_MIN } from '../../src/paxos/cluster-version.ts';
 import { Distance } from './choice/distance.ts';
 import { Lag } from './choice/lag.ts';
 import type { MeasuredLink } from './choice/measured-link.ts';
 import type { LinkSocket } from './gateway-io.ts';
 import type { KeptTopics } from './kept-topics.ts';
 import { Stream, type StreamOwner } from './stream.ts';
+
+/** A replica of this release passes through such versions briefly, while it replays or raises older data. */
+const VERSION_BELOW_SERVED =
+  `its cluster version is below ${VERSION_SERVED_MIN}, which this gateway needs. If that lasts, run paxosctl upgrade finish on release 0.6.0, ` +
+  'upgrade an earlier release as docs/operate/older-data.md describes, or use the gateway of that release';
 
 export interface LinkListener {
   statusReceived(link: Link, status: LinkStatus): void;
@@ -55,26 +60,6 @@ export class Link implements ReplicaFrames, MeasuredLink {
 
   get members(): readonly MemberAddress[] {
     return this.#members;
-  }
-
-  /** Whether the replica understands `answers`, and `isSettled` in an opening. */
-  get allowsDormancy(): boolean {
-    return (this.#lastStatus?.version ?? 0) >= SINCE.dormantConnections;
-  }
-
-  /** Whether the replica understands `channels` and `unrouted`, and `spreadsChannels` in an opening. */
-  get spreadsChannels(): boolean {
-    return (this.#lastStatus?.version ?? 0) >= SINCE.spreadChannels;
-  }
-
-  /** Whether the replica either understands or ignores `keepsTopics` in an opening. */
-  get acceptsOpeningFlags(): boolean {
-    return this.allowsDormancy;
-  }
-
-  /** Whether the replica understands `notes`, and returns the elements of the pops that they abandon. */
-  get tracksDeliveries(): boolean {
-    return (this.#lastStatus?.version ?? 0) >= SINCE.deliveries;
   }
 
   noteAlive(): void {
@@ -178,6 +163,7 @@ export class Link implements ReplicaFrames, MeasuredLink {
 
   status(status: LinkStatus): void {
     if (this.#isClosed) return;
+    if (status.version > 0 && status.version < VERSION_SERVED_MIN) return this.close(VERSION_BELOW_SERVED);
     this.#noteFrame();
     this.#lastStatus = status;
     this.#members = status.members ?? this.#members;

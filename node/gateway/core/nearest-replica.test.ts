@@ -50,14 +50,11 @@ test('a learner, one of five voters or an unfit follower is not chosen', () => {
   }
 });
 
-test('replicas are probed once a second, and not at all below cluster version 6', () => {
+test('replicas are probed once a second', () => {
   const zones = new ZonedBench([0.1, 0.1, 0.1]);
   const [leader] = zones.bench.replicas;
   zones.pass(5_000);
   leader.probes = 0;
-  zones.pass(10_000);
-  assert.equal(leader.probes, 10);
-  zones.bench.report({ version: 5 });
   zones.pass(10_000);
   assert.equal(leader.probes, 10);
 });

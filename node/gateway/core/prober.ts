@@ -1,6 +1,5 @@
 /** Sends the probes that measure the distances to the replicas, and times their echoes. */
 import { BusyMeter } from '../../lib/gateway-protocol/busy-meter.ts';
-import { PROBE_VERSION } from '../../lib/gateway-protocol/frames.ts';
 import { type ChoicePace, PROBE_INTERVAL_MS } from './choice/limits.ts';
 import type { Stopwatch } from './gateway-io.ts';
 import type { Link } from './link.ts';
@@ -25,7 +24,7 @@ export class Prober {
       for (const link of replicas.links) {
         const { distance, lastStatus } = link;
         distance.sinceProbeMs += elapsedMs;
-        if ((lastStatus?.version ?? 0) < PROBE_VERSION || distance.awaitsEcho) continue;
+        if (lastStatus === undefined || distance.awaitsEcho) continue;
         const isDue = isDeciding || distance.isNew || distance.sinceProbeMs >= PROBE_INTERVAL_MS;
         if (isDue && distance.sinceProbeMs > (next?.distance.sinceProbeMs ?? -1)) next = link;
       }

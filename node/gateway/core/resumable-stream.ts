@@ -21,7 +21,6 @@ export class ResumableStream {
   state = CarriedState.NONE;
   readonly #opener: StreamOpener;
   readonly #budget: BufferBudget;
-  /** They are out of date if the state lists its topics, as a replica of release 0.5.0 makes it do. */
   #topics: KeptTopics;
   #stream: Stream | undefined;
   /** The link of the stream, or of the last one. The next stream avoids its replica. */
@@ -63,11 +62,6 @@ export class ResumableStream {
   /** Whether the gateway prefers another replica to that of the stream. */
   get hasBetterReplica(): boolean {
     return this.#stream !== undefined && this.shard.replicas.hasBetterThan(this.#link as Link);
-  }
-
-  /** See `Link.spreadsChannels`. */
-  get spreadsChannels(): boolean {
-    return this.#link?.spreadsChannels === true;
   }
 
   // --- Opening and leaving streams --------------------------------------------------------------
@@ -137,7 +131,7 @@ export class ResumableStream {
   }
 
   /**
-   * Lists the topics in the state if they fit, so that a replica of any release can resume them. Otherwise the
+   * Lists the topics in the state if they fit, which saves the replica a round trip. Otherwise the
    * replica fetches them, and ends the connection if it gets none.
    */
   #prepareTopics(): void {

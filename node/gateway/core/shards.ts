@@ -65,8 +65,6 @@ export class Shards {
   keepsAtomicity = false;
   /** Whether divided reads are confirmed, for which every shard needs a recent cluster version. */
   confirmsReads = false;
-  /** Whether the replicas let a connection subscribe to the shard channels of several shards. */
-  spreadsChannels = false;
   readonly #options: GatewayOptions;
   #draws = 0;
 
@@ -113,7 +111,6 @@ export class Shards {
       this.needed.every(
         ({ replicas }) => (replicas.preferred?.lastStatus?.version ?? Infinity) >= REVISION_VERSION,
       );
-    this.spreadsChannels = this.count > 0 && link.spreadsChannels;
   }
 
   /** Returns the available shard that claims the hash slot. Of two, the later one has taken it in a split. */

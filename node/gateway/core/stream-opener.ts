@@ -51,9 +51,7 @@ export class StreamOpener {
       localAddress: this.#socket.localAddress,
       state,
       ...progress,
-      ...(link.spreadsChannels && { spreadsChannels: true }),
-      ...(isSettled && link.allowsDormancy && { isSettled }),
-      ...(link.acceptsOpeningFlags && { keepsTopics: true }),
+      ...(isSettled && { isSettled }),
     };
     return link.open(owner, opening, topics);
   }

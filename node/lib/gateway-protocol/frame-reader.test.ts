@@ -62,7 +62,7 @@ const FROM_GATEWAY: RecordedFrame[] = [
   ['notes', [{ connection: 3, written: 2 ** 40, isUncertain: true }]],
   ['unrouted', 3],
   ['channels', 3, 1_200],
-  ['open', 9, { ...NEW_OPENING, keepsTopics: true }],
+  ['open', 9, { ...NEW_OPENING, isOutdated: true }],
   ['topics', 9, [['shard', '\0ÿ']]],
   ['topics', 9, []],
   ['probe'],
@@ -114,9 +114,8 @@ const FROM_REPLICA: RecordedFrame[] = [
   ['redirect', 5, 16_383],
   ['covered', 6, 8191],
   ['status', STATUS],
-  ['status', { ...STATUS, version: 5, canLocate: true }],
-  ['status', { ...STATUS, version: 6, canLocate: true, ordersBySlot: true }],
-  ['status', { ...STATUS, version: 6, canLocate: true, dividesCommands: true }],
+  ['status', { ...STATUS, version: 7, ordersBySlot: true }],
+  ['status', { ...STATUS, version: 7, dividesCommands: true }],
   [
     'status',
     {

@@ -10,7 +10,6 @@ import {
   CONDITION_FLAG,
   type ConnectionRange,
   type CommonFrames,
-  DIVISION_FLAG_VERSION,
   FRAME_TYPE,
   type GatewayFrames,
   HEADER_BYTES,
@@ -19,6 +18,7 @@ import {
   type MemberLocation,
   type Opening,
   OPENING_FLAG,
+  REQUIRED_OPENING_FLAGS,
   OUTPUT_FLAG,
   type Reentry,
   type ReplicaCondition,
@@ -261,8 +261,7 @@ function readOpening(body: FrameBody): Opening {
   return {
     ...opening,
     ...((flags & OPENING_FLAG.isSettled) !== 0 && { isSettled: true }),
-    ...((flags & OPENING_FLAG.spreadsChannels) !== 0 && { spreadsChannels: true }),
-    ...((flags & OPENING_FLAG.keepsTopics) !== 0 && { keepsTopics: true }),
+    ...((flags & REQUIRED_OPENING_FLAGS) !== REQUIRED_OPENING_FLAGS && { isOutdated: true }),
   };
 }
 
@@ -329,23 +328,18 @@ function readNotes(body: FrameBody): CloseNote[] {
 
 function readStatus(body: FrameBody): LinkStatus {
   const flags = body.byte();
-  const head = {
+  return {
     id: body.number(),
     cluster: readName(body, 'cluster'),
     role: readRole(body),
     lineage: readName(body, 'lineage'),
     term: { promotions: body.number(), handover: body.number() },
     version: body.number(),
-  };
-  const canDivide = head.version >= DIVISION_FLAG_VERSION;
-  return {
-    ...head,
     leader: (flags & STATUS_FLAG.hasLeader) === 0 ? undefined : body.number(),
     ballot: { round: body.number(), replica: body.number() },
     isServing: (flags & STATUS_FLAG.isServing) !== 0,
     hasQuorum: (flags & STATUS_FLAG.hasQuorum) !== 0,
-    ...((canDivide || (flags & STATUS_FLAG.canLocate) !== 0) && { canLocate: true }),
-    ...(canDivide && (flags & STATUS_FLAG.dividesCommands) !== 0 && { dividesCommands: true }),
+    ...((flags & STATUS_FLAG.dividesCommands) !== 0 && { dividesCommands: true }),
     ...((flags & STATUS_FLAG.ordersBySlot) !== 0 && { ordersBySlot: true }),
     ...((flags & STATUS_FLAG.isNearlyFull) !== 0 && { isNearlyFull: true }),
     busyPeers: body.list(() => body.number()),

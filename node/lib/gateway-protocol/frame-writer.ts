@@ -5,7 +5,6 @@ import {
   type CloseNote,
   CONDITION_FLAG,
   type ConnectionRange,
-  DIVISION_FLAG_VERSION,
   FRAME_TYPE,
   type GatewayFrames,
   type LinkStatus,
@@ -13,6 +12,7 @@ import {
   NUMBER_BYTES,
   type Opening,
   OPENING_FLAG,
+  REQUIRED_OPENING_FLAGS,
   OUTPUT_FLAG,
   type Reentry,
   type ReplicaCondition,
@@ -77,9 +77,8 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
     const texts = text(remoteAddress) + text(localAddress) + text(state);
     const flags =
       (opening.isSettled === true ? OPENING_FLAG.isSettled : 0) |
-      (opening.spreadsChannels === true ? OPENING_FLAG.spreadsChannels : 0) |
-      (opening.keepsTopics === true ? OPENING_FLAG.keepsTopics : 0);
-    this.frame(FRAME_TYPE.open, numbers + texts + (flags === 0 ? '' : String.fromCharCode(flags)));
+      (opening.isOutdated === true ? 0 : REQUIRED_OPENING_FLAGS);
+    this.frame(FRAME_TYPE.open, numbers + texts + String.fromCharCode(flags));
   }
 
   data(stream: number, confirmed: number, bytes: string): void {
@@ -249,11 +248,10 @@ export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
 
   status(status: LinkStatus): void {
     const { leader, ballot, shard, members } = status;
-    const sharedFlag = status.version < DIVISION_FLAG_VERSION ? 'canLocate' : 'dividesCommands';
     const flags =
       (status.isServing ? STATUS_FLAG.isServing : 0) |
       (status.hasQuorum ? STATUS_FLAG.hasQuorum : 0) |
-      (status[sharedFlag] === true ? STATUS_FLAG[sharedFlag] : 0) |
+      (status.dividesCommands === true ? STATUS_FLAG.dividesCommands : 0) |
       (status.ordersBySlot === true ? STATUS_FLAG.ordersBySlot : 0) |
       (status.isNearlyFull === true ? STATUS_FLAG.isNearlyFull : 0) |
       (leader === undefined ? 0 : STATUS_FLAG.hasLeader) |

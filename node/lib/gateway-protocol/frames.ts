@@ -22,14 +22,10 @@ export interface Opening {
   readonly state: string;
   /** How long the first unanswered request has been blocked. */
   readonly blockedMs: number;
-  /** Set if no earlier stream has received an unanswered request. It needs cluster version 6. */
+  /** Set if no earlier stream has received an unanswered request. */
   readonly isSettled?: boolean;
-  /**
-   * Set if the gateway keeps each shard channel at its owner, also after a split. It needs cluster version 6.
-   */
-  readonly spreadsChannels?: boolean;
-  /** Set if the gateway understands `topicChanges` and `fetchTopics`. Release 0.5.0 ignores this flag. */
-  readonly keepsTopics?: boolean;
+  /** Set if the opening lacks the `REQUIRED_OPENING_FLAGS`. The replica refuses such a gateway. */
+  readonly isOutdated?: boolean;
 }
 
 /** Continues a parked stream, after other shards have answered requests. `state` is '' if it is unchanged. */
@@ -109,13 +105,11 @@ export interface LinkStatus {
   /** Whether the replica accepts streams while its cluster is the primary. */
   readonly isServing: boolean;
   readonly hasQuorum: boolean;
-  /** Whether the replica understands `locate`. Release 0.4.0 does not, and its gateways ignore this flag. */
-  readonly canLocate?: boolean;
   /** Set near the limit on clients. The remaining room is meant for direct clients and for links. */
   readonly isNearlyFull?: boolean;
-  /** Set if `pipeline-order` is `slot`. It needs cluster version 6. */
+  /** Set if `pipeline-order` is `slot`. */
   readonly ordersBySlot?: boolean;
-  /** Set unless `cross-slot-commands` is `refuse`. It needs cluster version 6. */
+  /** Set unless `cross-slot-commands` is `refuse`. */
   readonly dividesCommands?: boolean;
   /** The members that are known to be alive although they do not answer. */
   readonly busyPeers: readonly number[];
@@ -185,29 +179,29 @@ export interface GatewayFrames<Bytes = string> extends CommonFrames {
   visit(stream: number, after: number): void;
   /** The client subscribes or waits at another shard, so it does not count as idle until the next `enter`. */
   listen(stream: number): void;
-  /** The client has this many shard channels at other shards. It needs cluster version 6. */
+  /** The client has this many shard channels at other shards. */
   channels(stream: number, count: number): void;
   /**
    * The input may have commands that the gateway would divide if it knew of the shards. The replica redirects
-   * them instead of refusing them. It needs cluster version 6.
+   * them instead of refusing them.
    */
   unrouted(stream: number): void;
   /** Answers `fetchTopics` with the next topics. The list is empty if the gateway has no more. */
   topics(stream: number, topics: readonly Topic[]): void;
   /** Keeps the listed sessions alive and ends the others up to `highestConnection`. The ranges ascend. */
   renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
-  /** Confirms the replies that were delivered on streams which are lost. It needs cluster version 6. */
+  /** Confirms the replies that were delivered on streams which are lost. */
   answers(answers: readonly Answer[]): void;
   /**
    * Ends the sessions of closed connections, and returns the popped elements that they have not got. The gateway
-   * repeats a note, and renews its connection, until `noted` names it. It needs cluster version 7.
+   * repeats a note, and renews its connection, until `noted` names it.
    */
   notes(notes: readonly CloseNote[]): void;
   /** Asks for `locations`. `dialed` is the address that the gateway has connected to. */
   locate(dialed: MemberLocation): void;
-  /** The order `connection` has recently slowed pipelines down. It needs cluster version 6. */
+  /** The order `connection` has recently slowed pipelines down. */
   slowed(): void;
-  /** Asks for an `echo`, and for `condition` from now on. It needs `PROBE_VERSION`. */
+  /** Asks for an `echo`, and for `condition` from now on. */
   probe(): void;
   ping(): void;
   /** The gateway stops, and all its sessions end. */
@@ -293,7 +287,9 @@ export const FRAME_TYPE = {
   topics: 39,
 } as const;
 
-export const OPENING_FLAG = { isSettled: 1, spreadsChannels: 2, keepsTopics: 4 } as const;
+export const OPENING_FLAG = { isSettled: 1 } as const;
+/** Gateways of release 0.6.0 and later set both in every opening. The handshake does not show the release. */
+export const REQUIRED_OPENING_FLAGS = 2 | 4;
 
 export const OUTPUT_FLAG = {
   hasCheckpoint: 1,
@@ -312,22 +308,10 @@ export const STATUS_FLAG = {
   hasLeader: 4,
   hasMembers: 8,
   hasShard: 16,
-  /** Only before `DIVISION_FLAG_VERSION`. */
-  canLocate: 32,
-  /** Only from `DIVISION_FLAG_VERSION` on. */
   dividesCommands: 32,
   isNearlyFull: 64,
   ordersBySlot: 128,
 } as const;
 
-/**
- * Gateways of release 0.4.0 reject a longer status, so all flags must fit into one byte. Every replica at
- * this cluster version understands `locate`, which frees that bit.
- */
-export const DIVISION_FLAG_VERSION = 6;
-
 /** From this cluster version on, replicas have `PXKV.REVISION`, with which a divided read is confirmed. */
 export const REVISION_VERSION = 8;
-
-/** From this cluster version on, replicas understand `probe`, and a follower can be as fast as the leader. */
-export const PROBE_VERSION = 6;

@@ -6,7 +6,7 @@ export const PAYLOAD_BYTES_MAX = 64 * 1024;
 /** The longest state of a connection. A connection with a longer state cannot be resumed. */
 export const STATE_BYTES_MAX = 512 * 1024;
 
-/** The most that the topics in a state may take. Release 0.5.0 refuses a state with more. */
+/** The most that the topics in a state may take. A replica refuses a state with more. */
 export const LISTED_TOPICS_BYTES_MAX = 64 * 1024;
 
 /** A subscription with a longer name cannot be resumed, because a frame holds only whole topics. */

@@ -28,7 +28,7 @@ export interface CountedTopics {
   readonly shardChannels: number;
 }
 
-/** The subscriptions in a state that lists them, which is the only form that release 0.5.0 knows. */
+/** The subscriptions in the state of an opening that lists them, so that the replica need not fetch them. */
 export interface ListedTopics {
   readonly topics: readonly Topic[];
 }

@@ -71,7 +71,7 @@ test('a scan that has reached the end of a shard continues at the next one', (t)
 
 test('a request that would end all shard channels is redirected if some of them are at other shards', () => {
   for (const command of ['SUNSUBSCRIBE', 'RESET']) {
-    const connection = splitting().connect({ spreadsChannels: true });
+    const connection = splitting().connect();
     assert.notEqual(connection.send(command), '');
     connection.frames.channels(connection.stream, 1);
     assert.deepEqual([connection.send(command), connection.ending], ['', 'redirect 0'], command);

@@ -121,11 +121,9 @@ export class ParkedUpstream implements StreamOwner {
 
   #reopen(): void {
     const { upstream } = this;
-    const mayBeDormant =
-      !upstream.state.isNamed && upstream.shard.replicas.preferred?.allowsDormancy === true;
     const isNeeded =
       upstream.state.expectsPushes ||
-      (upstream.shard.number === 0 && upstream.state.isAuthenticated && !mayBeDormant);
+      (upstream.shard.number === 0 && upstream.state.isAuthenticated && upstream.state.isNamed);
     if (!isNeeded || this.#ageMs < backoffMs(this.#shortStreams, RESUME_BACKOFF)) return;
     if (!upstream.shard.isAvailable) return;
     this.#shortStreams += 1;

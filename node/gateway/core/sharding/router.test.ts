@@ -142,7 +142,9 @@ test('a half-closed connection gives up its blocked request, although a later on
   const { bench, lower } = twoShards();
   bench.connect('BLPOP b 0\nGET a\n').connection.finish();
   lower.send(1, '', 0, { isBlocked: true });
-  assert.deepEqual(lower.stream(1).signals, ['close']);
+  bench.pass(50);
+  assert.deepEqual(lower.stream(1).signals, ['abandon']);
+  assert.deepEqual(lower.notes, [[{ connection: 1, written: 0, isUncertain: false }]]);
 });
 
 test('a stopping gateway completes a fan-out before it lets a replica close the connection', () => {
@@ -209,14 +211,4 @@ test('invalidations for a congested link to shard 0 become one invalidation of a
   lower.isCongested = false;
   bench.pass(200);
   assert.deepEqual(lower.stream(1).signals, ['park', 'invalidate a', 'invalidate all']);
-});
-
-test('before cluster version 6, all subscriptions of a connection stay at one shard', () => {
-  const { bench, lower, upper } = twoShards({ ...LOWER, version: 5 }, { version: 5 });
-  const { connection } = bench.connect('SSUBSCRIBE b\n');
-  lower.send(1, 'A', 13, {
-    state: JSON.stringify({ user: 'default', subscriptions: { topics: [['shard', 'b']] } }),
-  });
-  connection.receive('SSUBSCRIBE a\n');
-  assert.deepEqual([lower.stream(1).input, upper.streams.size], ['SSUBSCRIBE b\nSSUBSCRIBE a\n', 0]);
 });

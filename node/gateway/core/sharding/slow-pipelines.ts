@@ -1,6 +1,5 @@
 /** Reports that pipelines wait for changes of shard, which the order `slot` would avoid. */
 import { RENEW_INTERVAL_MS } from '../../../lib/gateway-protocol/limits.ts';
-import { SINCE } from '../../../src/paxos/cluster-version.ts';
 import type { GatewayOptions } from '../gateway-io.ts';
 import { SLOWED_LOG_INTERVAL_MS, SLOWED_MS } from '../limits.ts';
 import type { Link } from '../link.ts';
@@ -28,7 +27,7 @@ export class SlowPipelines {
     this.#sinceLoggedMs += elapsedMs;
     this.#sinceReportMs += elapsedMs;
     if (this.#sinceSlowedMs >= SLOWED_MS || this.#sinceReportMs < RENEW_INTERVAL_MS) return;
-    if (link === undefined || (link.lastStatus?.version ?? 0) < SINCE.gatewaySettings) return;
+    if (link === undefined) return;
     link.socket.frames.slowed();
     this.#sinceReportMs = 0;
   }

@@ -53,18 +53,13 @@ export class Subscriptions {
 
   /** Returns the shard that must get the command because of the present subscriptions, if there is one. */
   shardOf(name: string): Shard | undefined {
-    // Older replicas count only their own subscriptions, so a connection keeps all of them at one shard.
-    const usesOneShard = !this.#parts.shards.spreadsChannels;
-    if (!usesOneShard && name !== 'unsubscribe' && name !== 'punsubscribe' && name !== 'reset')
-      return undefined;
-    return this.#upstreams.all.find(
-      ({ shard, state }) => state.isSubscribed && (usesOneShard || shard.number === 0),
-    )?.shard;
+    if (name !== 'unsubscribe' && name !== 'punsubscribe' && name !== 'reset') return undefined;
+    return this.#upstreams.all.find(({ shard, state }) => state.isSubscribed && shard.number === 0)?.shard;
   }
 
   /** Whether `SSUBSCRIBE` or `SUNSUBSCRIBE` may concern several shards, at least after a split. */
   needFanOut({ words, wordCount }: RequestHead): boolean {
-    if (!this.#parts.shards.spreadsChannels || wordCount === 2) return false;
+    if (this.#parts.shards.count === 0 || wordCount === 2) return false;
     if (wordCount === 1) return this.haveShardChannels;
     return wordCount > words.length || hasSeveralSlotsAmong(words.slice(1));
   }
@@ -133,7 +128,7 @@ export class Subscriptions {
   #topicsByShard(upstream: ResumableStream): Map<Shard, Topic[]> | undefined {
     const { shards } = this.#parts;
     const { shard, state } = upstream;
-    if (!shards.spreadsChannels || state.shardChannels === 0) return undefined;
+    if (state.shardChannels === 0) return undefined;
     const topics = upstream.completeTopics();
     const mayHaveTaken = ({ number, status }: Shard): boolean =>
       number > shard.number && status !== undefined && topics?.mayHaveChannelsIn(status.slots) === true;

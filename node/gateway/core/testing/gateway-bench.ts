@@ -108,7 +108,7 @@ export class PlayedReplica implements LinkSocket {
     role: 'primary',
     lineage: 'ours',
     term: { promotions: 0, handover: 0 },
-    version: 6,
+    version: 7,
     leader: 1,
     ballot: { round: 1, replica: 1 },
     isServing: true,

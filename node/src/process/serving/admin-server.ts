@@ -85,7 +85,6 @@ export function makeAdminServer(setup: Needs, parts: AdminServerParts): AdminSer
     release: PAXOSKV_VERSION,
     capacityOf: (status) => capacityOf(setup, status),
     slowedGateways: () => gatewayLinks().flatMap(({ slowedGateways }) => slowedGateways.names),
-    olderGateways: () => gatewayLinks().flatMap(({ olderGateways }) => olderGateways),
     console: {
       shardingFindings: parts.shardingFindings,
       replica: replica.clients,

@@ -102,7 +102,7 @@ export class AdminServer {
 
   constructor(options: AdminServerOptions) {
     this.#options = options;
-    const { tls, observer, release, capacityOf, slowedGateways, olderGateways, ownHosts } = options;
+    const { tls, observer, release, capacityOf, slowedGateways, ownHosts } = options;
     const { readers = new LogReaders() } = options;
     const credentials = new AdminCredentials(options.console.replica, options);
     const hasSecret = credentials.requiredSecrets !== undefined;
@@ -114,7 +114,6 @@ export class AdminServer {
       release,
       capacityOf,
       slowedGateways,
-      olderGateways,
       credentials,
       tls,
       observer,

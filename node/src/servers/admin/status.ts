@@ -32,15 +32,13 @@ export interface ProcessFacts {
   readonly upgradeOf?: ((status: ReplicaStatus) => UpgradeProgress | undefined) | undefined;
   /** The names of the gateways that have recently reported slowed pipelines. By default there are none. */
   readonly slowedGateways?: (() => readonly string[]) | undefined;
-  /** The names of the gateways of an earlier release that use this replica. By default there are none. */
-  readonly olderGateways?: (() => readonly string[]) | undefined;
   readonly logReaders?: (() => readonly LogReaderStatus[]) | undefined;
 }
 
 /** A field that does not apply is null. Only `writesRefused` is omitted instead. */
 export function statusRecord(
   status: ReplicaStatus,
-  { release, capacityOf, upgradeOf, slowedGateways, olderGateways, logReaders }: ProcessFacts,
+  { release, capacityOf, upgradeOf, slowedGateways, logReaders }: ProcessFacts,
 ): Record<string, unknown> {
   return {
     release,
@@ -75,7 +73,6 @@ export function statusRecord(
         : Array.from(status.data.managedSettings, ([name, value]) => ({ name, value })),
     gateways: status.gateways,
     slowedGateways: slowedGateways?.() ?? [],
-    olderGateways: olderGateways?.() ?? [],
     logReaders: (logReaders?.() ?? []).map((reader) => ({ ...reader, standby: reader.standby ?? null })),
     digest: status.digest,
     quarantined: status.quarantined === true,

@@ -67,6 +67,8 @@ export class DirectConnection extends Connection {
     else if (found.kind === 'invalid') this.#refuse(found.problem);
     else if (links === undefined) this.#refuse('this port does not accept gateways: use the Redis port');
     else {
+      const refusal = links.refusalOf(found.request);
+      if (refusal !== undefined) return this.#refuse(refusal);
       this.closed();
       this.#link = links.accept(this.#transport, found.request, this.client.remoteAddress);
       this.#link.received(input.subarray(found.bytes));

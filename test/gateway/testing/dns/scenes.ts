@@ -14,7 +14,6 @@ import { copyOf } from '../../../testing/directory-copy.ts';
 import { paxosctl, PROGRAM, succeeded, succeeds } from '../../../testing/paxosctl.ts';
 import { poll } from '../../../testing/poll.ts';
 import { RealGateway } from '../../../testing/real-gateway.ts';
-import { releasesAt, sourcesMissing, programsOf } from '../../../testing/releases.ts';
 import { RespConnection } from '../../../testing/resp-connection.ts';
 import { scratchDirectory } from '../../../testing/scratch-directory.ts';
 import { NameServer, SILENT_IP, UNREACHABLE_IP } from './name-server.ts';
@@ -231,30 +230,3 @@ test('an old copy waits until DNS shows it to the replicas that were added later
   await first.ready();
   assert.match(await first.paxosctl('get', 'greeting'), /acknowledged/);
 });
-
-// The releases of this cluster version have gateways, but know no locations.
-for (const release of releasesAt(5)) {
-  test(
-    `the replicas and gateways of ${release.name} work with the current ones`,
-    { skip: sourcesMissing(release) },
-    async (t) => {
-      const names = await NameServer.start(t);
-      const older = programsOf(release);
-      const pods = await startPods(t, names, { program: older.replica });
-      const program = [process.execPath, older.gateway];
-      const gateways = [
-        await RealGateway.start([SERVICE], { t, program }),
-        await RealGateway.start([SERVICE], { t }),
-      ];
-      const clients = await Promise.all(gateways.map((gateway) => connect(t, gateway)));
-      let count = 0;
-      for (const pod of pods) {
-        await pod.replace();
-        names.expireCache();
-        await pod.ready();
-        for (const client of clients) assert.equal(await client.ask('INCR', 'count'), `:${(count += 1)}\r\n`);
-      }
-      for (const { output } of gateways) assert.doesNotMatch(output, /violated the protocol/);
-    },
-  );
-}

@@ -115,13 +115,11 @@ export class Console {
   }
 
   #record(): Record<string, unknown> {
-    const { replica, release, capacityOf, slowedGateways, olderGateways, recentEvents, writeUnderWayMs } =
-      this.#options;
+    const { replica, release, capacityOf, slowedGateways, recentEvents, writeUnderWayMs } = this.#options;
     return consoleStatusRecord(replica.status(), {
       release,
       capacityOf,
       slowedGateways,
-      olderGateways,
       latencies: this.#meter.latest(),
       upgradeOf: this.#options.upgradeOf,
       writeUnderWayMs: writeUnderWayMs(),

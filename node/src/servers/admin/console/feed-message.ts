@@ -32,7 +32,6 @@ export type ShownStatus = Omit<
   | 'upgrade'
   | 'writesRefused'
   | 'slowedGateways'
-  | 'olderGateways'
   | 'logReaders'
 >;
 
@@ -97,7 +96,6 @@ function shown({
   upgrade: _upgrade,
   writesRefused: _refused,
   slowedGateways: _slowed,
-  olderGateways: _older,
   logReaders: _readers,
   ...status
 }: ConsoleStatus): ShownStatus {

@@ -1,7 +1,6 @@
 /** Findings about an upgrade that is in progress or unfinished. */
 import {
   finishAdvice,
-  olderGatewaysText,
   unfinishedText,
   unfinishedUpgrade,
   waitingFixesText,
@@ -12,7 +11,7 @@ import type { Finding } from './finding.ts';
 
 export function upgradeFindings({ replicas }: ClusterView): Finding[] {
   const statuses = replicas.flatMap(({ status }) => status ?? []);
-  return [...differentReleases(statuses), ...unfinished(statuses), ...olderGateways(statuses)];
+  return [...differentReleases(statuses), ...unfinished(statuses)];
 }
 
 function differentReleases(statuses: readonly ConsoleStatus[]): Finding[] {
@@ -41,15 +40,5 @@ function unfinished(statuses: readonly ConsoleStatus[]): Finding[] {
       advice: `${finishAdvice(statuses, Date.now())} ${waitingFixesText(upgrade)}`,
       document: 'operate/upgrades.md#finishing',
     },
-  ];
-}
-
-function olderGateways(statuses: readonly ConsoleStatus[]): Finding[] {
-  const sentence = olderGatewaysText(statuses);
-  if (sentence === undefined) return [];
-  const advice =
-    'Upgrade the gateways when their clients can reconnect. On Kubernetes, change or remove spec.gateway.image.';
-  return [
-    { code: 'gateways-older', level: 'notice', sentence, advice, document: 'operate/upgrades.md#gateways' },
   ];
 }

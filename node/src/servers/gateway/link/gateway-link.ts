@@ -28,6 +28,7 @@ import type { LinkHost, StreamConnection } from './link-host.ts';
 import type { LinkMemory } from './link-memory.ts';
 import { LinkOutput } from './link-output.ts';
 import { LinkStream } from './link-stream.ts';
+import { OUTDATED_GATEWAY, type OutdatedGateways } from './outdated-gateways.ts';
 import type { SlowedGateways } from './slowed-gateways.ts';
 
 const GATEWAY_ID_DIGITS = 32;
@@ -44,8 +45,7 @@ export interface LinkOwner {
   readonly sessions: SessionsApi;
   readonly slowedGateways: SlowedGateways;
   readonly acceptsStreams: boolean;
-  /** See `RoutingApi`. */
-  readonly expectsOpeningFlags: boolean;
+  readonly outdatedGateways: OutdatedGateways;
   /** See `ReplicaFrames.echo`. */
   readonly busyPercent: number;
   /** The number of members of this replica's group. */
@@ -58,7 +58,7 @@ export interface LinkOwner {
 export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   /** This link's part of `LinkMemory.bufferedBytes`. */
   bufferedBytes = 0;
-  /** Gateways of release 0.4.0 send no `probe`, and would reject a `condition`. */
+  /** Set once the gateway has sent a `probe`, or must learn of `keepsAtomicity`. */
   wantsCondition = false;
   readonly remoteHost: string;
   readonly #transport: ClientTransport;
@@ -74,8 +74,6 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   readonly #draining: DrainingConnections;
   #lastStream = -1;
   #wasAuthenticated = false;
-  /** Whether the last opening came from a gateway of a release before 0.6.0. */
-  #isOlder = false;
   #isClosed = false;
   #sentMembers: LinkStatus['members'];
   #sentCondition: ReplicaCondition | undefined;
@@ -115,12 +113,6 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   get isAuthenticated(): boolean {
     this.#wasAuthenticated ||= this.#connections.values().some(({ client }) => client.authenticated);
     return this.#wasAuthenticated;
-  }
-
-  /** The name of the gateway, if it lacks fixes of this release. */
-  get olderGateway(): string | undefined {
-    const isKnown = this.#isOlder && (this.isAuthenticated || !this.#owner.host.needsPassword);
-    return isKnown ? this.#name : undefined;
   }
 
   /** `status.members` must be the same array for as long as the members do not change. */
@@ -216,10 +208,10 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
         `stream ${id} was opened after stream ${this.#lastStream}, but the numbers must increase`,
       );
     this.#lastStream = id;
-    this.#isOlder = opening.keepsTopics !== true && this.#owner.expectsOpeningFlags;
     const { host, memory, sessions, acceptsStreams } = this.#owner;
     const { frames } = this.#output;
     if (!acceptsStreams) return frames.detach(id, 'this replica does not serve gateways at the moment');
+    if (opening.isOutdated === true) return this.#refuseGateway();
     if (memory.stateBytes + opening.state.length > memory.limitBytes)
       return frames.detach(id, 'too many connections are being resumed on this replica');
     const stream = new LinkStream(
@@ -346,6 +338,15 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   goodbye(): void {
     this.inputEnded();
     this.#owner.sessions.endGateway(this.#gateway, this.#notes);
+  }
+
+  /** The gateway dials again at once, and logs the reply to its handshake. */
+  #refuseGateway(): void {
+    const { host, outdatedGateways } = this.#owner;
+    const text = `refused the link of gateway ${this.#description}: ${OUTDATED_GATEWAY}`;
+    if (outdatedGateways.add(this.#gateway))
+      host.observer?.({ kind: 'notice', name: 'closing-client', text });
+    this.inputEnded();
   }
 
   #account(): void {

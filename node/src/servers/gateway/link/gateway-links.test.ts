@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GatewayFrames } from '../../../../lib/gateway-protocol/frames.ts';
+import { encodeLinkRequest } from '../../../../lib/gateway-protocol/handshake.ts';
 import { NEW_OPENING } from '../../../../lib/gateway-protocol/testing/recorder.ts';
 import { encodeCommands } from '../../../../lib/redis/encode-commands.ts';
 import type { ReplicaStatus } from '../../../replica/replica-api.ts';
@@ -31,9 +32,25 @@ test('a gateway is told from a client even if its first request arrives byte by 
   assert.deepEqual(link.statuses[0]?.busyPeers, [7]);
 });
 
+test('a gateway of an earlier release loses its link, and its handshakes get the remedy', () => {
+  const world = new VirtualPort();
+  const link = world.connect();
+  link.frames.open(1, { ...NEW_OPENING, isOutdated: true });
+  link.frames.data(1, 0, 'SET a 1\r\n');
+  link.send();
+  for (let attempt = 0; attempt < 3; attempt += 1)
+    assert.match(world.connect().text, /^-ERR the gateway runs release 0\.5\.0 or earlier.*Replace it/);
+  assert.equal(world.replica.writes, 0);
+  assert.equal(world.notices.length, 1);
+  assert.match(world.notices[0] ?? '', /^refused the link of gateway .*Replace it/);
+  const another = world.connect(encodeLinkRequest({ key: 'f'.repeat(32), name: 'newer', timeoutMs: 1000 }));
+  another.open(1, 'GET a\r\n');
+  assert.equal(another.outputOf(1), '$-1\r\n');
+});
+
 test('only a gateway that probes learns the condition of the replica, and again when that changes', () => {
   const world = new VirtualPort();
-  const [probing, older] = [world.connect(), world.connect()];
+  const [probing, silent] = [world.connect(), world.connect()];
   world.loop.advance(100);
   probing.frames.probe();
   probing.send();
@@ -42,7 +59,7 @@ test('only a gateway that probes learns the condition of the replica, and again 
   world.routing.hasSickDisk = true;
   idle(world, probing, 1);
   assert.partialDeepStrictEqual(probing.fieldsOf('condition').flat(), [{ isFit: true }, { isFit: false }]);
-  assert.deepEqual([probing.fieldsOf('condition').length, older.fieldsOf('condition').length], [2, 0]);
+  assert.deepEqual([probing.fieldsOf('condition').length, silent.fieldsOf('condition').length], [2, 0]);
 });
 
 test('an invalid PXKV.LINK gets an error that names the rule', () => {

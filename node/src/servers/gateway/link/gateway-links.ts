@@ -14,17 +14,16 @@ import { STATUS_INTERVAL_MS } from '../../../../lib/gateway-protocol/limits.ts';
 import { dividesCommands, keepsAtomicity, ordersBySlot } from '../../../kv/state/settings.ts';
 import type { ReplicaStatus, RoutingApi } from '../../../replica/replica-api.ts';
 import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
-import { GatewayLink, type LinkOwner } from './gateway-link.ts';
+import { gatewayId, GatewayLink, type LinkOwner } from './gateway-link.ts';
 import { NEARLY_FULL_SHARE } from './limits.ts';
 import type { LinkHost } from './link-host.ts';
 import { LinkMemory } from './link-memory.ts';
+import { OUTDATED_GATEWAY, OutdatedGateways } from './outdated-gateways.ts';
 import { conditionOf } from './replica-condition.ts';
 import { SlowedGateways } from './slowed-gateways.ts';
 
 const STOPPING = 'this replica is shutting down';
 const ROLE_CHANGED = 'the role of this cluster has changed';
-/** The status of a replica must stay small. */
-const LISTED_GATEWAYS_MAX = 8;
 
 type SettingFlags = Pick<LinkStatus, 'ordersBySlot' | 'dividesCommands'>;
 
@@ -33,6 +32,7 @@ export class GatewayLinks implements LinkOwner {
   readonly memory: LinkMemory;
   readonly sessions: LinkOwner['sessions'];
   readonly slowedGateways: SlowedGateways;
+  readonly outdatedGateways = new OutdatedGateways();
   readonly #routing: RoutingApi;
   /** The oldest link comes first. */
   readonly #links = new Set<GatewayLink>();
@@ -69,16 +69,6 @@ export class GatewayLinks implements LinkOwner {
     return this.#isServing() && this.#servedTerm !== undefined;
   }
 
-  get expectsOpeningFlags(): boolean {
-    return this.#routing.expectsOpeningFlags;
-  }
-
-  /** The names of some gateways that lack fixes of this release, in alphabetical order. */
-  get olderGateways(): string[] {
-    const names = new Set([...this.#links].flatMap((link) => link.olderGateway ?? []));
-    return [...names].toSorted().slice(0, LISTED_GATEWAYS_MAX);
-  }
-
   get busyPercent(): number {
     return Math.round(100 * this.#busy.share);
   }
@@ -90,6 +80,11 @@ export class GatewayLinks implements LinkOwner {
   #isServing(): boolean {
     const needsJoin = this.host.sharding?.replication.ownership?.needsJoin === true;
     return !this.#isClosed && this.#routing.servesGateways && !needsJoin;
+  }
+
+  /** Returns the reason if this gateway must not get a link. */
+  refusalOf({ key }: LinkRequest): string | undefined {
+    return this.outdatedGateways.has(gatewayId(key)) ? OUTDATED_GATEWAY : undefined;
   }
 
   /** Answers `PXKV.LINK`. The caller passes all further events of the transport to the result. */
@@ -231,7 +226,6 @@ export class GatewayLinks implements LinkOwner {
       // A gateway that used a replaced shard would take its successor for a stranger.
       isServing: this.#isServing() && status.replication?.isSuspended !== true,
       hasQuorum: this.#routing.hasQuorum,
-      canLocate: true,
       isNearlyFull: this.host.clients.size >= NEARLY_FULL_SHARE * this.host.clientsMax,
       ...this.#sentSettings,
       busyPeers: this.#routing.busyPeers,

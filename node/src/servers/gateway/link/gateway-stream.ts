@@ -44,7 +44,7 @@ export interface GatewayStream extends ClientTransport {
   redirect(slot: number): void;
   covered(lastSlot: number): void;
   invalidate(keys: readonly string[] | null): void;
-  /** Asks for the next topics of a resumed connection. This and `changeTopics` need `opening.keepsTopics`. */
+  /** Asks for the next topics of a resumed connection. */
   fetchTopics(receive: (topics: readonly Topic[]) => void): void;
   /** Reports the changes of the subscriptions that take effect with the next checkpoint. */
   changeTopics(changes: readonly TopicChange[]): void;

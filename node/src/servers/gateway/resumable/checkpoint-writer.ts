@@ -9,7 +9,6 @@ import type { TopicChange } from '../../../../lib/gateway-protocol/topics.ts';
 import { PAYLOAD_BYTES_MAX, STATE_BYTES_MAX } from '../../../../lib/gateway-protocol/limits.ts';
 import type { GatewayStream } from '../link/gateway-stream.ts';
 import { type Choice, type ConnectionState, encodeState, isPinned } from './connection-state.ts';
-import { type TopicReporter, topicReporterFor } from './topic-reporter.ts';
 
 /** Further checkpoints replace the last record, so a gateway that confirms nothing uses no more memory. */
 const UNCONFIRMED_MAX = 256;
@@ -45,8 +44,6 @@ export class CheckpointWriter {
   #current: StateChange;
   readonly #changes: StateChange[] = [];
   #bookmark: Bookmark | undefined;
-  /** It is created at the first bookmark, because most connections never subscribe. */
-  #topics: TopicReporter | undefined;
   #choices: readonly Choice[] = [];
   /** The offsets in the output at which a reply ends, and which have not been written yet. */
   readonly #boundaries: {
@@ -126,7 +123,6 @@ export class CheckpointWriter {
   /** Begins with the subscriptions of a resumed connection, until the output reaches a bookmark. */
   resumeSubscriptions(saved: SavedSubscriptions): void {
     this.#passBookmark({ number: 0, isResumable: true, saved, shardChannels: 0, changes: 0 });
-    this.#topics?.resume(saved);
   }
 
   /** See `EncodingListener`. */
@@ -176,7 +172,6 @@ export class CheckpointWriter {
   }
 
   #passBookmark(bookmark: Bookmark): void {
-    this.#topics ??= topicReporterFor(this.#stream);
     this.#bookmark = laterBookmark(this.#bookmark, bookmark);
     this.#isStateStale = true;
   }
@@ -188,8 +183,7 @@ export class CheckpointWriter {
     const fits = this.#stateText.length <= STATE_BYTES_MAX;
     const isAnchored = this.#isAnchored();
     // An anchored stream can still be parked. If it is lost, the next replica refuses its state.
-    const mayChangeShards = state.protocol === 3 || this.#stream.opening.spreadsChannels === true;
-    const mayPark = isAnchored && mayChangeShards && this.#source.isSharded;
+    const mayPark = isAnchored && this.#source.isSharded;
     const isResumable =
       fits &&
       state.isResumable &&
@@ -217,19 +211,16 @@ export class CheckpointWriter {
   }
 
   #isAnchored(): boolean {
-    return (
-      this.#isRedirectTarget || this.#bookmark?.isResumable === false || this.#topics?.isComplete === false
-    );
+    return this.#isRedirectTarget || this.#bookmark?.isResumable === false;
   }
 
   /** Reports the changes up to the bookmark, and returns the subscriptions for the state. */
   #reportSubscriptions(): SavedSubscriptions | null {
     const bookmark = this.#bookmark;
-    const topics = this.#topics;
-    if (bookmark === undefined || topics === undefined) return null;
+    if (bookmark === undefined) return null;
     const changes = this.#source.takeTopicChanges(bookmark);
-    if (changes.length > 0) topics.report(changes);
-    return bookmark.saved === undefined ? null : topics.describe(bookmark.saved);
+    if (changes.length > 0) this.#stream.changeTopics(changes);
+    return bookmark.saved ?? null;
   }
 
   /** Advances the state to `#answered`, and returns its text if that has changed. */

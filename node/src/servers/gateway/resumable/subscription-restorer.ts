@@ -86,7 +86,6 @@ export class SubscriptionRestorer {
   }
 
   #fetch(missing: number): void {
-    if (this.#stream.opening.keepsTopics !== true) return this.#holder.end(NOT_KEPT);
     this.#stream.fetchTopics((topics) => {
       if (topics.length === 0) return this.#holder.end(NOT_KEPT);
       if (!this.#subscribe(topics)) return;
@@ -110,8 +109,7 @@ export class SubscriptionRestorer {
 
   /** The gateway takes the channels to their new shard, and then tries again. */
   #leaveMovedChannels(): void {
-    if (this.#stream.opening.spreadsChannels === true) this.#holder.detach(CHANNEL_HAS_MOVED);
-    else this.#holder.end(CHANNEL_HAS_MOVED);
+    this.#holder.detach(CHANNEL_HAS_MOVED);
   }
 
   #hasMovedChannels(topics: readonly Topic[]): boolean {

@@ -39,9 +39,6 @@ const UNDIVIDED_VALUES = new ErrorReply(
   `${CROSS_SLOT.message}: give them one hash tag, or set cross-slot-commands to divide if the command need not be atomic`,
 );
 const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
-const OTHER_SUBSCRIPTIONS = new ErrorReply(
-  'CROSSSLOT this connection has subscriptions at another shard: upgrade its gateway, or use a separate connection for this channel',
-);
 
 export class GatewaySlotCheck implements SlotCheck {
   /** The gateway sends a request again itself. */
@@ -224,17 +221,13 @@ export class GatewaySlotCheck implements SlotCheck {
     { slots }: Ownership,
   ): ErrorReply | undefined {
     if (others.some((other) => other !== slot)) return this.#stream.isUnrouted ? new NotOwned(0) : CROSS_SLOT;
-    if (containsSlot(slots, slot)) return undefined;
-    const isSubscribed = this.#parts.connection.client.subscriber?.isSubscribed === true;
-    return isSubscribed && this.#stream.opening.spreadsChannels !== true
-      ? OTHER_SUBSCRIPTIONS
-      : new NotOwned(slot);
+    return containsSlot(slots, slot) ? undefined : new NotOwned(slot);
   }
 
   /** The request may have been sent before a split moved some of the channels that it ends. */
   #refuseUnsubscription(names: readonly string[], { slots }: Ownership): NotOwned | undefined {
     const { connection, transaction } = this.#parts;
-    if (this.#stream.opening.spreadsChannels !== true || transaction.open) return undefined;
+    if (transaction.open) return undefined;
     if (names.length === 0) return connection.client.shardChannelsElsewhere > 0 ? new NotOwned(0) : undefined;
     const foreign = names.map(keySlot).find((slot) => !containsSlot(slots, slot));
     return foreign === undefined ? undefined : new NotOwned(foreign);
