@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { parseReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
 import type { UpgradeProgress } from '../../node/lib/admin-api/upgrade-progress.ts';
+import { eventually } from '../../node/lib/testing/eventually.ts';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
@@ -99,6 +100,10 @@ describe(`an upgrade from ${RELEASE.name}`, { skip: sourcesMissing(RELEASE) }, (
     for (const index of cluster.indexes) await mixed.restart(index, REPLICA_PROGRAM);
     await mixed.agreesOn(8);
     assert.doesNotMatch(await status(), /unfinished/);
+    await eventually('the leader has logged the finish', () =>
+      /finishes by itself at[^]*its countdown has ended/.test(cluster.story()),
+    );
+    assert.match(cluster.story(), /when these obstacles are gone: the archiver/);
   });
 
   test('finishes in no shard while another has an obstacle, and then in both', async (t) => {

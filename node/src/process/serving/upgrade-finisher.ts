@@ -13,8 +13,10 @@ import {
   type ShardUpgrade,
   type UpgradeProgress,
 } from '../../../lib/admin-api/upgrade-progress.ts';
-import { Countdown } from '../../../lib/upgrade/countdown.ts';
+import { Countdown, SILENCE_MS_MAX } from '../../../lib/upgrade/countdown.ts';
 import { FinishReview, type MemberAnswer, type Round } from '../../../lib/upgrade/finish-review.ts';
+import { minuteText } from '../../../lib/upgrade/unfinished.ts';
+import type { NoticeName } from '../../events/replica-events.ts';
 import { ballotText, type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import { VERSION, VERSION_SERVED_MIN } from '../../paxos/cluster-version.ts';
 import type { AdminAnswer, ReplicaAdmin } from '../../replica/admin-api.ts';
@@ -34,6 +36,11 @@ const ROUNDS_MIN = 10;
 /** A shard responds from memory, but may be busy with a long command. */
 const SHARD_TIMEOUT_MS = 2_000;
 
+const CAUSES = {
+  countdown: 'its countdown has ended',
+  'other-shard': 'another shard has finished it',
+} as const;
+
 export interface UpgradeFinisherParts {
   readonly waitMs: number;
   readonly replica: Pick<ReplicaApi, 'status'>;
@@ -41,11 +48,14 @@ export interface UpgradeFinisherParts {
   readonly queries: PeerQueryApi;
   readonly directory: Pick<PollingDirectory, 'shards' | 'linkTo'>;
   readonly logReaders: () => readonly LogReaderStatus[];
+  readonly notice: (name: NoticeName, text: string) => void;
 }
 
 interface Leadership {
   readonly ballot: string;
   readonly review: FinishReview;
+  /** The end of the countdown as it was last logged, or null for an obstacle. */
+  loggedEndMs?: number | null;
 }
 
 export class UpgradeFinisher {
@@ -95,13 +105,18 @@ export class UpgradeFinisher {
   }
 
   async #lead(leadership: Leadership, status: ReplicaStatus): Promise<void> {
-    const { replica, admin } = this.#parts;
+    const { replica, admin, notice } = this.#parts;
     const round = await this.#ask(status);
     if (this.#leadershipIn(replica.status()) !== leadership) return;
     const cause = leadership.review.review(round, performance.now());
+    if (cause === undefined) return this.#logChange(leadership);
+    const answer = await new Promise<AdminAnswer>((resolve) => admin.raiseVersion(VERSION, resolve));
     // After a refusal, the next round finds the new obstacle or tries again.
-    if (cause !== undefined)
-      await new Promise<AdminAnswer>((resolve) => admin.raiseVersion(VERSION, resolve));
+    if (answer.kind !== 'done' || answer.already) return;
+    notice(
+      'upgrade-finished',
+      `finished the upgrade, because ${CAUSES[cause]}: the cluster uses version ${VERSION}, and the previous release can no longer take over`,
+    );
   }
 
   async #ask({ id: self, members, replication }: ReplicaStatus): Promise<Round> {
@@ -140,6 +155,26 @@ export class UpgradeFinisher {
         throw error instanceof RefusedByShard ? new Error(`HTTP status ${error.status}`) : error;
       });
     return parseResponse(SHARD_UPGRADE, JSON.parse(body.toString('utf8')));
+  }
+
+  #logChange(leadership: Leadership): void {
+    const { notice } = this.#parts;
+    const { review, loggedEndMs } = leadership;
+    const nowMs = performance.now();
+    const { finishesInMs, obstacles } = review.progress(nowMs);
+    if (finishesInMs === null) {
+      if (loggedEndMs === null || review.ownProgress(nowMs) === undefined) return;
+      leadership.loggedEndMs = null;
+      const text = `the countdown of the upgrade starts again when these obstacles are gone: ${obstacles.join('; ')}`;
+      return notice('upgrade-blocked', text);
+    }
+    // A restart between two rounds moves the end, although the leader has seen no obstacle.
+    if (nowMs + finishesInMs <= (loggedEndMs ?? -Infinity) + SILENCE_MS_MAX) return;
+    leadership.loggedEndMs = nowMs + finishesInMs;
+    notice(
+      'upgrade-countdown',
+      `the upgrade finishes by itself at ${minuteText(Date.now() + finishesInMs)}, and cannot be rolled back afterwards. To prevent that, set --max-cluster-version`,
+    );
   }
 }
 
