@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Ballot, BALLOT_NONE, type ReplicaId } from './ballot.ts';
 import type { Step } from './message.ts';
-import { CoreUnderTest, heartbeat, lead, ofKind, restored } from './testing/core-under-test.ts';
+import { CoreUnderTest, lead, ofKind, restored } from './testing/core-under-test.ts';
 import { A, B, C, configuration, D, E } from './testing/members.ts';
 
 /** A leads, and slot 2 is chosen by the votes of `voters`. */

@@ -19,7 +19,7 @@ import { Sequencer } from '../../pubsub/sequencer.ts';
 import type { Outbox } from '../peers/outbox.ts';
 import { PendingMessages } from './pending-messages.ts';
 import type { Readiness } from '../health/readiness.ts';
-import type { ReplicaApi, ReplySink } from '../replica-api.ts';
+import type { OwnershipChange, ReplicaApi, ReplySink } from '../replica-api.ts';
 import type { ReplicaOptions } from '../replica-options.ts';
 
 export interface RelayOptions extends Pick<
