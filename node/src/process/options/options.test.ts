@@ -58,6 +58,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     crashRoute: false,
     quorumLossTimeoutMs: 30_000,
     handoverDelayMs: 1_000,
+    finishUpgradeAfterMs: 86_400_000,
     versionMax: undefined,
     verifyIntervalMs: 3_600_000,
     falsifiesDigests: false,
@@ -288,4 +289,11 @@ test('the exception can be given as a variable', () => {
   assert.partialDeepStrictEqual(parseWith('true'), { listenHost: '::' });
   assert.throws(() => parseWith('false'), /--listen-host must be a loopback address/);
   assert.throws(() => parseWith('yes'), /PAXOSKV_NO_AUTHENTICATION must be true or false: it is "yes"/);
+});
+
+test('--finish-upgrade-after takes a time of at least a second', () => {
+  assert.partialDeepStrictEqual(parseOptions(['--dir=d', '--finish-upgrade-after=72h'], surroundings), {
+    finishUpgradeAfterMs: 259_200_000,
+  });
+  refuses(['--dir=d', '--finish-upgrade-after=0s'], /^--finish-upgrade-after must be .*at least 1000ms/);
 });
