@@ -10,10 +10,9 @@ import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { consoleTells } from '../testing/console-tells.ts';
 import { execute, writeAllTypes } from '../testing/keys-of-all-types.ts';
-import { jsonOf, paxosctlAt, succeeded } from '../testing/paxosctl.ts';
+import { jsonOf, paxosctlAt } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';
 
@@ -142,24 +141,3 @@ test('the archiver discards the backup of a replica with a flipped byte, and tak
   const files = readdirSync(path.join(directory, status.cluster ?? '', 'backups'));
   assert.equal(files.filter((file) => file.endsWith('.backup')).length, 2);
 });
-
-const release = releaseNamed('0.2.0');
-
-test(
-  'on version 3, verify says that it did not compare the data, and the archiver still loads its backup',
-  { skip: sourcesMissing(release) },
-  async (t) => {
-    const cluster = await RealCluster.start(t, 1, {
-      program: programsOf(release).replica,
-    });
-    await writeAllTypes(cluster);
-    const said = succeeded(await paxosctlAt(cluster, [0], ['verify', '--output', 'json']));
-    assert.match(said.error, /the stored data was not compared.*version 3.*need version 4/);
-    const [row] = jsonOf(said) as Verdict[];
-    assert.deepEqual([row?.state, row?.contents, row?.contentDigest], ['alone', 'unsupported', null]);
-    const archiver = await RunningArchiver.start(t, cluster, ['--to', scratchDirectory()]);
-    const { backups } = await archiver.until('there is a backup', (status) => status.backups.length === 1);
-    assert.equal(backups[0]?.confirmedBy, 0);
-    await eventually('it warns', () => /was loaded, but not compared.*version 4/.test(archiver.printed));
-  },
-);

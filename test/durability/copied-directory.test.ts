@@ -1,17 +1,15 @@
 /** Replicas that start from copies of their data directories, as real processes. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { copyOf } from '../testing/directory-copy.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { answer, ask, idOf } from './testing/requests.ts';
 import { growBeyondCopies, untilTrusted } from './testing/copies.ts';
 
@@ -148,41 +146,3 @@ test('a copy of a running replica is recognized when it is written over the dire
   cluster.restart(A);
   await eventually('the copy is recognized', () => /is a copy \(the file stamp/.test(cluster.story()));
 });
-
-const EARLIER = releaseNamed('0.2.0');
-
-test(
-  'directories move in a cluster with release 0.2.0, which still opens a marked one',
-  { skip: sourcesMissing(EARLIER) },
-  async (t) => {
-    const folder = temporaryDirectory(t, 'copy');
-    const earlier = programsOf(EARLIER).replica;
-    const program = path.join(folder, 'program.ts');
-    symlinkSync(earlier, program);
-    const cluster = await RealCluster.start(t, 3, { program });
-    const restartAs = async (target: string, index: number): Promise<void> => {
-      rmSync(program);
-      symlinkSync(target, program);
-      cluster.restart(index);
-      await idOf(cluster, index);
-    };
-    await answer(cluster, A, 'SET', 'key', 'kept');
-    for (const index of [B, C]) {
-      await cluster.kill(index);
-      await restartAs(REPLICA_PROGRAM, index);
-      await cluster.ready(index);
-    }
-    assert.doesNotMatch(cluster.story(), /quarantine/, 'an unmarked directory is no copy');
-
-    // Only a copy can become the leader now, and it needs the promise of the earlier release.
-    await cluster.kill(B, C);
-    for (const index of [B, C]) copyOf(cluster.directoryOf(index))();
-    for (const index of [B, C]) await restartAs(REPLICA_PROGRAM, index);
-    for (const index of [B, C]) await untilTrusted(cluster, index);
-
-    await cluster.kill(B);
-    await restartAs(earlier, B);
-    await cluster.ready(B);
-    assert.equal(await answer(cluster, B, 'GET', 'key'), '$4\r\nkept\r\n');
-  },
-);

@@ -4,13 +4,10 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { eventually } from '../../node/lib/testing/eventually.ts';
-import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
-import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { copyOf } from '../testing/directory-copy.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { addMember, growBeyondCopies, untilTrusted } from './testing/copies.ts';
 import { answer, ask, idOf } from './testing/requests.ts';
@@ -190,22 +187,3 @@ test('an original that was a learner in the copy never merges, although the copy
   const [copy, original] = [await cluster.status(A), await cluster.status(B)];
   assert.ok((original?.applied ?? Infinity) + 500 < (copy?.applied ?? 0), 'the original has fetched nothing');
 });
-
-const PREVIOUS = releaseNamed('0.5.0');
-
-test(
-  'a copy that has led refuses originals of release 0.5.0',
-  { skip: sourcesMissing(PREVIOUS) },
-  async (t) => {
-    const program = programsOf(PREVIOUS).replica;
-    const cluster = await RealCluster.startUnjoined(t, 3, { program });
-    (await growBeyondCopies(cluster, 1))();
-    cluster.restartWith(A, NO_CREDENTIALS, REPLICA_PROGRAM);
-    rmSync(path.join(cluster.directoryOf(A), 'peers'));
-    await untilTrusted(cluster, A);
-    await answer(cluster, A, 'SET', 'key', 'copy');
-    for (const index of [B, C]) cluster.restart(index);
-    await untilReported(cluster, A);
-    await assertStaysApart(cluster);
-  },
-);

@@ -4,18 +4,13 @@ import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
-import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { tryDocument } from '../testing/console-document.ts';
 import { allOnDisk, paxosctl, paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { SingleReplica } from '../testing/single-replica.ts';
-
-const EARLIER = releaseNamed('0.3.0');
-const WITH_EARLIER = { skip: sourcesMissing(EARLIER) };
 
 /**
  * A block-level copy is one whose marks reveal nothing. A directory without marks behaves in the same way.
@@ -91,34 +86,6 @@ test('copies stop beside their originals, and stay stopped while an original is 
   }
   cluster.restart(0);
   await cluster.ready(0);
-  await assertServes(cluster);
-});
-
-test('copies leave originals of release 0.3.0 alone', WITH_EARLIER, async (t) => {
-  const program = programsOf(EARLIER).replica;
-  await drill(t, await RealCluster.start(t, 3, { program }), 3, 'blocks');
-});
-
-test('peers stop copies of release 0.3.0, which dial without a search', WITH_EARLIER, async (t) => {
-  const directory = temporaryDirectory(t, 'drill');
-  const program = programsOf(EARLIER).replica;
-  const cluster = await RealCluster.start(t, 3, { program });
-  await assertServes(cluster);
-  // Replica 0 keeps the cluster at a version that its copy can read.
-  for (const index of [1, 2]) {
-    await cluster.kill(index);
-    cluster.restartWith(index, NO_CREDENTIALS);
-    await cluster.ready(index);
-  }
-  for (const index of [1, 2]) {
-    await eventually('all links are up', async () => {
-      const status = (await cluster.status(index)) as { members?: { connected: boolean }[] } | undefined;
-      return status?.members?.every(({ connected }) => connected);
-    });
-  }
-  await snapshot(cluster, 0, path.join(directory, 'replica-0'), 'files');
-  const copy = await RealCluster.startUnjoined(t, 1, { program, directory });
-  await eventually('the copy exits', () => !copy.isRunning(0) && /is already running/.test(copy.story()));
   await assertServes(cluster);
 });
 

@@ -24,6 +24,9 @@ export const RELEASES: readonly Release[] = [
   ...readFileSync(path.join(ROOT, 'docs/operate/upgrades.md'), 'utf8').matchAll(TABLE_ROW),
 ].map(([, name = '', commit = '', version]) => ({ name, commit, version: Number(version) }));
 
+/** The release from which rolling upgrades start. */
+export const PREVIOUS_RELEASE: Release = RELEASES.at(-1) ?? assert.fail('there is no release');
+
 /** The cluster versions that a release supports, in ascending order. Their rules can no longer change. */
 export const RELEASED_VERSIONS: readonly number[] = Array.from(
   { length: Math.max(...RELEASES.map(({ version }) => version)) },

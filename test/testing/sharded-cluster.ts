@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { nextSplit, withRanges } from '../../node/lib/sharding/layout.ts';
 import { containsSlot, type ShardStart } from '../../node/lib/sharding/ownership.ts';
-import { SINCE } from '../../node/src/paxos/cluster-version.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { RealCluster } from './real-cluster.ts';
 import { Site } from './standby.ts';
@@ -65,10 +64,7 @@ export class ShardedCluster {
   /** Does nothing if sharding is enabled. */
   async enable(): Promise<void> {
     const site = this.shard(0);
-    const { ownership } = await site.until(
-      'shards are possible',
-      ({ version }) => version >= SINCE.replication,
-    );
+    const { ownership } = await site.replication();
     if (ownership !== null) return;
     const endpoints = adminUrls(site.cluster.addresses, this.#choices);
     assert.equal((await site.step({ step: 'enable', endpoints })).refusal, null);

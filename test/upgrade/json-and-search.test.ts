@@ -2,13 +2,12 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { test } from 'node:test';
-import { eventually } from '../../node/lib/testing/eventually.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { finishUpgrade } from '../testing/finish-upgrade.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
-import { CLUSTER_ID, RealOperator } from '../testing/operator.ts';
+import { RealOperator } from '../testing/operator.ts';
 import { addressesFor, paxosctl, paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
@@ -48,7 +47,7 @@ test(
     const { redisPort } = cluster.address(0);
     const backup = path.join(temporaryDirectory(t, 'paxoskv-upgrade'), 'backup');
     await execute(cluster, ['SET key value']);
-    succeeded(await paxosctlAt(cluster, [0], ['backup', backup]));
+    succeeded(await paxosctlAt(cluster, [0], ['backup', backup], { program: programsOf(release).paxosctl }));
     await mixed.restart(0, REPLICA_PROGRAM);
     await mixed.finishUpgrade();
     assert.deepEqual(await positiveProbes(redisPort), []);
@@ -72,33 +71,6 @@ test(
     await restored.kill(0);
   },
 );
-
-test('a new cluster that got writes before it reached its version need not opt in', async (t) => {
-  const cluster = await RealCluster.startUnjoined(t, 3);
-  const operator = new RealOperator(cluster);
-  const members = await Promise.all(
-    cluster.indexes.map(async (index) => ({
-      id: (await operator.status(index)).id,
-      ...cluster.address(index),
-    })),
-  );
-  await cluster.kill(2);
-  assert.equal(
-    (await operator.ask(0, 'POST', '/v1/bootstrap', { cluster: CLUSTER_ID, members }))?.status,
-    200,
-  );
-  await cluster.ready(0, 1);
-  await execute(cluster, ['SET early value']);
-  assert.deepEqual(await positiveProbes(cluster.address(0).redisPort), []);
-
-  cluster.restart(2);
-  await cluster.ready(2);
-  for (const { redisPort } of cluster.addresses)
-    await eventually(
-      'all probes succeed',
-      async () => (await positiveProbes(redisPort)).length === ALL.length,
-    );
-});
 
 test('a sharded database has documents but reports neither module, unlike the other databases', async (t) => {
   const shards = await ShardedCluster.start(t);

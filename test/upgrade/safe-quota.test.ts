@@ -4,9 +4,8 @@ import { hash } from 'node:crypto';
 import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
-import { CLUSTER_ID, RealOperator } from '../testing/operator.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { programsOf, RELEASES, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
+import { programsOf, PREVIOUS_RELEASE, RELEASES, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { MixedCluster } from './testing/mixed-cluster.ts';
 
@@ -67,31 +66,9 @@ test('the quota follows the smallest member, although a higher one is configured
   await cluster.assertSameState();
 });
 
-test('a new cluster that got writes before it reached its version has the safe quota', async (t) => {
-  const cluster = await RealCluster.startUnjoined(t, 3, { environment: { NODE_OPTIONS: containerOf(256) } });
-  const operator = new RealOperator(cluster);
-  const members = await Promise.all(
-    cluster.indexes.map(async (index) => ({
-      id: (await operator.status(index)).id,
-      ...cluster.address(index),
-    })),
-  );
-  await cluster.kill(2);
-  const response = await operator.ask(0, 'POST', '/v1/bootstrap', { cluster: CLUSTER_ID, members });
-  assert.equal(response?.status, 200, JSON.stringify(response));
-  await cluster.ready(0, 1);
-  assert.equal(await ask(cluster, 0, 'SET', 'early', 'x'.repeat(MIB)), '+OK\r\n');
-  assert.equal((await operator.status(0)).version, 1);
-
-  cluster.restart(2);
-  await cluster.ready(2);
-  await infoShows(cluster, 'maxmemory', 36);
-  await infoShows(cluster, 'script_memory_budget', 32);
-});
-
 for (const release of RELEASES.filter(({ version }) => version < 4)) {
   test(
-    `a cluster upgraded from ${release.name} accepts what it accepted before, until the memory budget is enforced`,
+    `a cluster upgraded from ${release.name} accepts what it accepted before, until its data fits at version 8`,
     { skip: sourcesMissing(release) },
     async (t) => {
       const environment = { NODE_OPTIONS: containerOf(256) };
@@ -108,13 +85,20 @@ for (const release of RELEASES.filter(({ version }) => version < 4)) {
 
       await mixed.restart(0, REPLICA_PROGRAM);
       await infoShows(cluster, 'data_quota_safe', 36);
+      await infoShows(cluster, 'maxmemory', 0);
       for (let key = 1; key < 80; key += 1) assert.match(await addKey(cluster, 0, key), /^:/);
       assert.deepEqual(await runScript(), results);
       await eventually('it warns', () => cluster.lines(0).some((line) => line.includes('is not enforced')));
 
-      assert.equal(await ask(cluster, 0, 'CONFIG', 'SET', 'enforce-memory-budget', 'yes'), '+OK\r\n');
+      await mixed.finishUpgrade();
+      assert.match(await addKey(cluster, 0, 80), /^:/);
+      await infoShows(cluster, 'maxmemory', 0);
+      const deleted = Array.from({ length: 30 }, (_, key) => `key:${key}`);
+      assert.equal(await ask(cluster, 0, 'DEL', ...deleted), ':30\r\n');
       await infoShows(cluster, 'maxmemory', 36);
-      assert.equal(await addKey(cluster, 0, 80), OUT_OF_MEMORY);
+      let key = 0;
+      while ((await addKey(cluster, 0, key)).startsWith(':')) assert.ok((key += 1) < 30);
+      assert.equal(await addKey(cluster, 0, key), OUT_OF_MEMORY);
       for (const reply of await runScript()) assert.match(reply, /budget of 33554432 bytes/);
 
       assert.equal(await ask(cluster, 0, 'CONFIG', 'SET', 'enforce-memory-budget', 'no'), '+OK\r\n');
@@ -124,7 +108,7 @@ for (const release of RELEASES.filter(({ version }) => version < 4)) {
   );
 }
 
-for (const release of releasesSupporting(4)) {
+for (const release of [PREVIOUS_RELEASE]) {
   test(
     `a cluster that ${release.name} created keeps its safe quota after an upgrade`,
     { skip: sourcesMissing(release) },

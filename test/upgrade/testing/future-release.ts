@@ -19,12 +19,9 @@ export const NEXT_VERSION: readonly Edit[] = [
   ['kv/commands/string/strings.ts', /code: 7,/, 'code: 1023,'],
 ];
 
-/**
- * The leader assumes that members which are down support its version, as if they were rolled back unnoticed.
- */
+/** The leader raises the version with a quorum, as if the other members were rolled back unnoticed. */
 export const RAISES_WITHOUT_ABSENT_MEMBERS: readonly Edit[] = [
-  ['paxos/cluster-version.ts', /(?<=const VERSION_AUTOMATIC_MAX = )\d+/, 'VERSION'],
-  ['replica/members/cluster-version-upgrade.ts', /(?<=#versions\.get\(peer\)\?\.supports \?\? )0/, 'VERSION'],
+  ['replica/members/cluster-version-upgrade.ts', /configurations\.isServed/, 'latest?.version === VERSION'],
 ];
 
 /** A snapshot trims the log after a few megabytes. */
