@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: a3aae86fb2feefa6d3d1218e14c1dfc7b283d33a297bdbb96b1af631aae0eb93
+# sha256 of the chart's files: 1c8af2f5455f36a249f6ff2de111321bcf62af82381ed17f67be912b2e3edcfa
 ---
 apiVersion: v1
 kind: Namespace
@@ -249,7 +249,7 @@ spec:
                       message: 'must name a version, such as paxoskv/node:0.7.0: with "latest", pods of one cluster can run different releases'
                   default: paxoskv/node:0.7.0
                 clusterVersion:
-                  description: Finishes an upgrade by raising the cluster version to this one, without a restart. The previous image cannot return afterwards.
+                  description: Finishes an upgrade now, instead of after 24 hours, by raising the cluster version to this one. The previous image cannot return afterwards. A lower value has no effect.
                   type: integer
                   format: int32
                   minimum: 7
@@ -3205,7 +3205,7 @@ spec:
                       type: boolean
                       default: false
                     maxClusterVersion:
-                      description: The highest cluster version that the replicas may agree on. It keeps the way back to release 0.4.0 or earlier open. It never lowers the version.
+                      description: The highest cluster version that the replicas may agree on. It keeps an upgrade from finishing, so that you can still roll back. It never lowers the version, and holds no cluster below version 7.
                       type: integer
                       format: int32
                       minimum: 2
@@ -3249,7 +3249,7 @@ spec:
                       minimum: 1
                       maximum: 64
                     jsonAndSearch:
-                      description: Whether clients can use JSON documents and search. The default is true, unless the data comes from a release before 0.5.0. Removing the field does not disable them.
+                      description: Whether clients can use JSON documents and search. The default is true, unless the data is older than these features. Removing the field does not disable them.
                       type: boolean
                     overrides:
                       description: The settings of individual databases.
@@ -4532,9 +4532,6 @@ spec:
                 - rule: self.auth.enabled || !has(self.users) || size(self.users) == 0
                   message: 'must be empty while auth is not enabled, since every client then has full access: set auth.enabled to true'
                   fieldPath: .users
-                - rule: '!has(self.tls) || !(has(self.tls.allowPlaintext) && self.tls.allowPlaintext) || !self.image.matches(''node:0[.][12][.]0(@|$)'')'
-                  message: 'must not be true with an image of release 0.1.0 or 0.2.0, whose replicas cannot accept both TLS and plaintext: upgrade spec.image first'
-                  fieldPath: .tls.allowPlaintext
                 - rule: '!(!has(self.tls) && has(self.service) && (self.service.type != ''ClusterIP'' || has(self.service.external)) && !(has(self.service.allowWithoutTls) && self.service.allowWithoutTls)) || (oldSelf.hasValue() && (!has(oldSelf.value().tls) && has(oldSelf.value().service) && (oldSelf.value().service.type != ''ClusterIP'' || has(oldSelf.value().service.external)) && !(has(oldSelf.value().service.allowWithoutTls) && oldSelf.value().service.allowWithoutTls)) && oldSelf.value().service.type == self.service.type)'
                   message: 'must not be reachable from outside Kubernetes without spec.tls, since passwords and data would travel in plaintext: enable TLS, or set service.allowWithoutTls to true if the network is trusted'
                   fieldPath: .service
@@ -4560,17 +4557,11 @@ spec:
                 - rule: has(self.tls) || !has(self.standby) || !(has(self.standby.access) || (has(self.standby.source) && has(self.standby.source.endpoints)))
                   message: 'must be set together with standby.access and standby.source.endpoints, because all data passes between the clusters: enable TLS, or follow only an archive'
                   fieldPath: .tls
-                - rule: '!has(self.standby) || !self.image.matches(''node:0[.][123][.]0(@|$)'')'
-                  message: 'must be absent with an image of a release before 0.4.0: upgrade spec.image first'
-                  fieldPath: .standby
                 - rule: '!has(self.standby) || !(has(self.shards) || has(self.shardOf))'
                   message: must be absent in a sharded cluster, which can neither have a standby nor be one
                   fieldPath: .standby
                 - rule: '!has(self.shards) || !has(self.shardOf)'
                   message: 'must be absent on a shard: change the PaxosCluster that shardOf.name names'
-                  fieldPath: .shards
-                - rule: '!has(self.shards) || !self.image.matches(''node:0[.][123][.]0(@|$)'')'
-                  message: 'must be absent with an image of a release before 0.4.0: upgrade spec.image first'
                   fieldPath: .shards
                 - rule: '!has(self.shards) || !((has(self.service) && has(self.service.external)) || (has(self.writeService) && has(self.writeService.external)) || (has(self.readService) && has(self.readService.external)))'
                   message: 'must be absent while a Service has an external address, because one address cannot lead to several shards: use gateway.externalService instead'
@@ -4697,6 +4688,11 @@ spec:
                   format: int32
                   minimum: 0
                   maximum: 2147483647
+                rollbackUntil:
+                  description: When the upgrade finishes by itself. Until then, the previous release can take over.
+                  type: string
+                  format: date-time
+                  maxLength: 40
                 workingImage:
                   description: The image with which the leader last ran.
                   type: string

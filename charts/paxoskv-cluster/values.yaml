@@ -21,7 +21,7 @@ shards: null
 routing: null
 # -- The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
 image: paxoskv/node:0.7.0
-# -- Finishes an upgrade by raising the cluster version to this one, without a restart. The previous image cannot return afterwards.
+# -- Finishes an upgrade now, instead of after 24 hours, by raising the cluster version to this one. The previous image cannot return afterwards. A lower value has no effect.
 clusterVersion: null
 # -- When nodes pull the image.
 imagePullPolicy: IfNotPresent
@@ -152,7 +152,7 @@ engine:
   dataQuota: null
   # -- Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.
   leaseReads: false
-  # -- The highest cluster version that the replicas may agree on. It keeps the way back to release 0.4.0 or earlier open. It never lowers the version.
+  # -- The highest cluster version that the replicas may agree on. It keeps an upgrade from finishing, so that you can still roll back. It never lowers the version, and holds no cluster below version 7.
   maxClusterVersion: null
   # -- The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected.
   quorumLossTimeoutSeconds: null

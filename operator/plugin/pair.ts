@@ -118,7 +118,7 @@ export async function replicationOf({ kubectl, cluster, title }: Site): Promise<
   const why =
     leader === undefined
       ? `has no leader: ${cluster.status.message ?? 'it has not started'}`
-      : 'runs a release before 0.4.0';
+      : 'has not reported its role yet';
   throw unavailable(kubectl, replicas, cluster.metadata.name, `${title} ${why}`);
 }
 

@@ -15,7 +15,8 @@ export const REPORTED_EVENTS = words(`
   data-quota-overridden database-flushed dequeued digests-differ directory-unavailable disk-failed
   disk-handover disk-hung disk-resumed diverged drain-incomplete dropped-for-disk event-dropped file-damaged
   file-read-again file-refused file-repaired files-invalid files-reloaded following founds-cluster
-  frame-dropped fresh gateway-expired halted high-water-mark histories-differ informer-failed leader-changed
+  frame-dropped fresh gateway-expired gateway-refused
+  halted high-water-mark histories-differ informer-failed leader-changed
   leader-lost leadership lease-failed lease-lost lines-left-out lingering link-down link-up listed
   listed-again liveness-failed loading log-cut log-level log-synced log-time-agrees log-time-ahead
   log-unreadable lookup-failed mark-failed memory-low memory-resized memory-too-small no-space

@@ -79,7 +79,7 @@ const controller = new PaxosClusterController({
 });
 metrics = new OperatorMetrics({
   loops: [controller.loop, controller.refusingSlices.loop],
-  informers: () => controller.monitoredInformers,
+  informers: () => controller.informers,
   clusters: () => controller.clusters(),
 });
 const health = new HealthServer({

@@ -23,7 +23,7 @@ export function administer(world: World, action: AdminAction): void {
     case 'transfer':
       return cluster.transfer(action.to, accepting);
     case 'raiseVersion':
-      // The simulated replicas run release 0.1.0, which lacks the route.
+      // Only `WorldInApiServer` models cluster versions.
       throw new ModelRefusal('not-found');
   }
 }

@@ -36,7 +36,9 @@ export function reportOf(world: World, pod: WorldPod): ReplicaReport | undefined
     chosen: applied,
     ready,
     unreadyReasons: ready ? [] : ['it catches up'],
-    version: '0.1.0',
+    version: '0.7.0',
+    supports: 8,
+    clusterVersion: 8,
     usage: USAGE,
   };
 }
@@ -69,5 +71,7 @@ const STRANGER: ReplicaReport = {
   chosen: 0,
   ready: false,
   unreadyReasons: ['it has not joined a cluster'],
-  version: '0.1.0',
+  version: '0.7.0',
+  supports: 8,
+  usage: USAGE,
 };

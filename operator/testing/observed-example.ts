@@ -86,7 +86,9 @@ export function reportExample(
     chosen: 100,
     ready: true,
     unreadyReasons: [],
-    version: '0.1.0',
+    version: '0.7.0',
+    supports: 8,
+    clusterVersion: 8,
     usage: USAGE,
     ...changes,
   };
@@ -246,13 +248,4 @@ export function viewExample(observed: Observed): ClusterView {
 /** The kinds of the actions. */
 export function kindsOf(actions: readonly Action[] | undefined): string[] {
   return (actions ?? []).map(({ kind }) => kind);
-}
-
-/** With replicas of a release that reports no usage. */
-export function withoutUsage(observed: Observed): Observed {
-  const reports = [...observed.reports].map(([pod, report]) => {
-    const { usage: _, ...rest } = report;
-    return [pod, rest] as const;
-  });
-  return { ...observed, reports: new Map(reports) };
 }

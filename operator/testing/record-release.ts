@@ -4,14 +4,16 @@
  * reapplies the objects after a restart. Tests use it to simulate an upgrade to the current operator and a
  * rollback.
  *
- *   node_modules/.bin/node operator/testing/record-release.ts 0.1.0
+ *   node operator/testing/record-release.ts 0.6.0
  *
  * The operator of that release runs against the fake API server of the same release. The cluster was scaled
  * down from five replicas, so it has two retained volumes.
  */
+import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { versionOfRelease } from '../../node/lib/upgrade/releases.ts';
 import { writeSources } from '../../test/testing/commit-sources.ts';
 import { releaseNamed } from '../../test/testing/releases.ts';
 import type { PaxosClusterStatus } from '../src/resource/status/status.ts';
@@ -62,6 +64,7 @@ async function record(): Promise<Omit<EarlierObjects, 'release'>> {
   const server = new FakeApiServer({ kinds: [PAXOS_CLUSTER] });
   const world = new World({ replicas: 5, paused: false, image: 'good:1', retainsWhenScaled: true });
   const machine = new WorldInApiServer(world, server, NAMESPACE);
+  machine.clusterVersion = versionOfRelease(release.name) ?? assert.fail('the release is known');
   await machine.start();
   const start = async (): Promise<InstanceType<typeof PaxosClusterController>> => {
     const controller = new PaxosClusterController({

@@ -115,7 +115,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
   async reconcile(options: ReconcileOptions): Promise<ReconcileResult> {
     this.#options = options;
     this.#writesLeft = options.diesAfter ?? Number.POSITIVE_INFINITY;
-    const result = await reconcileCluster(this, this);
+    const result = await reconcileCluster(this, () => this);
     const failed = result.refused?.action.kind === 'transfer';
     this.#transferFailures = failed ? this.#transferFailures + 1 : 0;
     return result;

@@ -25,6 +25,13 @@ import { NAME, type World, type WorldPod, type WorldVolume } from './world.ts';
 const STEP_MS = 20;
 const ORDINALS_MAX = 5;
 
+/** What the replicas of an image with one of these tags report. All other images have the current release. */
+const RELEASES = new Map([
+  ['0.5.0', { release: '0.5.0', supports: undefined }],
+  ['0.6.0', { release: '0.6.0', supports: 7 }],
+]);
+const CURRENT_RELEASE = { release: '0.7.0', supports: 8 };
+
 interface SetFields {
   readonly spec: {
     readonly replicas: number;
@@ -40,7 +47,9 @@ export class WorldInApiServer {
   /** The settings that the operator last sent. The model has no data, so all its replicas share them. */
   managedSettings: Readonly<Record<string, string>> = {};
   /** The cluster version that the replicas report. */
-  clusterVersion = 1;
+  clusterVersion = 8;
+  /** The gateways of an earlier release that replicas of release 0.6.0 report. */
+  olderGateways: readonly string[] = [];
   readonly #server: FakeApiServer;
   readonly #namespace: string;
   /** A loopback subnet, so that each pod has its own address and can use the standard ports. */
@@ -147,7 +156,7 @@ export class WorldInApiServer {
     const known = this.#mirrored.get(`${POD.kind}/${pod.name}`);
     const live = this.#find(POD, pod.name) ?? (known === undefined ? this.#createPod(pod) : undefined);
     if (live === undefined) return;
-    const ready = reportOf(this.world, pod)?.ready === true;
+    const ready = this.#reportOf(pod)?.ready === true;
     const state = pod.running
       ? { running: {} }
       : pod.exitCode === undefined
@@ -234,6 +243,18 @@ export class WorldInApiServer {
 
   // --- The admin ports ----------------------------------------------------------------------------
 
+  /** A replica of the current release is not ready below version 7. */
+  #reportOf(pod: WorldPod): ReplicaReport | undefined {
+    const report = reportOf(this.world, pod);
+    if (report === undefined) return undefined;
+    const members = report.members.map((member) => {
+      const home = this.world.pods.get(podOf(member.host));
+      return { ...member, supports: (home && releaseOf(home).supports) ?? 6 };
+    });
+    const mayServe = releaseOf(pod) !== CURRENT_RELEASE || this.clusterVersion >= 7;
+    return { ...report, members, ready: report.ready && mayServe };
+  }
+
   #adminPort(name: string): net.Server {
     const server = http.createServer((request, response) => void this.#serve(name, request, response));
     return net.createServer({ noDelay: true }, (socket) => {
@@ -248,8 +269,8 @@ export class WorldInApiServer {
 
   async #serve(name: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
     const pod = this.world.pods.get(name);
-    const report = pod === undefined ? undefined : reportOf(this.world, pod);
-    if (report === undefined) {
+    const report = pod && this.#reportOf(pod);
+    if (pod === undefined || report === undefined) {
       response.destroy();
       return;
     }
@@ -265,14 +286,24 @@ export class WorldInApiServer {
         name: key,
         value,
       }));
-      return answer(response, 200, { ...statusOf(report), version: this.clusterVersion, managedSettings });
+      return answer(response, 200, {
+        ...statusOf(report),
+        ...releaseOf(pod),
+        ...(releaseOf(pod).release === '0.6.0' && { olderGateways: this.olderGateways }),
+        version: report.cluster === undefined ? null : this.clusterVersion,
+        managedSettings,
+      });
     }
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
     const text = Buffer.concat(chunks).toString();
-    // The model reports release 0.1.0, which does not have these routes.
+    // The model has neither clients nor users.
     if (['/v1/clients/disconnect', '/v1/password-check'].includes(request.url ?? ''))
       return answer(response, 404, { detail: 'no such route' });
+    if (request.url === '/v1/version') {
+      this.clusterVersion = (JSON.parse(text) as { version: number }).version;
+      return answer(response, 200, { done: true });
+    }
     if (request.url === '/v1/settings/managed') {
       this.managedSettings = (JSON.parse(text) as { settings: Record<string, string> }).settings;
       return answer(response, 200, { settings: [] });
@@ -290,6 +321,10 @@ export class WorldInApiServer {
   }
 }
 
+function releaseOf({ image }: WorldPod): { readonly release: string; readonly supports: number | undefined } {
+  return RELEASES.get(image.split(':').at(-1) ?? '') ?? CURRENT_RELEASE;
+}
+
 /** The answer of a replica to `GET /v1/status`, with all fields. */
 function statusOf({ version: release, members, ...report }: ReplicaReport): object {
   const ports = { peerPort: 0, redisPort: 0, clusterPort: 0, httpPort: 0, adminPort: 0 };
@@ -303,6 +338,13 @@ function statusOf({ version: release, members, ...report }: ReplicaReport): obje
     durable: report.chosen,
     revision: 0,
     keys: 0,
+    databases: [],
+    search: { defaultDialect: 2, count: 0, indexes: [] },
+    dataQuotaBytes: 0,
+    slowedGateways: [],
+    logReaders: [],
+    quarantined: false,
+    differences: [],
     digest: { slot: 0, value: '' },
     uptimeMs: 0,
     members: members.map(({ host, lagSlots, ...member }) => ({
@@ -340,6 +382,7 @@ function adminAction(
       clusterId: String(content['cluster']),
       seed: String(content['replica']),
       initialMembers,
+      version: Number(content['version']),
     };
   }
   if (what === 'transfer') return { kind: 'transfer', leaderPod, to: String(content['to']) };

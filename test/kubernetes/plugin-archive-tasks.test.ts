@@ -17,7 +17,7 @@ const DELETION = /^delete pod demo-restore-keys-[0-9a-f]{6} /m;
 function kubectlWhoseExecDoes(t: TestContext, exec: string, container: object = {}): StandInKubectl {
   const kubectl = new StandInKubectl(t);
   const input = inputExample({ backup: BACKUP });
-  const succession = { overlaps: true, provesItself: true };
+  const succession = { overlaps: true };
   kubectl.answer(GET_DEMO, demo({ backup: BACKUP }));
   kubectl.answer(
     'get deployment demo-archiver',

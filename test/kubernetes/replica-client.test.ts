@@ -52,9 +52,9 @@ test('ReplicaClient bootstraps a cluster, changes its members and transfers lead
   );
 
   const founders = [0, 1, 2].map(member);
-  await client.bootstrap(at(0), CLUSTER_ID, member(0).id, founders);
-  await client.bootstrap(at(0), CLUSTER_ID, member(0).id, founders);
-  await assert.rejects(client.bootstrap(at(0), 'd2'.repeat(16), member(0).id, founders), {
+  await client.bootstrap(at(0), CLUSTER_ID, member(0).id, founders, 8);
+  await client.bootstrap(at(0), CLUSTER_ID, member(0).id, founders, 8);
+  await assert.rejects(client.bootstrap(at(0), 'd2'.repeat(16), member(0).id, founders, 8), {
     name: 'ReplicaFailure',
     code: 'other-cluster',
   });
@@ -93,10 +93,8 @@ test('ReplicaClient bootstraps a cluster, changes its members and transfers lead
   );
 
   await client.takeSnapshot(at(2));
-  assert.equal(await client.dataBytes(at(2)), 0);
 
   await cluster.kill(1);
-  assert.equal(await client.dataBytes(at(1)), Infinity);
   assert.equal(await client.status(at(1)), undefined);
   await assert.rejects(client.promote(at(1), member(2).id), { code: 'no-answer' });
 });

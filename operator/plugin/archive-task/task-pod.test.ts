@@ -15,7 +15,7 @@ const SPEC = {
 
 function podOf(task: TaskName, memory?: string, input = inputExample(SPEC)): TaskPod {
   const backup = input.spec.backup ?? assert.fail();
-  const archiver = archiverDeployment(input, backup, { overlaps: true, provesItself: true });
+  const archiver = archiverDeployment(input, backup, { overlaps: true });
   const cluster = { metadata: input.metadata, spec: input.spec } as PaxosCluster;
   return taskPod(cluster, archiver, { task, podName: 'demo-task', memory });
 }

@@ -96,10 +96,7 @@ async function sendRequest(
   requireUnpaused(kubectl, shard);
   if (shard.spec.backup === undefined) throw refused(`${name} has no spec.backup, and therefore no archive`);
   if (token === undefined)
-    throw refused(
-      `the operator has not offered a restore of ${name}`,
-      'check that the operator is running, and upgrade it and its CRD if they are older than release 0.5.0',
-    );
+    throw refused(`the operator has not offered a restore of ${name}`, 'check that the operator is running');
   const state = options.time ?? options.backup ?? 'the end of its archive';
   if (!line.has('replace-data'))
     await confirm({

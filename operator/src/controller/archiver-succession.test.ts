@@ -82,24 +82,3 @@ test('a new pod prefers the node that has its claim, and the old pod stops only 
   assert.equal(strategyWith('two', waiting('ContainerCreating')), 'Recreate');
   assert.equal(strategyWith(undefined, unschedulable('and ReadWriteOncePod access mode')), 'Recreate');
 });
-
-test('the pod of an earlier release keeps its probe until its image or settings change', () => {
-  const live = next({});
-  const [container] = live.template.spec.containers;
-  container.readinessProbe = {
-    httpGet: { path: '/livez', port: 'archiver' },
-    timeoutSeconds: 5,
-    failureThreshold: 6,
-    periodSeconds: 2,
-  };
-  assert.deepEqual(next({}, live, live.template).template, live.template);
-  const changes = [
-    { destination: { s3: { ...S3.s3, secretName: 'other' } } },
-    { image: 'newer:1' },
-    { keep: 3 },
-  ];
-  for (const change of changes) {
-    const { readinessProbe } = next(change, live, live.template).template.spec.containers[0];
-    assert.deepEqual(readinessProbe.httpGet.httpHeaders, [{ name: 'PaxosKV-Probe', value: 'readiness' }]);
-  }
-});

@@ -4,7 +4,7 @@
  */
 import { parseSchedule } from '../../../node/lib/schedule/schedule.ts';
 import { claimLabel } from '../desired/archive/archive-pod.ts';
-import { archiverDeployment, DESTINATION_ANNOTATION } from '../desired/archive/archiver.ts';
+import { archiverDeployment } from '../desired/archive/archiver.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { OwnedObject } from '../desired/owned-object.ts';
 import { type BackupSpec, DEFAULT_SCHEDULE } from '../resource/spec/backup.ts';
@@ -13,13 +13,10 @@ import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
 interface Container {
   readonly name: string;
-  readonly image?: string;
   readonly args?: readonly string[];
-  readonly readinessProbe?: { readonly httpGet?: { readonly httpHeaders?: unknown } };
 }
 
 interface Template {
-  readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> };
   readonly spec?: { readonly containers?: readonly Container[] };
 }
 
@@ -34,11 +31,7 @@ export function nextArchiver(
 ): OwnedObject {
   const settings = { ...backup, schedule: usableSchedule(backup, live) };
   const overlaps = !holdsBackSuccessor(activePods(objects, 'archiver'), backup.destination.volume?.claimName);
-  // An upgrade of the operator restarts no pod, so a Deployment of an earlier release stays as it is. The
-  // next pod can have the new probe whatever its image is, since earlier releases ignore the header.
-  const earlier = archiverDeployment(input, settings, { overlaps, provesItself: false });
-  if (live !== undefined && isReadyAtOnce(live) && settingsOf(live) === settingsOf(earlier)) return earlier;
-  return archiverDeployment(input, settings, { overlaps, provesItself: true });
+  return archiverDeployment(input, settings, { overlaps });
 }
 
 /** Names the field, the value and the rule; undefined if the schedule is valid. */
@@ -68,25 +61,10 @@ function hasClaim({ metadata }: LooseObject, claimName: string): boolean {
   return Object.entries(claimLabel(claimName)).every(([key, value]) => metadata.labels?.[key] === value);
 }
 
-function isReadyAtOnce(deployment: LooseObject): boolean {
-  const probe = containerOf(deployment)?.readinessProbe?.httpGet;
-  return probe !== undefined && probe.httpHeaders === undefined;
-}
-
-/**
- * Returns the settings for comparison. It includes only fields that the API server stores unchanged, without
- * adding defaults or normalizing them.
- */
-function settingsOf(deployment: LooseObject | OwnedObject): string {
-  const { image, args } = containerOf(deployment) ?? {};
-  const destination = templateOf(deployment)?.metadata?.annotations?.[DESTINATION_ANNOTATION];
-  return JSON.stringify([image, args, destination]);
-}
-
-function containerOf(deployment: LooseObject | OwnedObject | undefined): Container | undefined {
+function containerOf(deployment: LooseObject | undefined): Container | undefined {
   return templateOf(deployment)?.spec?.containers?.find(({ name }) => name === 'archiver');
 }
 
-function templateOf(deployment: LooseObject | OwnedObject | undefined): Template | undefined {
+function templateOf(deployment: LooseObject | undefined): Template | undefined {
   return (deployment?.['spec'] as { template?: Template } | undefined)?.template;
 }

@@ -4,7 +4,6 @@
  */
 import { isBackedUp, NOT_BACKED_UP } from '../desired/backup-exclusion.ts';
 import { DAEMON_SET, POD, REPLICA_SET } from '../kube/builtin-kinds.ts';
-import { Forbidden } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { Labels } from '../kube/labels.ts';
 import type { LooseObject } from './cluster-objects.ts';
@@ -23,18 +22,12 @@ export async function labelDependents(api: KubeApi, workload: LooseObject): Prom
   const { selector, template } = workload['spec'] as WorkloadSpec;
   if (!isBackedUp(template.metadata)) return true;
   const kind = workload.kind === DAEMON_SET.kind ? POD : REPLICA_SET;
-  try {
-    const { items } = await api.list(kind, {
-      namespace: workload.metadata.namespace,
-      labels: selector.matchLabels,
-    });
-    const unlabelled = items.filter(({ metadata }) => isBackedUp(metadata));
-    for (const live of unlabelled.slice(0, LABELLED_MAX))
-      await patchMetadata(api, kind, live, { labels: NOT_BACKED_UP });
-    return unlabelled.length <= LABELLED_MAX;
-  } catch (error) {
-    // The roles of earlier releases do not cover ReplicaSets.
-    if (error instanceof Forbidden && kind === REPLICA_SET) return true;
-    throw error;
-  }
+  const { items } = await api.list(kind, {
+    namespace: workload.metadata.namespace,
+    labels: selector.matchLabels,
+  });
+  const unlabelled = items.filter(({ metadata }) => isBackedUp(metadata));
+  for (const live of unlabelled.slice(0, LABELLED_MAX))
+    await patchMetadata(api, kind, live, { labels: NOT_BACKED_UP });
+  return unlabelled.length <= LABELLED_MAX;
 }

@@ -102,20 +102,6 @@ export class CachedObjects implements ObjectSource {
     return Math.max(0, ...(this.#informers.get(kind) ?? []).map((informer) => informer.ageMs()));
   }
 
-  /** Whether the operator may not list this kind in this namespace. */
-  isForbidden(kind: Kind, namespace: string): boolean {
-    return (this.#informers.get(kind) ?? []).some(
-      (informer) => informer.isForbidden && (informer.namespace ?? namespace) === namespace,
-    );
-  }
-
-  /** Whether an object of this kind that the cache lacks is known not to exist. */
-  hasSynced(kind: Kind, namespace: string): boolean {
-    return (this.#informers.get(kind) ?? []).every(
-      (informer) => informer.hasSynced || (informer.namespace ?? namespace) !== namespace,
-    );
-  }
-
   /** Objects that can outlive their cluster. */
   retained(cluster: Required<ObjectName>): LooseObject[] {
     return [PERSISTENT_VOLUME_CLAIM, SECRET].flatMap((kind) => this.#select(kind, cluster));

@@ -131,8 +131,7 @@ async function disconnectClients(endpoint: ReplicaEndpoint, { replicas }: Action
   try {
     await replicas.disconnectClients(endpoint);
   } catch (error) {
-    // The member must be removed even if it has just failed, or if its release (before 0.4.0) lacks the
-    // route.
+    // The member must be removed even if it has just failed.
     if (!(error instanceof ReplicaFailure)) throw error;
   }
 }

@@ -24,7 +24,7 @@ async function running(
   more = {},
 ): Promise<ControlledCluster> {
   t.after(() => cluster.stop());
-  await cluster.start({ replicas: 1, ...more }, 5);
+  await cluster.start({ replicas: 1, ...more });
   await cluster.settled();
   return cluster;
 }
@@ -104,7 +104,7 @@ suite('gateways', { concurrency: true }, () => {
   test('hold up only the first Ready of a bound cluster, whose Secrets all lead to them', async (t) => {
     const cluster = new ControlledCluster();
     t.after(() => cluster.stop());
-    await cluster.start({ replicas: 1, gateway: { bind: true } }, 5);
+    await cluster.start({ replicas: 1, gateway: { bind: true } });
     await schedule(cluster, 3, 2, 3);
     await eventually(
       'Ready names the gateways',
@@ -152,13 +152,9 @@ suite('gateways', { concurrency: true }, () => {
     assert.match(template(), /velero/);
   });
 
-  test('start at cluster version 5, and stop during hibernation', async (t) => {
+  test('stop during hibernation', async (t) => {
     const cluster = await running(t);
-    cluster.setClusterVersion(4);
     await cluster.patch({ gateway: {} });
-    await reports(cluster, /^False GatewayNeedsUpgrade: .* has version 4: upgrade spec.image/);
-    assert.equal(cluster.server.find(DAEMON_SET, GATEWAY), undefined);
-    await cluster.whileOperatorIsDown(() => cluster.setClusterVersion(5));
     await schedule(cluster, 1, 1, 1);
     await cluster.patch({ hibernated: true });
     await reports(cluster, /^Unknown Hibernated/);
@@ -167,19 +163,6 @@ suite('gateways', { concurrency: true }, () => {
     await cluster.patch({ hibernated: null });
     await schedule(cluster, 1, 1, 1);
     await reports(cluster, /^True Serving/);
-  });
-
-  test('name the permission that the operator lacks, while the replicas are managed', async (t) => {
-    const cluster = new ControlledCluster();
-    let isDenied = true;
-    const forbidden = new Refused(403, 'Forbidden', 'daemonsets.apps is forbidden');
-    cluster.server.fail(1_000, forbidden, ({ path }) => isDenied && path.includes('/daemonsets'));
-    await running(t, cluster);
-    await cluster.patch({ gateway: {} });
-    await reports(cluster, /^False GatewayPermissionMissing: .* delete daemonsets/);
-    await cluster.settled();
-    await cluster.whileOperatorIsDown(() => void (isDenied = false));
-    await schedule(cluster, 1, 1, 1);
   });
 
   test('are not ready while one runs on a node that was tainted later, unless that node is down', async (t) => {

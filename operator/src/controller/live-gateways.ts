@@ -8,7 +8,6 @@ import { GENERATION_ANNOTATION } from '../desired/owned-object.ts';
 import type { TlsObstacle } from '../desired/tls-transition.ts';
 import { DAEMON_SET, NETWORK_POLICY, SECRET } from '../kube/builtin-kinds.ts';
 import type { Observed, ObservedGateways } from '../plan/observed.ts';
-import { whyVersionTooLow } from '../plan/version-obstacle.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import { type CachedObjects, type LooseObject, PAXOS_CLUSTER } from './cluster-objects.ts';
 import type { GatewayCertificates } from './gateway-certificates.ts';
@@ -33,13 +32,6 @@ interface DaemonSetStatus {
   readonly updatedNumberScheduled?: number;
 }
 
-const NO_PERMISSION: Obstacle = {
-  status: 'False',
-  reason: 'GatewayPermissionMissing',
-  message:
-    'the operator may not list DaemonSets: apply the roles of its current chart or install.yaml, or allow it ' +
-    'to get, list, watch, create, patch and delete daemonsets in the API group apps',
-};
 const NO_REPLICAS: Obstacle = {
   status: 'Unknown',
   reason: 'WaitingForReplicas',
@@ -69,10 +61,9 @@ export async function observeGateways(
   const havePolicy = policy?.metadata.labels?.[CLUSTER_LABEL] === rootName(cluster);
   if (cluster.spec.gateway === undefined) return { state: { exist, havePolicy } };
   const obstacle =
-    (cached.isForbidden(DAEMON_SET, namespace) ? NO_PERMISSION : undefined) ??
     certificateObstacle(fault) ??
     // Gateways that exist can be changed during an outage, too.
-    (exist ? undefined : versionObstacle(cluster, reports));
+    (exist ? undefined : replicasObstacle(cluster, reports));
   const misscheduledNodes = daemonSet === undefined ? 0 : await countMisscheduled(sources, daemonSet);
   const { rejection, ...findings } = await examineUnready(sources, cluster, daemonSet);
   const { status, isCurrent } = readDaemonSet(daemonSet, cluster, misscheduledNodes, findings);
@@ -107,9 +98,8 @@ export async function observeGateways(
 function pinnedId({ spec, status }: PaxosCluster): string | undefined {
   // With the lineage, a gateway accepts the other cluster even if its own has never answered.
   if (spec.standby?.source?.gatewayEndpoints !== undefined) return status.standby?.lineage;
-  // It also accepts a restored or recovered shard 0, which the gateways of release 0.4.0 do not.
-  const isOlder = status.members?.some(({ version }) => version?.startsWith('0.4.') === true) === true;
-  return (isOlder ? undefined : status.shards?.lineage) ?? status.clusterId;
+  // It also accepts a restored or recovered shard 0.
+  return status.shards?.lineage ?? status.clusterId;
 }
 
 /** Says why the replicas must keep accepting both TLS and plaintext, although the spec asks for only one. */
@@ -220,10 +210,7 @@ function certificateObstacle(fault: string | undefined): Obstacle {
   return { status: 'False', reason: 'GatewayCertificateUnusable', message };
 }
 
-function versionObstacle({ status: { clusterId } }: PaxosCluster, reports: Observed['reports']): Obstacle {
-  const members = [...reports.values()].filter(({ cluster, ready }) => ready && cluster === clusterId);
-  if (members.length === 0) return NO_REPLICAS;
-  const version = Math.max(...members.map(({ clusterVersion = 1 }) => clusterVersion));
-  const message = whyVersionTooLow('gateways', version);
-  return message === undefined ? undefined : { status: 'False', reason: 'GatewayNeedsUpgrade', message };
+function replicasObstacle({ status: { clusterId } }: PaxosCluster, reports: Observed['reports']): Obstacle {
+  const isServing = reports.values().some(({ cluster, ready }) => ready && cluster === clusterId);
+  return isServing ? undefined : NO_REPLICAS;
 }

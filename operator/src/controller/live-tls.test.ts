@@ -32,18 +32,17 @@ interface Situation {
   readonly template: Tls;
   readonly pods: readonly Tls[];
   readonly gateway?: object;
-  readonly release?: string;
   readonly status?: object;
   readonly annotations?: object;
 }
 
-function clusterOf({ wanted, gateway, release = '0.3.0', status, annotations }: Situation): PaxosCluster {
+function clusterOf({ wanted, gateway, status, annotations }: Situation): PaxosCluster {
   const parsed = parsePaxosCluster({
     metadata: { name: 'demo', namespace, uid: 'u-1', resourceVersion: '1', annotations },
     spec: { tls: wanted, gateway, backup: BACKUP, monitoring: MONITORING },
     status: {
       clusterId: 'c'.repeat(32),
-      members: [{ id: 'a'.repeat(12), role: 'Leader', ready: true, version: release }],
+      members: [{ id: 'a'.repeat(12), role: 'Leader', ready: true, version: '0.7.0' }],
       ...status,
     },
   });
@@ -195,13 +194,6 @@ suite('turning TLS on and off', () => {
     (pod['spec'] as { volumes: object[] }).volumes.push({ name: 'tls', secret: { secretName: 'sidecar' } });
     const { tls } = await new Operator().observe({ wanted: undefined, template: undefined, pods: [] });
     assert.equal(authorityFor(pod, tls), undefined);
-  });
-
-  test('waits for an upgrade of replicas that do not know how to accept both', async () => {
-    const situation = { wanted: BOTH, template: undefined, pods: [undefined], release: '0.2.0' };
-    const { tls } = await new Operator().observe(situation);
-    assert.equal(tls.pods, undefined);
-    assert.match(tls.obstacle?.message ?? '', /release 0\.2\.0.*upgrade spec\.image/);
   });
 
   test(

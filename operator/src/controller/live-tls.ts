@@ -18,7 +18,6 @@ import { chooseTls, type TlsChoice, type TlsObstacle } from '../desired/tls-tran
 import { SECRET } from '../kube/builtin-kinds.ts';
 import { authorityId, certificatesIn, isTrusted, whyUnusable } from '../pki/certificates.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
-import { NODE_IMAGE } from '../resource/release.ts';
 import type { TlsStatus } from '../resource/status/tls.ts';
 import type { CachedObjects, LooseObject } from './cluster-objects.ts';
 import { gatewayTlsObstacle } from './live-gateways.ts';
@@ -32,8 +31,6 @@ import { podsOfShards } from './sharding/siblings.ts';
 import { kubectlCommand } from '../resource/kubectl-command.ts';
 
 const TLS_KEYS = ['tls.crt', 'tls.key', 'ca.crt'];
-/** The releases whose replicas cannot accept both TLS and plaintext. */
-const OLD_RELEASE = /^0\.[12]\./;
 
 export interface ObservedTls extends ClusterTls {
   readonly status?: TlsStatus;
@@ -151,7 +148,6 @@ export class LiveTls {
       isComplete:
         isObserved && pods.length >= replicasOf(statefulSet) && this.#cluster.status.recovery?.done !== false,
       certificateObstacle: await this.#certificateObstacle(lacking),
-      releaseObstacle: releaseObstacle(this.#cluster),
       gatewayObstacle: gatewayTlsObstacle(this.#tools.cached, this.#cluster),
     });
   }
@@ -283,18 +279,4 @@ function settingsOf(spec: PodSpec): TlsSettings | undefined {
 
 function replicasOf(statefulSet: LooseObject | undefined): number {
   return (statefulSet?.['spec'] as { replicas?: number } | undefined)?.replicas ?? 0;
-}
-
-/** A replica exits if it gets an option that it does not know. */
-function releaseObstacle({ spec, status }: PaxosCluster): TlsObstacle | undefined {
-  const releases = (status.members ?? []).flatMap(({ version }) => version ?? []);
-  const old = releases.find((release) => OLD_RELEASE.test(release));
-  if (old !== undefined) {
-    const message = `TLS cannot be turned on or off while a replica runs release ${old}, which cannot accept both TLS and plaintext: upgrade spec.image to 0.3.0 or later`;
-    // During an upgrade, the obstacle goes away by itself.
-    return { message, needsPerson: false };
-  }
-  if (releases.length > 0 || spec.image === NODE_IMAGE) return undefined;
-  const message = 'waiting for a replica to report release 0.3.0 or later before TLS is turned on or off';
-  return { message, needsPerson: false };
 }

@@ -143,10 +143,3 @@ test('the user default is in the status from its restriction until it has all pe
   assert.deepEqual(await applyDefaultRules(open, failed, send), []);
   assert.deepEqual(sent, ['-flushall', '']);
 });
-
-test('the status says so if the replicas are too old for spec.auth.rules', async () => {
-  const [status] = await applyDefaultRules(inputExample({ auth: { rules: '-flushall' } }), [], () =>
-    Promise.reject(new ReplicaFailure('not-found', 'no such route')),
-  );
-  assert.match(status?.message ?? '', /needs replicas of release 0\.6\.0/);
-});

@@ -89,10 +89,7 @@ export async function applyDefaultRules(
     return rules === undefined && fault === undefined ? [] : [statusOf(user, fault)];
   } catch (error) {
     if (!(error instanceof ReplicaFailure)) throw error;
-    if (error.code !== 'not-found')
-      return [statusOf(user, `spec.auth.rules could not be checked or changed: ${error.message}`)];
-    const fault = 'spec.auth.rules needs replicas of release 0.6.0 or later: upgrade spec.image';
-    return rules === undefined ? [] : [statusOf(user, fault)];
+    return [statusOf(user, `spec.auth.rules could not be checked or changed: ${error.message}`)];
   }
 }
 

@@ -226,7 +226,6 @@ export class ObjectWriter {
       const kind = kindOf(object);
       if (kind !== DEPLOYMENT && kind !== DAEMON_SET) return object;
       const { namespace, name } = object.metadata;
-      if (!cached.hasSynced(kind, namespace) && !cached.isForbidden(kind, namespace)) return [];
       const live = cached.find(kind, { namespace, name });
       const isArchiver = backup !== undefined && name === archiverName(input.metadata.name);
       const next = isArchiver ? withBackupExclusion(nextArchiver(input, backup, objects, live)) : object;

@@ -5,7 +5,6 @@
 import { ARCHIVE_LABEL, CLUSTER_LABEL, MANAGED_BY, SHARD_OF_LABEL } from '../desired/labels.ts';
 import type { OperatorPods } from '../desired/desired-state-input.ts';
 import { ServerSideApplier } from '../kube/server-side-apply.ts';
-import { DAEMON_SET, DEPLOYMENT } from '../kube/builtin-kinds.ts';
 import { EventRecorder } from '../kube/event-recorder.ts';
 import { Conflict, type Forbidden, type Invalid, isRefusal } from '../kube/errors.ts';
 import { Informer } from '../kube/informer.ts';
@@ -28,7 +27,9 @@ import {
 import { type ClusterSummary, clusterSummary } from './cluster-summary.ts';
 import { GatewayPods } from './gateway-pods.ts';
 import { Infrastructure } from './infrastructure.ts';
-import { LiveCluster, type ClusterDependencies } from './live-cluster.ts';
+import { LiveReader } from './live-reader.ts';
+import { LiveWriter } from './live-writer.ts';
+import type { ClusterDependencies, Observation } from './observation.ts';
 import { OptionalKinds } from './optional-kinds.ts';
 import { ObjectWriter } from './object-writer.ts';
 import { PodRejections } from './pod-rejections.ts';
@@ -53,10 +54,6 @@ const AFTER_BUSY_MS = 1_000;
  * it waits for a timeout.
  */
 const CONCURRENCY = 32;
-/**
- * Only backups and gateways need these, and roles written for an earlier release do not allow listing them.
- */
-const DISPENSABLE = new Set([DEPLOYMENT.plural, DAEMON_SET.plural]);
 
 export interface ControllerOptions {
   readonly api: KubeApi;
@@ -99,7 +96,7 @@ export class PaxosClusterController {
     const applier = new ServerSideApplier(api);
     const informersOf = (kind: Kind): readonly Informer[] => this.#informersOf(options, kind, applier);
     this.#informers = new Map([PAXOS_CLUSTER, ...OWNED_KINDS].map((kind) => [kind, informersOf(kind)]));
-    this.required = this.informers.filter(({ resource }) => !DISPENSABLE.has(resource));
+    this.required = this.informers;
     this.#optionalKinds = new OptionalKinds({
       api,
       informers: this.#informers,
@@ -159,11 +156,6 @@ export class PaxosClusterController {
   /** Including those of optional kinds. */
   get informers(): readonly Informer[] {
     return [...this.#informers.values()].flat();
-  }
-
-  /** The informers whose silence is a fault of the operator. */
-  get monitoredInformers(): readonly Informer[] {
-    return this.informers.filter(({ resource, isForbidden }) => !(isForbidden && DISPENSABLE.has(resource)));
   }
 
   /** Resolves when the caches have synced. A standby process keeps them current, and changes nothing. */
@@ -252,15 +244,17 @@ export class PaxosClusterController {
       if (spec.gateway !== undefined) this.refusingSlices.start();
       const last = this.#known.get(key);
       const known = last?.uid === metadata.uid ? last : undefined;
-      const live = new LiveCluster(this.#tools, parsed.cluster, known?.transferFailures ?? 0);
+      const reader = new LiveReader(this.#tools, parsed.cluster, known?.transferFailures ?? 0);
+      const writerFor = (observed: Observation): LiveWriter => new LiveWriter(this.#tools, observed);
       if (known === undefined && !spec.paused && metadata.deletionTimestamp === undefined) {
-        await live.adoptStatefulSet();
+        const observed = await reader.observe();
+        if (observed !== undefined) await writerFor(observed).adoptStatefulSet();
       }
       return this.#remember(
         key,
         metadata.uid,
         known?.transferFailures ?? 0,
-        await reconcileCluster(live, live),
+        await reconcileCluster(reader, writerFor),
       );
     } catch (error) {
       if (error instanceof Conflict) return { requeueAfterMs: AFTER_CONFLICT_MS };

@@ -46,7 +46,6 @@ suite('the permissions of the operator', () => {
   test('are complete, and none is unused', async (t) => {
     const world = new World({ replicas: 3, paused: false, image: 'good:1', retainsWhenScaled: false });
     const machine = new WorldInApiServer(world, server, NAMESPACE);
-    machine.clusterVersion = 5;
     await machine.start();
     t.after(() => machine.stop());
     const reporter = 'paxoskv.dev/operator';

@@ -1,6 +1,5 @@
 /** Finds out why Kubernetes cannot create the pods of a StatefulSet or DaemonSet. Only its events say so. */
 import { EVENT } from '../kube/builtin-kinds.ts';
-import { Forbidden } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { KubeObject, Live } from '../kube/kube-object.ts';
 import { statusMessage } from '../resource/status/message.ts';
@@ -40,17 +39,11 @@ export class PodRejections {
   }
 
   async #read({ metadata: { namespace, uid } }: Live): Promise<Rejection[]> {
-    try {
-      const fields = { 'regarding.uid': uid, reason: 'FailedCreate' };
-      const { items } = await this.#api.list<Event>(EVENT, { namespace, fields });
-      return items.map(({ note = '', series, eventTime, deprecatedLastTimestamp }) => ({
-        message: statusMessage(note),
-        atMs: Date.parse(series?.lastObservedTime ?? deprecatedLastTimestamp ?? eventTime ?? ''),
-      }));
-    } catch (error) {
-      // The roles of earlier releases lack this permission. The status then says where to find the cause.
-      if (error instanceof Forbidden) return [];
-      throw error;
-    }
+    const fields = { 'regarding.uid': uid, reason: 'FailedCreate' };
+    const { items } = await this.#api.list<Event>(EVENT, { namespace, fields });
+    return items.map(({ note = '', series, eventTime, deprecatedLastTimestamp }) => ({
+      message: statusMessage(note),
+      atMs: Date.parse(series?.lastObservedTime ?? deprecatedLastTimestamp ?? eventTime ?? ''),
+    }));
   }
 }

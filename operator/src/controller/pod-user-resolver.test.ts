@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
-import { Refused } from '../../testing/refused.ts';
 import { IMAGE_USER, type PodUser } from '../desired/pod-user.ts';
 import { NAMESPACE } from '../kube/builtin-kinds.ts';
 import { KubeApi } from '../kube/kube-api.ts';
@@ -77,11 +76,5 @@ suite('PodUserResolver', () => {
       assert.deepEqual(await users.userOf(NAME, objectsOf(IMAGE_USER)), IMAGE_USER);
       assert.deepEqual(await users.userOf(NAME, objectsOf(IMAGE_USER, IMAGE_USER)), IMAGE_USER);
     }
-  });
-
-  test('returns the user of the image if the operator may not read the namespace', async () => {
-    const { api, server } = started(OPENSHIFT);
-    server.fail(1, new Refused(403, 'Forbidden', 'namespaces "shop" is forbidden'));
-    assert.deepEqual(await podUserOf(api, objectsOf()), IMAGE_USER);
   });
 });

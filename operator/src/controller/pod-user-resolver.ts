@@ -4,7 +4,6 @@
  */
 import { assignedUser, IMAGE_USER, type PodUser } from '../desired/pod-user.ts';
 import { NAMESPACE } from '../kube/builtin-kinds.ts';
-import { isRefusal } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import { keyOf, type ObjectName } from '../kube/kube-object.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
@@ -43,11 +42,11 @@ export class PodUserResolver {
     const present = userIn(template?.spec);
     const emptyMs = this.#emptyMs(keyOf(cluster), pods.length === 0);
     if (present !== undefined) {
-      // An existing pod proves that its user is allowed. An earlier release may have set a user that is not.
+      // An existing pod proves that its user is allowed.
       const isAdmitted = pods.some((pod) => isSame(userIn(pod['spec'] as Secured), present));
       if (isAdmitted || (emptyMs !== undefined && emptyMs < REFUSED_MS)) return present;
     }
-    const namespace = await findNamespace(this.#api, cluster.namespace);
+    const namespace = await this.#api.find<LooseObject>(NAMESPACE, { name: cluster.namespace });
     return assignedUser(namespace?.metadata.annotations) ?? IMAGE_USER;
   }
 
@@ -60,16 +59,6 @@ export class PodUserResolver {
     const sinceMs = this.#emptySince.get(key) ?? this.#nowMs();
     this.#emptySince.set(key, sinceMs);
     return this.#nowMs() - sinceMs;
-  }
-}
-
-async function findNamespace(api: KubeApi, name: string): Promise<LooseObject | undefined> {
-  try {
-    return await api.find<LooseObject>(NAMESPACE, { name });
-  } catch (error) {
-    // The operator still has the Role of an earlier release.
-    if (isRefusal(error)) return undefined;
-    throw error;
   }
 }
 

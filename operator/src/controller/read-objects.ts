@@ -18,7 +18,6 @@ import { parseQuantity } from '../resource/quantity.ts';
 import { statusMessage } from '../resource/status/message.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 import { podSpec } from './pod-specs.ts';
-import { effectiveRevision } from './serving-label-adoption.ts';
 
 export const CLUSTER_ID_ANNOTATION = 'paxoskv.dev/cluster-id';
 export const REPLICA_ID_ANNOTATION = 'paxoskv.dev/replica-id';
@@ -69,11 +68,7 @@ interface ContainerState {
 }
 
 /** Undefined for a pod that does not belong to the StatefulSet. */
-function readPod(
-  cluster: string,
-  pod: LooseObject,
-  statefulSet: LooseObject | undefined,
-): ObservedPod | undefined {
+function readPod(cluster: string, pod: LooseObject): ObservedPod | undefined {
   const { metadata } = pod;
   const ordinal = ordinalOf(cluster, metadata.name);
   if (ordinal === undefined) return undefined;
@@ -85,7 +80,7 @@ function readPod(
     name: metadata.name,
     uid: metadata.uid,
     ordinal,
-    revision: effectiveRevision(metadata.labels?.[REVISION_LABEL] ?? '', statefulSet),
+    revision: metadata.labels?.[REVISION_LABEL] ?? '',
     deleting: metadata.deletionTimestamp !== undefined,
     ...placementOf(pod),
     ...announcedNamespaceOf(pod),
@@ -99,7 +94,7 @@ function readPod(
     sidecars: runningSidecars(status),
     createdMs: Date.parse(metadata.creationTimestamp ?? ''),
     labelledLeader: metadata.labels?.[ROLE_LABEL] === LEADER_ROLE,
-    labelledServing: servingLabelOf(pod),
+    labelledServing: metadata.labels?.[SERVING_LABEL] === 'true',
   };
 }
 
@@ -113,11 +108,6 @@ function announcedNamespaceOf(pod: LooseObject): Pick<ObservedPod, 'announcedNam
   const [, announcedNamespace] =
     /\.([^.]+)\.svc$/.exec(args.find((arg) => arg.startsWith('--host=')) ?? '') ?? [];
   return announcedNamespace === undefined ? {} : { announcedNamespace };
-}
-
-function servingLabelOf({ metadata }: LooseObject): boolean | undefined {
-  const value = metadata.labels?.[SERVING_LABEL];
-  return value === undefined ? undefined : value === 'true';
 }
 
 function placementOf(pod: LooseObject): Pick<ObservedPod, 'node' | 'deletionDeadlineMs'> {
@@ -193,12 +183,12 @@ function sidecarTrouble({
  */
 export function readPodsAndVolumes(
   cluster: string,
-  { pods, claims, statefulSet }: Pick<ClusterObjects, 'pods' | 'claims'> & Partial<ClusterObjects>,
+  { pods, claims }: Pick<ClusterObjects, 'pods' | 'claims'>,
   wantedSize: string,
 ): Pick<Observed, 'pods' | 'volumes'> {
   return {
     pods: pods
-      .map((pod) => readPod(cluster, pod, statefulSet))
+      .map((pod) => readPod(cluster, pod))
       .filter((pod) => pod !== undefined)
       .toSorted(byOrdinal),
     volumes: claims

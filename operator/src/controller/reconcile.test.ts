@@ -65,7 +65,7 @@ async function reconciled(
     },
     recordEvent: ({ reason }) => void recorded.events.push(reason),
   };
-  return { result: await reconcileCluster(reader, writer), ...recorded };
+  return { result: await reconcileCluster(reader, () => writer), ...recorded };
 }
 
 const OLD = { revision: 'old' };
@@ -147,7 +147,10 @@ suite('reconcileCluster()', () => {
       execute: () => Promise.reject(denied),
       recordEvent: () => undefined,
     };
-    await assert.rejects(reconcileCluster({ observe: see, observeUncached: see }, writer), denied);
+    await assert.rejects(
+      reconcileCluster({ observe: see, observeUncached: see }, () => writer),
+      denied,
+    );
     const progress = statuses[0]?.conditions.find(({ type }) => type === 'Progressing');
     assert.match(progress?.message ?? '', /denied by a rule/);
   });
@@ -162,7 +165,10 @@ suite('reconcileCluster()', () => {
       execute: () => Promise.resolve(),
       recordEvent: ({ reason }) => void events.push(reason),
     };
-    await assert.rejects(reconcileCluster({ observe: see, observeUncached: see }, writer), conflict);
+    await assert.rejects(
+      reconcileCluster({ observe: see, observeUncached: see }, () => writer),
+      conflict,
+    );
     assert.deepEqual(events, ['OutdatedPodDeleted']);
   });
 

@@ -23,11 +23,11 @@ import {
   withShardRefusal,
 } from './refusals.ts';
 
-export interface ClusterReader {
+export interface ClusterReader<Seen extends Observed = Observed> {
   /** Reads objects from the caches and queries the replicas. Returns undefined if the cluster is gone. */
-  observe(): Promise<Observed | undefined>;
+  observe(): Promise<Seen | undefined>;
   /** Reads objects directly from the API server. */
-  observeUncached(): Promise<Observed | undefined>;
+  observeUncached(): Promise<Seen | undefined>;
 }
 
 export interface ClusterWriter {
@@ -58,6 +58,9 @@ export interface ClusterWriter {
   recordEvent(event: PlannedEvent): void;
 }
 
+/** A writer acts on one observation. */
+type WriterFor<Seen> = (observed: Seen) => ClusterWriter;
+
 export interface ReconcileResult {
   /** Undefined if the cluster is gone. */
   readonly requeueAfterMs: number | undefined;
@@ -66,18 +69,21 @@ export interface ReconcileResult {
   readonly done: readonly Action[];
 }
 
-export async function reconcileCluster(
-  reader: ClusterReader,
-  writer: ClusterWriter,
+export async function reconcileCluster<Seen extends Observed>(
+  reader: ClusterReader<Seen>,
+  writerFor: WriterFor<Seen>,
 ): Promise<ReconcileResult> {
   const observed = await reader.observe();
   if (observed === undefined) return GONE;
   const decision = decide(observed);
-  if (decision.actions.some(isIntent)) return await recordIntent(reader, writer);
+  if (decision.actions.some(isIntent)) return await recordIntent(reader, writerFor);
   const { status, events, actionEvent, requeueAfterMs } = decision;
-  const podCount = await safePodCount(decision, observed, reader);
+  const writer = writerFor(observed);
+  const safe = await safePodCount(decision, observed, reader);
   const refusals = [
-    ...(podCount === undefined ? [] : await writer.applyObjects({ ...decision, podCount })),
+    ...(safe === undefined
+      ? []
+      : await writerFor(safe.basis).applyObjects({ ...decision, podCount: safe.podCount })),
     ...((await writer.applyShards?.(decision)) ?? []),
   ];
   if (decision.podCount === undefined && !observed.deleting)
@@ -86,7 +92,7 @@ export async function reconcileCluster(
   // This comes before the actions, which may restart the leader.
   const withUsers = await writer.applyUsers(status);
   const withSettings = (await writer.applySettings?.(withUsers)) ?? withUsers;
-  const { done, refused, failure } = await carryOut(actions, reader, writer);
+  const { done, refused, failure } = await carryOut(actions, observed, reader, writerFor);
   const outcome = withRefusals(
     withShardRefusal(withBudget(withSettings, refused), refused),
     failure === undefined ? refusals : [...refusals, failure.refusal],
@@ -117,27 +123,32 @@ const REFUSED_PAUSE_MS = 2_000;
 const GONE: ReconcileResult = { requeueAfterMs: undefined, refused: undefined, done: [] };
 
 /** An intent never changes, so it must not be based on a stale cache. */
-async function recordIntent(reader: ClusterReader, writer: ClusterWriter): Promise<ReconcileResult> {
+async function recordIntent<Seen extends Observed>(
+  reader: ClusterReader<Seen>,
+  writerFor: WriterFor<Seen>,
+): Promise<ReconcileResult> {
   const observed = await reader.observeUncached();
   if (observed === undefined) return GONE;
   const { actions, status, events, requeueAfterMs } = decide(observed);
   if (!actions.some(isIntent)) return { requeueAfterMs, refused: undefined, done: [] };
+  const writer = writerFor(observed);
   await writer.writeStatus(withHealth(status, observed), observed.resourceVersion);
   for (const event of events) writer.recordEvent(event);
   return { requeueAfterMs, refused: undefined, done: actions };
 }
 
 /** Scaling down can delete volumes, so it must not be based on a stale cache. */
-async function safePodCount(
+async function safePodCount<Seen extends Observed>(
   { podCount }: Decision,
-  { statefulSet }: Observed,
-  reader: ClusterReader,
-): Promise<number | undefined> {
-  if (podCount === undefined || podCount >= (statefulSet?.replicas ?? 0)) return podCount;
+  observed: Seen,
+  reader: ClusterReader<Seen>,
+): Promise<{ readonly podCount: number; readonly basis: Seen } | undefined> {
+  if (podCount === undefined) return undefined;
+  if (podCount >= (observed.statefulSet?.replicas ?? 0)) return { podCount, basis: observed };
   const again = await reader.observeUncached();
   if (again === undefined) return undefined;
   const wanted = decide(again).podCount;
-  return wanted === undefined ? undefined : Math.max(podCount, wanted);
+  return wanted === undefined ? undefined : { podCount: Math.max(podCount, wanted), basis: again };
 }
 
 interface CarriedOut {
@@ -150,16 +161,18 @@ interface CarriedOut {
   readonly failure?: { readonly error: Invalid | Forbidden | AlreadyExists; readonly refusal: ApplyRefusal };
 }
 
-async function carryOut(
+async function carryOut<Seen extends Observed>(
   actions: readonly Action[],
-  reader: ClusterReader,
-  writer: ClusterWriter,
+  observed: Seen,
+  reader: ClusterReader<Seen>,
+  writerFor: WriterFor<Seen>,
 ): Promise<CarriedOut> {
   const done: Action[] = [];
   for (const action of actions) {
-    if (needsUncachedRead(action) && !(await isStillWanted(action, reader))) continue;
+    const basis = needsUncachedRead(action) ? await confirmation(action, reader) : observed;
+    if (basis === undefined) continue;
     try {
-      await writer.execute(action);
+      await writerFor(basis).execute(action);
     } catch (error) {
       if (error instanceof Refused) return { done, refused: error };
       // After an uncached read, an object that already exists must belong to another owner.
@@ -174,8 +187,13 @@ async function carryOut(
   return { done };
 }
 
-/** Decides again without caches. */
-async function isStillWanted(action: Action, reader: ClusterReader): Promise<boolean> {
+/** Decides again without caches. Returns the new observation if the action is still wanted. */
+async function confirmation<Seen extends Observed>(
+  action: Action,
+  reader: ClusterReader<Seen>,
+): Promise<Seen | undefined> {
   const again = await reader.observeUncached();
-  return again !== undefined && decide(again).actions.some((other) => isDeepStrictEqual(other, action));
+  const isWanted =
+    again !== undefined && decide(again).actions.some((other) => isDeepStrictEqual(other, action));
+  return isWanted ? again : undefined;
 }

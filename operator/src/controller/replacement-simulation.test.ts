@@ -207,16 +207,16 @@ test('the delay does not run for a pod on a healthy node that is loading or has 
   assert.deepEqual(runs, [true, false, false]);
 });
 
-test('a resource over retained volumes must opt in, which is the only remedy with the earlier spreading', async () => {
+test('a resource over retained volumes must opt in', async () => {
   const scene = await Scene.on('a');
   runStep(scene.world, { kind: 'recreate' });
   await scene.run(12);
   const observed = await scene.operator.observeUncached();
   assert.ok(observed);
-  const { replacesByDefault, conditions } = decide({ ...observed, earlierSpreading: true }).status;
+  const { replacesByDefault, conditions } = decide(observed).status;
   assert.equal(replacesByDefault, undefined);
   assert.match(
     conditions.find(({ type }) => type === 'MembersSpread')?.message ?? '',
-    /another node. Set spec.replacement.automatic/,
+    /another node. .* or set spec.replacement.automatic to true/,
   );
 });

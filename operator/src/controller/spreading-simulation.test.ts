@@ -134,18 +134,3 @@ test('a move that was canceled is tried again', async () => {
   await scene.after(DELAY_MS);
   scene.assertHealthyOn('abc');
 });
-
-for (const phase of ['Running', 'Completed'])
-  for (const helps of [false, true])
-    test(`after an upgrade from 0.4.0, a ${phase} move that ${helps ? 'helps is followed by the next' : 'does not help is the last'}`, async () => {
-      const scene = await confinedTo('aäA');
-      const { world } = scene;
-      if (helps) world.nodes.volumeZones = undefined;
-      await scene.after(DELAY_MS, () => world.status.replacement?.phase === phase);
-      const { spreadAttempts: _, ...earlier } = world.status;
-      world.status = earlier;
-      await scene.after(DAY_MS);
-      if (!helps) await churn(scene);
-      assert.equal(scene.started, helps ? 2 : 1);
-      assert.match(scene.condition('MembersSpread'), helps ? /^True/ : /did not improve/);
-    });

@@ -54,7 +54,7 @@ export function serviceFor(
       ...(trafficDistribution !== undefined && { trafficDistribution: SAME_ZONE }),
       selector: {
         ...podSelector(input.metadata.name),
-        ...(input.servingLabel.inSelectors ? SERVING : {}),
+        ...SERVING,
         ...(role === undefined ? {} : { [ROLE_LABEL]: role }),
       },
       ports: ports.map((port) => (port.name in fixed ? { ...port, nodePort: fixed[port.name] } : port)),

@@ -4,8 +4,7 @@ export interface ClusterNetwork {
   readonly domain: string;
   /**
    * The address on which pods listen. `::` covers both IP families, but IPv4 clusters keep `0.0.0.0`: a
-   * change would restart their pods, and releases before 0.4.0 cannot listen on `::` if the kernel lacks
-   * IPv6.
+   * change would restart their pods.
    */
   readonly listenHost: '0.0.0.0' | '::';
 }

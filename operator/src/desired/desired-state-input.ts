@@ -25,7 +25,6 @@ export interface DesiredStateInput {
   readonly leaderKnown: boolean;
   /** The same for the follower label. */
   readonly followerKnown: boolean;
-  readonly servingLabel: ServingLabelUse;
   /** Undefined while a Secret is missing: the binding then stays as it is. */
   readonly binding?: Binding | undefined;
   /** By user name. The binding of a user without an entry stays as it is. */
@@ -49,8 +48,6 @@ export interface DesiredStateInput {
       })
     | undefined;
   readonly network: ClusterNetwork;
-  /** The pod template keeps the default spreading of an earlier release: see `spreading.ts`. */
-  readonly earlierSpreading?: boolean;
   /** The image starts without a password although it is not told to: see `controller/open-replicas.ts`. */
   readonly isOpenByDefault?: boolean;
   /** The scheduler may still be placing the first pods, so nothing else should write to their claims. */
@@ -87,14 +84,6 @@ export interface GatewayRollout {
   readonly clusterId: string;
   /** The generation of the spec. */
   readonly generation: number;
-}
-
-/** The Services select the serving label only after the pod template and all pods have it. */
-export interface ServingLabelUse {
-  readonly inTemplate: boolean;
-  readonly inSelectors: boolean;
-  /** Identifies the pod template that an earlier release created without the label. */
-  readonly unlabelledRevision?: string | undefined;
 }
 
 /** The credentials that applications get. */

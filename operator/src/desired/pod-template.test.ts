@@ -175,7 +175,7 @@ test("an init container prepares the directory with the replica's volumes and no
 test('podTemplate() does not change: that would restart all pods when the operator is upgraded', () => {
   const file = path.join(import.meta.dirname, 'testing/pod-template.json');
   // The image is stored in each cluster's spec when the cluster is created.
-  const template = podTemplate({ ...inputExample({ image: 'paxoskv/node:0.1.0' }), earlierSpreading: true });
+  const template = podTemplate(inputExample({ image: 'paxoskv/node:0.6.0' }));
   if (process.env['RECORD'] === '1') writeFileSync(file, `${JSON.stringify(template, undefined, 2)}\n`);
   assert.deepEqual(template, JSON.parse(readFileSync(file, 'utf8')), 'if it must be, say so in CHANGELOG.md');
 });

@@ -49,7 +49,7 @@ export function podTemplate(input: DesiredStateInput): Manifest<Required<V1PodTe
         ...added?.labels,
         ...objectLabels(metadata.name),
         ...shardTemplateLabels(input),
-        ...(input.servingLabel.inTemplate ? SERVING : {}),
+        ...SERVING,
       },
       annotations: {
         ...meshAnnotations(spec),
@@ -110,7 +110,7 @@ function container(input: DesiredStateInput): ReplicaContainer {
   };
 }
 
-/** Newer options are passed as variables, so that the image of an earlier release starts and ignores them. */
+/** A new option is passed as a variable, so that the image of the previous release starts and ignores it. */
 function optionVariables({ spec, isOpenByDefault }: DesiredStateInput): { name: string; value: string }[] {
   const { maxClusterVersion: version, quorumLossTimeoutSeconds: seconds } = spec.engine;
   const variables = [
@@ -153,7 +153,6 @@ function initContainer(input: DesiredStateInput): Manifest<V1Container> {
       `--orders=${ORDERS_FILE}`,
       '--pod=$(POD_NAME)',
       `--address=${podHost('{pod}', metadata.name, metadata.namespace)}`,
-      // Before release 0.4.0, the default is 0.0.0.0.
       ...(input.network.listenHost === '::' ? ['--listen-host=::'] : []),
       // During a recovery, it serves its directory to other pods.
       ...known.filter((option) => /^--(?:cluster-secret|tls-(?:cert|key|ca))-file=/.test(option)),

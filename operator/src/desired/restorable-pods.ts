@@ -22,7 +22,10 @@ export interface PodWorkload {
   };
 }
 
-/** The template of an earlier release stays as it is until its image changes, so that no pod restarts. */
+/**
+ * A template without the variable stays as it is until its image changes, so that no pod restarts. A cluster
+ * has one if it got its image before the operator was upgraded to release 0.6.0.
+ */
 export function withRestorablePods<T extends PodWorkload>(desired: T, live: PodWorkload | undefined): T {
   const [running] = live?.spec?.template?.spec?.containers ?? [];
   const { template = {} } = desired.spec ?? {};

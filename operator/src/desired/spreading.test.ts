@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { podTemplate } from './pod-template.ts';
-import { keepsEarlierSpreading } from './spreading.ts';
 import { inputExample } from './testing/input-example.ts';
 
 test("the default anti-affinity is added to the user's own", () => {
@@ -16,13 +15,4 @@ test("the default anti-affinity is added to the user's own", () => {
       ['rack', 'topology.kubernetes.io/zone', 'kubernetes.io/hostname'],
     );
   }
-});
-
-test('an existing template keeps the earlier spreading until its image changes or the spec opts in', () => {
-  const earlier = podTemplate({ ...inputExample(), earlierSpreading: true }).spec;
-  assert.equal(keepsEarlierSpreading(inputExample().spec, earlier), true);
-  for (const given of [{ image: 'other:1' }, { replacement: { automatic: true } }])
-    assert.equal(keepsEarlierSpreading(inputExample(given).spec, earlier), false);
-  for (const template of [undefined, podTemplate(inputExample()).spec])
-    assert.equal(keepsEarlierSpreading(inputExample().spec, template), false);
 });

@@ -6,7 +6,6 @@
  * volumes share a node. Each outweighs the scheduler's preference for empty nodes.
  */
 import type { V1PodSpec, V1TopologySpreadConstraint } from '@kubernetes/client-node';
-import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { podSelector } from './labels.ts';
 import type { Manifest } from './manifest.ts';
@@ -16,15 +15,11 @@ type Pod = Manifest<V1PodSpec>;
 
 export const HOSTNAME = 'kubernetes.io/hostname';
 export const ZONE = 'topology.kubernetes.io/zone';
-/** The default constraints up to release 0.3.0, which have no effect on nodes without zones. */
-const EARLIER_KEYS = [ZONE, HOSTNAME];
 
-export function withSpreading({ metadata, spec, earlierSpreading }: DesiredStateInput, pod: Pod): Pod {
+export function withSpreading({ metadata, spec }: DesiredStateInput, pod: Pod): Pod {
   if (pod.topologySpreadConstraints !== undefined) return pod;
   const labelSelector = { matchLabels: podSelector(metadata.name) };
-  const given =
-    spec.scheduling.topologySpreadConstraints ??
-    (earlierSpreading === true ? EARLIER_KEYS.map(preference) : undefined);
+  const given = spec.scheduling.topologySpreadConstraints;
   const topologySpreadConstraints = (given ?? [preference(HOSTNAME)]).map((constraint) => ({
     labelSelector,
     ...constraint,
@@ -51,21 +46,4 @@ export function withSpreading({ metadata, spec, earlierSpreading }: DesiredState
 
 function preference(topologyKey: string): Manifest<V1TopologySpreadConstraint> {
   return { maxSkew: 1, topologyKey, whenUnsatisfiable: 'ScheduleAnyway' };
-}
-
-/**
- * An upgrade of the operator must not restart pods. An existing template therefore keeps the earlier default
- * until its image changes, or until the spec allows the operator to move replicas.
- */
-export function keepsEarlierSpreading(spec: PaxosClusterSpec, template: Pod | undefined): boolean {
-  const constraints = template?.topologySpreadConstraints ?? [];
-  return (
-    spec.replacement?.automatic !== true &&
-    template?.containers[0]?.image === spec.image &&
-    constraints.length === EARLIER_KEYS.length &&
-    constraints.every(
-      ({ topologyKey, whenUnsatisfiable }, index) =>
-        topologyKey === EARLIER_KEYS[index] && whenUnsatisfiable === 'ScheduleAnyway',
-    )
-  );
 }

@@ -11,7 +11,7 @@ import { objectLabels, podSelector } from './labels.ts';
 import type { Manifest } from './manifest.ts';
 import { DATA_VOLUME, peerServiceName } from './names.ts';
 import { ownedMetadata, type Owned } from './owned-object.ts';
-import { ifGiven, podTemplate } from './pod-template.ts';
+import { podTemplate } from './pod-template.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
 const REVISIONS_KEPT = 5;
@@ -21,8 +21,6 @@ const REVISIONS_KEPT = 5;
  * claim template does not tell, since an admission policy may have changed it.
  */
 export const STORAGE_CLASS_ANNOTATION = 'paxoskv.dev/storage-class';
-/** See `controller/serving-label-adoption.ts`. */
-export const UNLABELLED_REVISION_ANNOTATION = 'paxoskv.dev/unlabelled-revision';
 
 export function statefulSet(input: DesiredStateInput): Owned<V1StatefulSet> {
   const { metadata, spec } = input;
@@ -32,12 +30,7 @@ export function statefulSet(input: DesiredStateInput): Owned<V1StatefulSet> {
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
-    metadata: ownedMetadata(input, metadata.name, {
-      annotations: {
-        ...askedClass(input),
-        ...ifGiven(UNLABELLED_REVISION_ANNOTATION, input.servingLabel.unlabelledRevision),
-      },
-    }),
+    metadata: ownedMetadata(input, metadata.name, { annotations: askedClass(input) }),
     spec: {
       replicas: input.podCount,
       serviceName: peerServiceName(metadata.name),

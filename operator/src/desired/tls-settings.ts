@@ -47,7 +47,7 @@ export function wantedTls({ metadata: { name }, spec: { tls } }: Specified): Tls
 export function trustedSecretName(cluster: PaxosCluster): string | undefined {
   const { tls } = cluster.status;
   if (tls !== undefined) return tls.enabled ? tls.secretName : undefined;
-  // The operator is of an earlier release, or has not seen `spec.tls` yet.
+  // The operator has not seen `spec.tls` yet.
   const wanted = wantedTls(cluster);
   return wanted?.allowPlaintext === false ? wanted.secretName : undefined;
 }

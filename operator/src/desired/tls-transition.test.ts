@@ -29,7 +29,6 @@ function reconciled(state: State, wanted: Mode): State {
     pods: pods.filter((pod) => pod !== null).map(settingsOf),
     isComplete: !pods.includes(null),
     certificateObstacle: undefined,
-    releaseObstacle: undefined,
   });
   return { ...state, template: settings === undefined ? 'off' : settings.allowPlaintext ? 'both' : 'only' };
 }

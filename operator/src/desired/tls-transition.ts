@@ -16,8 +16,6 @@ export interface TlsSituation {
   readonly isComplete: boolean;
   /** Why pods could not use the wanted Secrets, or could not talk to pods that use other ones. */
   readonly certificateObstacle: TlsObstacle | undefined;
-  /** Why pods may not know the option that allows plaintext. */
-  readonly releaseObstacle: TlsObstacle | undefined;
   /** Why gateways could not reach pods that accept only the wanted protocol. */
   readonly gatewayObstacle?: TlsObstacle | undefined;
 }
@@ -34,15 +32,12 @@ export interface TlsChoice {
 }
 
 export function chooseTls(situation: TlsSituation): TlsChoice {
-  const { template, certificateObstacle, releaseObstacle, gatewayObstacle } = situation;
+  const { template, certificateObstacle, gatewayObstacle } = situation;
   const settings = nextSettings(situation);
   const isNewSecret = settings !== undefined && settings.secretName !== template?.secretName;
-  const isNewOption = settings?.allowPlaintext === true && template?.allowPlaintext !== true;
   const dropsProtocol = template?.allowPlaintext === true && settings?.allowPlaintext !== true;
   const obstacle =
-    (isNewOption ? releaseObstacle : undefined) ??
-    (isNewSecret ? certificateObstacle : undefined) ??
-    (dropsProtocol ? gatewayObstacle : undefined);
+    (isNewSecret ? certificateObstacle : undefined) ?? (dropsProtocol ? gatewayObstacle : undefined);
   return obstacle === undefined ? { settings } : { settings: template, obstacle };
 }
 

@@ -50,7 +50,7 @@ export interface Fleet {
   readonly heardMsAgo: number;
 }
 
-/** These are shown only if they are False. They are Unknown with older replicas, or repeat `Available`. */
+/** These are shown only if they are False. If they are Unknown, they only repeat `Available`. */
 const SHOWN_WHEN_FALSE: ReadonlySet<string> = new Set<ConditionType>([
   'Writable',
   'MemorySufficient',
@@ -63,6 +63,7 @@ const WARNINGS: ReadonlySet<string> = new Set<ConditionType>([
   'MembersSpread',
   'UpgradeFinished',
 ]);
+const HARMLESS_REASONS: ReadonlySet<string> = new Set(['', 'Serving', 'UpgradeUnfinished']);
 const ORDER: readonly Health[] = ['down', 'unknown', 'impaired', 'serves', 'hibernated'];
 
 export function fleetOf(clusters: readonly LooseObject[]): ClusterSummary[] {
@@ -171,7 +172,7 @@ function healthOf(all: readonly ShownCondition[], shown: readonly ShownCondition
   const available = all.find(({ type }) => type === 'Available');
   if (available?.status === 'False') return 'down';
   if (available?.status !== 'True') return 'unknown';
-  const isFine = shown.every(({ type }) => WARNINGS.has(type)) && (reason === '' || reason === 'Serving');
+  const isFine = shown.every(({ type }) => WARNINGS.has(type)) && HARMLESS_REASONS.has(reason);
   return isFine ? 'serves' : 'impaired';
 }
 

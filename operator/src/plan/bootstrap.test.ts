@@ -35,7 +35,14 @@ suite('decide() bootstraps a cluster once:', () => {
   test('then the seed bootstraps the cluster with all pods', () => {
     const initialMembers = [0, 1, 2].map((ordinal) => ({ id: idOf(ordinal), pod: `demo-${ordinal}` }));
     assert.deepEqual(decide(notBootstrapped(3, { status: recorded })).actions, [
-      { kind: 'bootstrap', pod: 'demo-0', clusterId: OTHER_CLUSTER, seed: idOf(0), initialMembers },
+      {
+        kind: 'bootstrap',
+        pod: 'demo-0',
+        clusterId: OTHER_CLUSTER,
+        seed: idOf(0),
+        initialMembers,
+        version: 8,
+      },
     ]);
   });
 

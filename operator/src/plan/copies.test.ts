@@ -113,9 +113,6 @@ test('the claims of a hibernated cluster of an earlier release get their namespa
   assert.deepEqual(kindsOf(actions), ['annotateVolume', 'annotateVolume', 'annotateVolume']);
 });
 
-const orderOf = (isSharded: boolean) =>
-  decide(detaching({ spec: { ...restored().spec, isSharded } })).orders.recovery;
-
 test('a copy has no fault at the moment when its new cluster answers', () => {
   const report = reportExample(0, [memberExample(0)], { cluster: OTHER_CLUSTER });
   const { status } = decide({ ...detaching(), reports: new Map([['demo-0', report]]) });
@@ -123,7 +120,6 @@ test('a copy has no fault at the moment when its new cluster answers', () => {
   assert.ok(status.conditions.every(({ reason }) => reason !== 'ClusterIdMismatch'));
 });
 
-test('only a release that forgets the addresses of the original may detach a shard', () => {
-  assert.partialDeepStrictEqual(orderOf(false), { seedPod: 'demo-0', detachingPod: 'demo-0' });
-  assert.partialDeepStrictEqual(orderOf(true), { seedPod: '', detachingPod: 'demo-0' });
+test('the order names the pod that detaches the copy, and no seed of an ordinary recovery', () => {
+  assert.partialDeepStrictEqual(decide(detaching()).orders.recovery, { seedPod: '', detachingPod: 'demo-0' });
 });

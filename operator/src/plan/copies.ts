@@ -37,19 +37,13 @@ export function copyOf(observed: Observed): Copy | undefined {
   return { origin, clusterId, holders };
 }
 
-/** Keeps the replicas of a copy from starting until it is detached. The pods of every release obey this. */
-export function copyOrder({ status: { recovery }, spec }: Observed, copy: Copy | undefined): Partial<Orders> {
+/** Keeps the replicas of a copy from starting until it is detached. */
+export function copyOrder({ status: { recovery } }: Observed, copy: Copy | undefined): Partial<Orders> {
   if (copy === undefined) return {};
   const held = { fromCluster: copy.clusterId, toCluster: '', seedPod: '', survivors: copy.holders };
   if (recovery?.done !== false) return { recovery: held };
   const { toCluster, seedPod, survivors } = recovery;
-  const detaching = { ...held, toCluster, survivors, detachingPod: seedPod };
-  return { recovery: needsCurrentRelease(spec) ? detaching : { ...detaching, seedPod } };
-}
-
-/** A release before 0.6.0 would keep the addresses of the original's shards, or of the other cluster of a pair. */
-export function needsCurrentRelease({ isSharded, ignoredFields = [] }: Observed['spec']): boolean {
-  return isSharded === true || ignoredFields.includes('standby');
+  return { recovery: { ...held, toCluster, survivors, detachingPod: seedPod } };
 }
 
 /** Returns the next `status.copyOf`. */

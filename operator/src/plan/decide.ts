@@ -33,6 +33,7 @@ import { labelServing, servingPods } from './steps/serving-label.ts';
 import { finishedRestorePod, restoreShard, stopsReplicas } from './steps/shard-restore.ts';
 import { blockedTlsChange } from './steps/tls-change.ts';
 import { annotateVolumes, completeAnnotations } from './steps/annotate-volumes.ts';
+import { explainHold, isLeftAlone } from './upgrade-hold.ts';
 import type { ClusterView } from './cluster-view.ts';
 
 /** The requeue delay after an action, whose effect appears quickly. */
@@ -51,9 +52,10 @@ export function decide(observed: Observed): Decision {
 
 function decideForReplicas(observed: Observed): Decision {
   const state = clusterStateOf(observed);
-  const isReadOnly = observed.deleting || observed.spec.paused || observed.faults.length > 0;
+  const isReadOnly =
+    observed.deleting || observed.spec.paused || observed.faults.length > 0 || isLeftAlone(observed);
   const takesNoStep = isReadOnly || shouldHibernate(observed);
-  const plan = takesNoStep ? { step: undefined, waiting: [] } : planOf(state);
+  const plan = takesNoStep ? idlePlan(observed) : planOf(state);
   const status = statusOf(state, plan, conditionsOf(state, plan));
   // During hibernation, these actions remove what is left of the requests that it has ended.
   const requested = isReadOnly
@@ -90,6 +92,12 @@ function decideForReplicas(observed: Observed): Decision {
   };
 }
 
+/** A person who has paused or stopped a cluster of an earlier release needs no advice. */
+function idlePlan(observed: Observed): Plan {
+  const hold = observed.spec.paused || shouldHibernate(observed) ? undefined : explainHold(observed);
+  return { step: undefined, waiting: hold === undefined ? [] : [hold] };
+}
+
 /**
  * All rules run, so that the status can report what each is waiting for. Only the first step that has actions
  * is executed.
@@ -98,7 +106,7 @@ function planOf(state: ClusterState): Plan {
   const { observed, shardRestore } = state;
   const restoring = restoreShard(observed, shardRestore);
   const { recovery, others } = stopsReplicas(observed) ? NO_PROPOSALS : proposalsOf(state);
-  const steps = [restoring, recovery, ...others].filter((step) => step !== undefined);
+  const steps = [restoring, recovery, ...others, explainHold(observed)].filter((step) => step !== undefined);
   // A recovery holds up every step except those of a restore, which may be waiting for it or may end it.
   const allowed = observed.status.recovery?.done === false ? [recovery, restoring] : steps;
   return {
@@ -145,7 +153,7 @@ function proposalsOf(state: ClusterState): Proposals {
 
 /** Changes the members one at a time: the previous members are needed until a change is complete. */
 function changesOf(observed: Observed, view: ClusterView): (Step | undefined)[] {
-  if (!view.settled) return [view.changeUnderWay ? CHANGE_IN_PROGRESS : CHANGE_UNKNOWN];
+  if (!view.settled) return [CHANGE_IN_PROGRESS];
   return [
     replaceMember(observed, view),
     setAside(observed, view),
@@ -159,12 +167,6 @@ function changesOf(observed: Observed, view: ClusterView): (Step | undefined)[] 
 const CHANGE_IN_PROGRESS: Step = {
   reason: 'ChangingMembers',
   message: 'waiting for the current membership change to complete',
-  actions: [],
-};
-const CHANGE_UNKNOWN: Step = {
-  reason: 'ChangingMembers',
-  message:
-    'the leader runs an older release, which does not report whether the last membership change is complete',
   actions: [],
 };
 

@@ -46,8 +46,8 @@ export type Action =
       readonly clusterId: string;
       readonly seed: string;
       readonly initialMembers: readonly { readonly id: string; readonly pod: string }[];
-      /** The first cluster version. Without it, the leader finds out how far the cluster can rise by itself. */
-      readonly version?: number;
+      /** The first cluster version. */
+      readonly version: number;
     }
   /** Creates the pod that restores an archive, and the first volume if the pod needs it. */
   | { readonly kind: 'startRestore' }

@@ -9,6 +9,7 @@ import type { Divergence } from '../../../node/lib/admin-api/divergence.ts';
 import type { Halt } from '../../../node/lib/admin-api/halt.ts';
 import type { ArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
 import type { ReplicationStatus } from '../../../node/lib/admin-api/replication.ts';
+import type { UpgradeProgress } from '../../../node/lib/admin-api/upgrade-progress.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { GatewayStatus } from '../resource/status/gateway.ts';
 import type { ReplacementStatus, SpreadAttempt } from '../resource/status/replacement.ts';
@@ -49,7 +50,15 @@ export interface PlannedSpec {
   /** `spec.image`, if the pod template does not get it: see `resource/working-image.ts`. */
   readonly tooOldImage?: string | undefined;
   readonly clusterVersion?: number | undefined;
+  readonly maxClusterVersion?: number | undefined;
 }
+
+/** Why all pods keep `image`: see `upgrade-hold.ts`. */
+export type UpgradeHold = { readonly image: string; readonly wantedImage: string } & (
+  | { readonly cause: 'release'; readonly release: string }
+  | { readonly cause: 'version'; readonly version: number | undefined; readonly shard?: string }
+  | { readonly cause: 'gateways'; readonly gateways: readonly string[] }
+);
 
 /** Names one incarnation of an object, as the precondition of a change. */
 export interface ObjectIdentity {
@@ -100,8 +109,8 @@ export interface ObservedPod extends ObjectIdentity {
   readonly createdMs: number;
   /** It has the label that the leader's Service selects. */
   readonly labelledLeader: boolean;
-  /** The label that all Services for clients select. Undefined on a pod of an earlier release. */
-  readonly labelledServing: boolean | undefined;
+  /** The label that all Services for clients select. */
+  readonly labelledServing: boolean;
 }
 
 export interface ArchiverReport extends ArchiveStatus {
@@ -314,7 +323,7 @@ export interface ReportedMember {
   readonly connected: boolean;
   /** How far it is behind the leader; only the leader reports this. */
   readonly lagSlots: number | undefined;
-  /** Whether it responds and its disk keeps up; only a leader after release 0.3.0 reports this. */
+  /** Whether it responds and its disk keeps up; only the leader reports this. */
   readonly caughtUp?: boolean;
   /** As in its own report. */
   readonly supports?: number;
@@ -336,15 +345,15 @@ export interface ReplicaReport extends Capacity {
   readonly members: readonly ReportedMember[];
   /** Ids of removed replicas, which never return. */
   readonly removed: readonly string[];
-  /** The previous members are still needed. Only leaders report this, and older releases do not. */
+  /** The previous members are still needed. Only the leader reports this. */
   readonly changeUnderWay: boolean | undefined;
   readonly chosen: number;
   readonly applied?: number;
   /** The data quota in effect, or 0 if there is none. */
   readonly dataQuotaBytes?: number;
-  /** By name. Absent until all members support them. */
+  /** By name. */
   readonly managedSettings?: Readonly<Record<string, string>>;
-  /** The gateways that have recently reported slowed pipelines. Absent before release 0.5.0. */
+  /** The gateways that have recently reported slowed pipelines. */
   readonly slowedGateways?: readonly string[];
   /** Set if the replica has stopped because it cannot apply an entry of the log. */
   readonly halt?: Halt;
@@ -356,12 +365,15 @@ export interface ReplicaReport extends Capacity {
   readonly unreadyReasons: readonly string[];
   readonly version: string;
   readonly clusterVersion?: number | undefined;
-  /** The highest cluster version that it supports, and the one that it allows. Absent before release 0.6.0. */
-  readonly supports?: number;
+  /** The highest cluster version that it supports, and the one that it allows. */
+  readonly supports: number;
   readonly versionMax?: number;
   readonly logReaders?: readonly LogReaderStatus[];
-  readonly olderGateways?: readonly string[];
-  /** Absent before release 0.4.0. */
+  /** Gateways that this release would refuse. Only a replica of the previous release serves them. */
+  readonly earlierGateways?: readonly string[];
+  /** Only a leader reports this, until the upgrade is finished. */
+  readonly upgrade?: UpgradeProgress | undefined;
+  /** Undefined before it joins a cluster. */
   readonly replication?: ReplicationStatus | undefined;
   /** The `completeThroughMs` of its last forced promotion, as a timestamp. */
   readonly completeThrough?: string;
@@ -466,13 +478,13 @@ export interface RecordedStatus {
   readonly clusterVersion?: number;
   readonly workingImage?: string;
   readonly refusedImage?: string;
+  readonly rollbackUntilMs?: number;
   readonly bootstrap: BootstrapIntent | undefined;
   readonly recovery: RecoveryIntent | undefined;
   readonly refusedRecovery: RefusedRecovery | undefined;
   /** The namespace of the original. It stays after the detachment, until the annotation is removed. */
   readonly copyOf?: string;
   readonly replacement?: ReplacementIntent;
-  /** Stays an empty list after a successful move, to tell that move from one by release 0.4.0. */
   readonly spreadAttempts?: readonly SpreadAttempt[];
   readonly replacesByDefault?: boolean;
   readonly leader: string | undefined;
@@ -514,8 +526,6 @@ export interface MemorySettings {
   readonly templateLimit?: number | undefined;
   /** The lowest limit of a ready pod, or Infinity if none has one. */
   readonly readyLimit?: number | undefined;
-  /** The data size of replicas before 0.3.0, which is read from their metrics when the limit is lowered. */
-  readonly olderDataBytes?: number | undefined;
 }
 
 export interface Observed {
@@ -547,8 +557,6 @@ export interface Observed {
   readonly replaceRequest?: string | undefined;
   /** Undefined before the cluster has members, and if the API server did not answer in time. */
   readonly infrastructure?: ObservedInfrastructure | undefined;
-  /** The pod template has the default spreading of an earlier release, which needs zone labels. */
-  readonly earlierSpreading?: boolean;
   /** Since when this process has observed the cluster without interruption. */
   readonly watchedSinceMs?: number;
   /** Undefined without `spec.backup`. */
@@ -572,6 +580,9 @@ export interface Observed {
   readonly volumes: readonly ObservedVolume[];
   /** The reports of the replicas that responded, keyed by pod name. */
   readonly reports: ReadonlyMap<string, ReplicaReport>;
+  /** The releases of the replicas that are too old for a report, keyed by pod name. */
+  readonly earlierReleases?: ReadonlyMap<string, string>;
+  readonly upgradeHold?: UpgradeHold | undefined;
   /** The progress of the replicas that are still reading their data, keyed by pod name. */
   readonly progress?: ReadonlyMap<string, Loading>;
   /** The orders that are stored now. */
@@ -620,7 +631,7 @@ export interface Orders {
         readonly toCluster: string;
         readonly seedPod: string;
         readonly survivors: readonly string[];
-        /** The seed of a copy. Releases before 0.6.0 ignore it. */
+        /** The seed of a copy. */
         readonly detachingPod?: string;
       }
     | undefined;

@@ -9,6 +9,7 @@ import {
 } from '../../../node/lib/sharding/slowed-gateways.ts';
 import { backupStatusOf } from './backup-status.ts';
 import { gatewayStatusOf } from './conditions/gateways-ready.ts';
+import { rollbackUntilMs } from './conditions/upgrade-finished.ts';
 import { originOf } from './copies.ts';
 import type { Condition } from './decision.ts';
 import type { Observed, RecordedCondition, RecordedMember, RecordedStatus } from './observed.ts';
@@ -22,6 +23,7 @@ import { standbyStatusOf } from './standby/standby-status.ts';
 import { imageStatusOf } from './steps/old-image.ts';
 import { refusalOf } from './steps/recovery-request.ts';
 import { restoreStatusOf } from './steps/restore.ts';
+import { isEarlierRelease } from './upgrade-hold.ts';
 import { usageOf } from './usage.ts';
 import type { ClusterView, Member } from './cluster-view.ts';
 
@@ -37,6 +39,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     ({ revision }) => statefulSet?.current === true && revision === statefulSet.updateRevision,
   );
   const dataQuota = view === undefined ? status.dataQuota : quantityOf(view.leader.report?.dataQuotaBytes);
+  const untilMs = rollbackUntilMs(state);
   const usage = usageOf(state, conditions);
   const podFailures = podFailuresOf(observed);
   const copyOf = originOf(observed, state.copy);
@@ -47,6 +50,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     observedGeneration: generation,
     ...intentsOf(state, plan),
     ...imageStatusOf(observed, view),
+    ...(untilMs !== undefined && { rollbackUntilMs: untilMs }),
     ...(copyOf === undefined ? {} : { copyOf }),
     ...replacementOf(state, plan),
     leader: view?.leaderPod,
@@ -144,11 +148,14 @@ function recorded(member: Member, { observed, cutOff }: ClusterState, view: Clus
 }
 
 /** Without a leader, the members are those of the last status, with the current state of their pods. */
-function remembered({ status, reports, pods }: Observed, clusterId: string | undefined): RecordedMember[] {
+function remembered(observed: Observed, clusterId: string | undefined): RecordedMember[] {
+  const { status, reports, pods, earlierReleases, statefulSet } = observed;
   return status.members.map(({ id, pod: name, node, diverged, role, version }) => {
     const pod = pods.find((each) => each.name === name);
     const answer = name === undefined ? undefined : reports.get(name);
     const report = answer?.id === id && answer.cluster === clusterId ? answer : undefined;
+    // A cluster may wake with any image, and must not be taken for one of an earlier release then.
+    const isOutdated = statefulSet?.replicas === 0 && isEarlierRelease(version);
     return {
       id,
       pod: name,
@@ -157,7 +164,7 @@ function remembered({ status, reports, pods }: Observed, clusterId: string | und
       role: role === 'Leader' ? 'Voter' : role,
       ready: report?.ready === true && pod?.ready === true,
       lag: undefined,
-      version: report?.version ?? version,
+      version: report?.version ?? earlierReleases?.get(name ?? '') ?? (isOutdated ? undefined : version),
     };
   });
 }

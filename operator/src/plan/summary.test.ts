@@ -12,7 +12,6 @@ import {
   UNJOINED,
   volumeExample,
   withMembers,
-  withoutUsage,
   withPods,
   withReplicas,
 } from '../../testing/observed-example.ts';
@@ -258,9 +257,6 @@ test('refused writes get one event at the start and one at the end, and the clus
   assert.deepEqual(eventsAfter({ ...emptied, nowMs: NOW_MS + 30_000 }), ['Normal AcceptsWrites']);
 });
 
-test('a cluster without a quorum is not writable, and one of an earlier release may be', () => {
+test('a cluster without a quorum is not writable', () => {
   assert.equal(conditionAfter({ ...silent, pods: [] }, 'Writable').status, 'False');
-  const earlier = withoutUsage(healthy());
-  assert.equal(conditionAfter(earlier, 'Writable').status, 'Unknown');
-  assert.equal(statusAfter(earlier).summary?.reason, 'Serving');
 });

@@ -104,6 +104,7 @@ function warningOf(find: Conditions, observed: Observed): Summary | undefined {
     find('GatewaysReady', 'False') ??
     find('BackupsReady', 'False') ??
     (failure && failureSummary(failure, observed)) ??
-    find('MonitoringReady', 'False')
+    find('MonitoringReady', 'False') ??
+    find('UpgradeFinished', 'False')
   );
 }

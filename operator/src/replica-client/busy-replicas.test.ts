@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { suite, test, type TestContext } from 'node:test';
 import { BUSY_HEADER } from '../../../node/lib/admin-api/busy-header.ts';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
+import { USAGE } from '../../testing/model-status.ts';
 import { ReplicaBusy, ReplicaClient, type ReplicaTimeouts } from './replica-client.ts';
 
 const ID = 'a'.repeat(12);
@@ -13,9 +14,31 @@ const BALLOT = `1.${ID}`;
 function statusAt(chosen: number): string {
   const slots = { chosen, applied: chosen, durable: chosen, revision: 0, keys: 0, uptimeMs: 0 };
   const role = { id: ID, role: 'leader', leader: ID, ballot: BALLOT, promised: BALLOT, ready: true };
-  const cluster = { cluster: null, version: 4, members: [], removed: [], changeUnderWay: false };
+  const cluster = { cluster: null, version: 8, members: [], removed: [], changeUnderWay: false };
   const digest = { slot: 0, value: '0'.repeat(16) };
-  return JSON.stringify({ ...slots, ...role, ...cluster, digest, release: '0.3.0', unreadyReasons: [] });
+  const data = {
+    databases: [],
+    search: { defaultDialect: 2, count: 0, indexes: [] },
+    dataQuotaBytes: 0,
+    usage: USAGE,
+  };
+  const findings = {
+    slowedGateways: [],
+    logReaders: [],
+    quarantined: false,
+    differences: [],
+    unreadyReasons: [],
+  };
+  return JSON.stringify({
+    ...slots,
+    ...role,
+    ...cluster,
+    ...data,
+    ...findings,
+    digest,
+    release: '0.7.0',
+    supports: 8,
+  });
 }
 
 /** A replica that executes long commands back to back. It answers requests only in `finishCommand`. */

@@ -36,7 +36,7 @@ suite('ReplicaClient', () => {
   });
 
   const changes: readonly (() => Promise<void>)[] = [
-    async () => await client.bootstrap(endpoint, 'c'.repeat(32), ID, [MEMBER]),
+    async () => await client.bootstrap(endpoint, 'c'.repeat(32), ID, [MEMBER], 8),
     async () => await client.addLearner(endpoint, MEMBER),
     async () => await client.promote(endpoint, ID),
     async () => await client.remove(endpoint, ID),

@@ -9,8 +9,10 @@ import {
   nullAsUndefined,
   number,
   object,
+  optional,
   parseResponse,
   text,
+  texts,
 } from '../../../node/lib/admin-api/response-fields.ts';
 import { parseArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
 import { BUSY_HEADER } from '../../../node/lib/admin-api/busy-header.ts';
@@ -45,6 +47,8 @@ const BODY_BYTES_MAX = 1024 * 1024;
 const IDLE_SOCKETS_MAX = 1_024;
 
 const SEED_PROGRESS = object({ percent: nullAsUndefined(number) });
+/** Every release answers with these fields. Those before 0.6.0 lack `supports`. */
+const RELEASE = object({ release: text, supports: optional(number), olderGateways: optional(texts) });
 const STEP_REFUSAL = object({ refusal: nullable(text) });
 const PASSWORD_CHECK = object({ accepted: boolean });
 const REFUSED_USERS = object({ refused: listOf(object({ name: text, detail: text })) });
@@ -108,6 +112,17 @@ export class ReplicaBusy extends Error {
   override readonly name = 'ReplicaBusy';
 }
 
+/** The replica runs a release whose status the operator cannot read. */
+export class EarlierRelease extends Error {
+  override readonly name = 'EarlierRelease';
+  readonly release: string;
+
+  constructor(release: string) {
+    super(`the replica runs release ${release}`);
+    this.release = release;
+  }
+}
+
 interface JsonResponse {
   readonly status: number;
   readonly body: unknown;
@@ -139,6 +154,7 @@ export class ReplicaClient {
    * Returns undefined if the replica does not respond with a valid status. A busy replica is described by the
    * report that it gave before its current command.
    * @throws {ReplicaBusy} until there is such a report, or the wait for it has timed out.
+   * @throws {EarlierRelease}
    */
   async status(endpoint: ReplicaEndpoint): Promise<ReplicaReport | undefined> {
     const { statusMs } = this.#timeouts;
@@ -155,7 +171,7 @@ export class ReplicaClient {
   }
 
   async #report(endpoint: ReplicaEndpoint, limit: Limit): Promise<ReplicaReport | undefined> {
-    return await this.#status(endpoint, (body) => reportOf(parseReplicaStatus(body)), limit);
+    return await this.#status(endpoint, parseReport, limit);
   }
 
   #pollerOf(endpoint: ReplicaEndpoint): BusyReplicaPoller {
@@ -163,7 +179,12 @@ export class ReplicaClient {
     const running = this.#pollers.get(key);
     if (running !== undefined) return running;
     const poller = new BusyReplicaPoller(
-      async (timeoutMs, signal) => await this.#report(endpoint, { timeoutMs, signal }),
+      async (timeoutMs, signal) =>
+        await this.#report(endpoint, { timeoutMs, signal }).catch((error: unknown) => {
+          // `status` reports this when the replica is no longer busy.
+          if (error instanceof EarlierRelease) return undefined;
+          throw error;
+        }),
       this.#timeouts.busyMs,
     );
     this.#pollers.set(key, poller);
@@ -172,7 +193,6 @@ export class ReplicaClient {
     return poller;
   }
 
-  /** Releases before 0.3.0 never report that they are busy. */
   async #isBusy(endpoint: ReplicaEndpoint): Promise<boolean> {
     const request = { path: '/livez', timeoutMs: this.#timeouts.statusMs / 2 };
     try {
@@ -253,7 +273,7 @@ export class ReplicaClient {
     cluster: string,
     replica: string,
     members: readonly NewMember[],
-    version?: number,
+    version: number,
   ): Promise<void> {
     await this.#changeRoles(endpoint, 'POST', '/v1/bootstrap', { cluster, replica, members, version });
   }
@@ -281,24 +301,6 @@ export class ReplicaClient {
   /** @throws {ReplicaFailure | MayNotAct} */
   async transfer(endpoint: ReplicaEndpoint, to: string): Promise<void> {
     await this.#changeRoles(endpoint, 'POST', '/v1/transfer', { to });
-  }
-
-  /**
-   * The data size from the metrics, for a replica whose status does not have it. Returns Infinity if the
-   * replica does not tell, since any size is possible then.
-   */
-  async dataBytes(endpoint: ReplicaEndpoint): Promise<number> {
-    try {
-      const { body } = await this.#request(endpoint, {
-        method: 'GET',
-        path: '/metrics',
-        timeoutMs: this.#timeouts.statusMs,
-      });
-      return Number(/^paxoskv_data_bytes(?:\{.*\})? (\S+)$/m.exec(body.toString())?.[1] ?? Infinity);
-    } catch (error) {
-      if (error instanceof ReplicaFailure) return Infinity;
-      throw error;
-    }
   }
 
   /**
@@ -335,7 +337,7 @@ export class ReplicaClient {
     return parseResponse(REFUSED_USERS, answer).refused[0]?.detail;
   }
 
-  /** Returns undefined if the replica does not respond, or if its release (before 0.6.0) lacks the route. */
+  /** Returns undefined if the replica does not respond. */
   async acceptsPassword(endpoint: ReplicaEndpoint, user: string, hash: string): Promise<boolean | undefined> {
     try {
       const limit = { timeoutMs: this.#timeouts.statusMs };
@@ -447,8 +449,18 @@ export function targetOf({ address, port, host, secret, authority }: ReplicaEndp
   return { host: address, port, serverName: host, tls, secret };
 }
 
+function parseReport(body: unknown): ReplicaReport {
+  const { release, supports, olderGateways = [] } = parseResponse(RELEASE, body);
+  if (supports === undefined) throw new EarlierRelease(release);
+  return {
+    ...reportOf(parseReplicaStatus(body)),
+    supports,
+    ...(olderGateways.length > 0 && { earlierGateways: olderGateways }),
+  };
+}
+
 /** Converts a status to the form that the plan reads. */
-function reportOf(status: ReplicaStatus): ReplicaReport {
+function reportOf(status: ReplicaStatus): Omit<ReplicaReport, 'supports'> {
   const { members, release, ...rest } = status;
   const promotion = status.replication?.promotion;
   return {

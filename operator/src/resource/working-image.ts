@@ -19,7 +19,7 @@ export function withWorkingImage<Cluster extends PaxosCluster>(cluster: Cluster)
 }
 
 /** Returns infinity unless the tag names a known release. */
-function versionOfTag(image: string): number {
+export function versionOfTag(image: string): number {
   const [, release = ''] = /:v?(\d+\.\d+\.\d+)(?:@|$)/.exec(image) ?? [];
   return versionOfRelease(release) ?? Infinity;
 }

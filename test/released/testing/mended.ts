@@ -18,6 +18,11 @@ export const MENDED: Readonly<Record<string, Readonly<Record<string, string>>>> 
 
 /** Names and fields of the last release that the changelog lists as removed. */
 export const WITHDRAWN: ReadonlySet<unknown> = new Set([
+  'GatewayNeedsUpgrade',
+  'GatewayPermissionMissing',
+  'NotReported',
+  'OlderGateways',
+  'ShardsNeedUpgrade',
   'olderGateways: list',
   'status.olderGateways: list',
   'paxoskv:command_seconds:p99_5m',

@@ -144,13 +144,16 @@ export class LiveShards {
     return trouble && `no replicator runs: ${trouble}`;
   }
 
-  /** Copies the spec to the existing shards. The uid keeps a stale cache from reviving a deleted one. */
-  async apply(origins: readonly ShardOrigin[]): Promise<ApplyRefusal[]> {
+  /**
+   * Copies the spec to the existing shards. `parent` has the image that the pods get. The uid keeps a stale
+   * cache from reviving a deleted shard.
+   */
+  async apply(parent: PaxosCluster, origins: readonly ShardOrigin[]): Promise<ApplyRefusal[]> {
     const refusals: ApplyRefusal[] = [];
     for (const origin of origins) {
       const live = this.#found.get(origin.shard)?.resource;
       if (live === undefined) continue;
-      const wanted = shardResource(this.#cluster, origin);
+      const wanted = shardResource(parent, origin);
       const object: KubeObject = { ...wanted, metadata: { ...wanted.metadata, uid: live.metadata.uid } };
       try {
         await this.#tools.applier.apply(PAXOS_CLUSTER, object, live);
@@ -166,22 +169,22 @@ export class LiveShards {
   }
 
   /** @throws {Refused} also for the API server, because an error would delay the repair of shard 0. */
-  async execute(action: ShardAction): Promise<void> {
+  async execute(parent: PaxosCluster, action: ShardAction): Promise<void> {
     try {
-      await this.#perform(action);
+      await this.#perform(parent, action);
     } catch (error) {
       if (!isRefusal(error)) throw error;
       throw new Refused(action, error.message, { cause: error });
     }
   }
 
-  async #perform(action: ShardAction): Promise<void> {
+  async #perform(parent: PaxosCluster, action: ShardAction): Promise<void> {
     const { api, replicas } = this.#tools;
     const { namespace } = this.#cluster.metadata;
     switch (action.kind) {
       case 'createShard':
         // A later apply can remove only the fields that an apply has set.
-        await api.apply(PAXOS_CLUSTER, shardResource(this.#cluster, action.origin));
+        await api.apply(PAXOS_CLUSTER, shardResource(parent, action.origin));
         return;
       case 'discardShard':
         // The claims go first, because only the resource shows that they belong to an aborted split.

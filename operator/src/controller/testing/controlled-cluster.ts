@@ -23,7 +23,7 @@ export class ControlledCluster {
 
   async start(
     spec: { readonly replicas: number; readonly [field: string]: unknown },
-    clusterVersion = 1,
+    clusterVersion = 8,
   ): Promise<void> {
     const world = new World({
       replicas: spec.replicas,
@@ -35,7 +35,7 @@ export class ControlledCluster {
     this.setClusterVersion(clusterVersion);
     await this.#machine.start();
     const { apiVersion, kind } = PAXOS_CLUSTER;
-    const resource = { apiVersion, kind, metadata: NAME, spec: { ...spec, image: IMAGE } };
+    const resource = { apiVersion, kind, metadata: NAME, spec: { image: IMAGE, ...spec } };
     this.server.create(PAXOS_CLUSTER, resource);
     await this.#startOperator();
   }
@@ -63,6 +63,11 @@ export class ControlledCluster {
     this.#machine.clusterVersion = version;
   }
 
+  setOlderGateways(names: readonly string[]): void {
+    assert.ok(this.#machine);
+    this.#machine.olderGateways = names;
+  }
+
   deletePods(): void {
     for (const { metadata } of this.server.list(POD, namespace))
       this.server.delete(POD, { namespace, name: metadata.name });
@@ -72,6 +77,10 @@ export class ControlledCluster {
   async deleteWorkload(): Promise<void> {
     this.server.delete(STATEFUL_SET, NAME);
     await eventually('the pods are gone', () => this.server.list(POD, namespace).length === 0);
+  }
+
+  generation(): number | undefined {
+    return this.server.get(PAXOS_CLUSTER, NAME).metadata.generation;
   }
 
   condition(type: string): Condition | undefined {

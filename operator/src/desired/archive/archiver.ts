@@ -45,11 +45,6 @@ const OVERLAPPING = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUn
 export interface Succession {
   /** The old pod runs until the new one is ready. */
   readonly overlaps: boolean;
-  /**
-   * The new pod starts on the node of the pod that uses the same claim. It becomes ready only when its
-   * destination has a backup, and it has written a log file there and read it back.
-   */
-  readonly provesItself: boolean;
 }
 
 /** Without the token, which is written only when its Secret is created. */
@@ -59,7 +54,7 @@ export function archiverObjects(input: DesiredStateInput): OwnedObject[] {
   return [
     tokenSecret(input),
     ...(networkPolicy.enabled ? [policy(input)] : []),
-    archiverDeployment(input, backup, { overlaps: true, provesItself: true }),
+    archiverDeployment(input, backup, { overlaps: true }),
     ...services(input),
     ...monitoring(input),
   ];
@@ -97,10 +92,14 @@ export function tokenSecret(
   };
 }
 
+/**
+ * A new pod starts on the node of the pod that uses the same claim. It becomes ready only when its destination
+ * has a backup, and it has written a log file there and read it back.
+ */
 export function archiverDeployment(
   input: DesiredStateInput,
   backup: BackupSpec,
-  { overlaps, provesItself }: Succession,
+  { overlaps }: Succession,
 ): Owned<V1Deployment> {
   const { name } = input.metadata;
   const { volume } = backup.destination;
@@ -118,14 +117,14 @@ export function archiverDeployment(
     ports: [{ name: PORT_NAME, containerPort: ARCHIVER_PORT, protocol: 'TCP' }],
     resources: backup.resources,
     livenessProbe: { ...PROBE, periodSeconds: 20 },
-    readinessProbe: { ...PROBE, ...(provesItself && { httpGet: PROOF }), periodSeconds: 2 },
+    readinessProbe: { ...PROBE, httpGet: PROOF, periodSeconds: 2 },
   };
   const mounts = [
     ...adminClientMounts(input),
     secretMount('token', archiverName(name), { 'token-file': TOKEN_KEY }),
   ];
   const access = archiveAccess(backup.destination, 'to');
-  const affinity = provesItself && volume !== undefined ? besideArchiver(volume.claimName) : {};
+  const affinity = volume === undefined ? {} : besideArchiver(volume.claimName);
   const { labels, annotations } = archivePodMetadata(input, 'archiver', access);
   return {
     ...objectOf(input, 'Deployment'),

@@ -110,7 +110,7 @@ function template(
   };
 }
 
-/** It is a variable, because the gateway of release 0.4.0 would reject the option. */
+/** It is a variable. Changing it to an option would restart all gateways. */
 function preference({ prefer, pod }: GatewaySpec): Manifest<V1EnvVar>[] {
   const name = 'PAXOSKV_PREFER';
   const isOverridden = pod?.env?.some((given) => given.name === name) === true;

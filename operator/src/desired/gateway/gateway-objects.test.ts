@@ -83,7 +83,7 @@ test('a gateway outlasts the applications of its node, unless it serves external
     assert.equal(eviction, seconds > 0 ? 'false' : undefined);
     assert.equal(JSON.stringify(spec.tolerations).includes('"karpenter.sh/disrupted"'), seconds > 0);
     assert.equal(spec.terminationGracePeriodSeconds, seconds + 50);
-    assert.doesNotMatch(spec.containers[0].args.join(), /linger|successor/, 'the image may be that of 0.4.0');
+    assert.doesNotMatch(spec.containers[0].args.join(), /linger|successor/, 'a change restarts them');
   }
 });
 

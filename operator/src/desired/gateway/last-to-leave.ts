@@ -38,7 +38,7 @@ export function lastToLeave({ metadata }: DesiredStateInput, gateway: GatewaySpe
     lingerSeconds,
     annotations: { 'cluster-autoscaler.kubernetes.io/enable-ds-eviction': 'false' },
     tolerations: SCALE_DOWN_TAINTS.map((key) => ({ key, operator: 'Exists', effect: 'NoSchedule' })),
-    // These are variables, because the gateway of release 0.4.0 would reject the options.
+    // These are variables. Changing them to options would restart all gateways.
     env: [
       { name: 'PAXOSKV_LINGER_TIME', value: `${lingerSeconds}s` },
       { name: 'PAXOSKV_SUCCESSOR', value: successor },

@@ -17,7 +17,7 @@ export function shardsService(input: DesiredStateInput): Owned<V1Service> | unde
     }),
     spec: {
       type: 'ClusterIP',
-      selector: { ...shardsSelector(input), ...(input.servingLabel.inSelectors ? SERVING : {}) },
+      selector: { ...shardsSelector(input), ...SERVING },
       ports: servicePorts(['cluster']),
     },
   };

@@ -22,7 +22,6 @@ export function inputExample(spec: object = {}, more: Partial<DesiredStateInput>
     lostVoterCount: 0,
     leaderKnown: true,
     followerKnown: true,
-    servingLabel: { inTemplate: true, inSelectors: true },
     tls: { ...NO_TLS, pods: tls, clients: tls, isRequired: tls?.allowPlaintext === false },
     orders: { removedReplicas: [] },
     clusterSecret: 'c'.repeat(43),

@@ -39,9 +39,6 @@ export function membersSpread({ observed, view }: ClusterState): Condition {
 
 function remedyOf(crowd: Crowd, observed: Observed, view: ClusterView): string {
   const pod = memberName(crowd.surplus, observed.name);
-  // With the earlier spreading, the successor could land on the same node.
-  if (observed.earlierSpreading === true)
-    return 'Set spec.replacement.automatic to true, which also updates how the pods are spread';
   if (hasFailedMove(crowd.scope, observed, view))
     return (
       'Replacing a member did not improve the spread, so the operator does not try again. Check that the ' +

@@ -2,6 +2,7 @@ import { loadingText } from '../../../../node/lib/admin-api/loading.ts';
 import type { Condition } from '../decision.ts';
 import { type Observed, podName } from '../observed.ts';
 import type { ClusterState } from '../cluster-state.ts';
+import { IMAGE_HELD } from '../upgrade-hold.ts';
 
 /**
  * Whether the cluster has exactly the members that the spec asks for, and each is a ready voter that has
@@ -95,6 +96,11 @@ export function membersUpdated({ observed }: ClusterState): Condition {
       reason: 'PodsMissing',
       message: `${pods.length} of ${spec.replicas} pods exist`,
     };
+  }
+  const hold = observed.upgradeHold;
+  if (hold !== undefined && hold.image !== hold.wantedImage) {
+    const message = `the pods keep ${hold.image} instead of ${hold.wantedImage}`;
+    return { type, status: 'False', reason: IMAGE_HELD, message };
   }
   return {
     type,

@@ -51,22 +51,16 @@ function dataFinding(limit: number, { usage }: ReplicaReport): Finding | undefin
   return { status: 'False', reason: LIMIT_BELOW_DATA, message };
 }
 
-function quotaFinding({ limit, quota }: MemorySettings, { usage, version }: ReplicaReport): Finding {
+function quotaFinding({ limit, quota }: MemorySettings, { usage }: ReplicaReport): Finding {
   // Without a limit, replicas plan with the memory of their nodes. They report 0 for "none" and "unknown".
   const safe = limit === undefined ? usage?.safeQuotaBytes || Infinity : safeQuotaOf(limit);
   const configured = quota ?? (usage?.configuredQuotaBytes || undefined);
   const source =
     limit === undefined ? 'the memory of the smallest node' : `the memory limit of ${roundedQuantity(limit)}`;
   const allowed = (): string => `the ${roundedQuantity(safe)} of data that ${source} allows`;
-  const isExempt = usage === undefined || (!usage.budgetEnforced && usage.safeQuotaBytes > 0);
+  const isExempt = usage?.budgetEnforced === false && usage.safeQuotaBytes > 0;
   if (isExempt && (configured === undefined || configured > safe)) {
-    const cause =
-      usage === undefined
-        ? `Release ${version} has no memory budget`
-        : 'This cluster has data from before release 0.3.0, and is exempt from the memory budget';
-    const remedy = `Set spec.engine.dataQuota${safe === Infinity ? '' : ` to at most ${allowed()}`}`;
-    const alternative = usage === undefined ? '' : ', or run CONFIG SET enforce-memory-budget yes';
-    const message = `no quota limits the data to the available memory, so writes can cause the pods to be OOM-killed. ${cause}. ${remedy}${alternative}`;
+    const message = `no quota limits the data to the available memory, so writes can cause the pods to be OOM-killed. This cluster has older data, and is exempt from the memory budget. Set spec.engine.dataQuota to at most ${allowed()}, or run CONFIG SET enforce-memory-budget yes`;
     return { status: 'False', reason: 'QuotaNotEnforced', message };
   }
   if (configured !== undefined && configured > safe) {

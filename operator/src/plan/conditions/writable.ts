@@ -103,12 +103,5 @@ export function writable({ observed, view }: ClusterState, available: Condition)
       message: steadyMessage(`${refused.message} ${advice}`, lastMessage),
     };
   }
-  return view.leader.report?.usage === undefined
-    ? {
-        type,
-        status: 'Unknown',
-        reason: 'NotReported',
-        message: 'replicas before release 0.3.0 do not report whether they refuse writes',
-      }
-    : { type, status: 'True', reason: 'AcceptsWrites', message: 'the cluster accepts writes' };
+  return { type, status: 'True', reason: 'AcceptsWrites', message: 'the cluster accepts writes' };
 }

@@ -3,7 +3,7 @@
  * reasons that the operator cannot see, such as full nodes or the zones of a StorageClass. So the status
  * records each attempt before it starts, and the record prevents another until the spread has improved.
  */
-import { SPREAD_SCOPES, type SpreadAttempt } from '../../resource/status/replacement.ts';
+import type { SpreadAttempt } from '../../resource/status/replacement.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Observed, ObservedNode, ReplacementIntent } from '../observed.ts';
 import { type Crowd, crowdIn, crowdOf, domainOf, knownNodes } from './crowding.ts';
@@ -62,20 +62,11 @@ export function spreadAttemptsOf(
 function unimproved(observed: Observed, view: ClusterView): Attempts {
   const { spreadAttempts } = observed.status;
   if (!isPlacementKnown(observed, view)) return spreadAttempts;
-  return (spreadAttempts ?? unrecordedAttempts(observed, view))?.filter(({ scope, inside, outside }) => {
+  return spreadAttempts?.filter(({ scope, inside, outside }) => {
     const size = crowdIn(scope, observed, view)?.voters.length;
     // Scaling improves at most one of these numbers, whereas a successful move improves both.
     return size !== undefined && (size >= inside || view.voters.length - size <= outside);
   });
-}
-
-/** Release 0.4.0 recorded only its last move, which has failed if the successor is in a crowd. */
-function unrecordedAttempts(observed: Observed, view: ClusterView): Attempts {
-  const last = observed.status.replacement;
-  if (last?.cause !== 'Spreading' || last.phase !== 'Completed') return undefined;
-  return SPREAD_SCOPES.flatMap((scope) => crowdIn(scope, observed, view) ?? [])
-    .filter(({ voters }) => voters.some(({ pod }) => pod?.name === last.pod))
-    .map((crowd) => attemptOf(crowd, last, view));
 }
 
 function attemptOf(

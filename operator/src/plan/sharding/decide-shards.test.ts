@@ -224,6 +224,27 @@ test('shards restart in turns, and a shard that does not recover keeps its turn'
   assert.deepEqual(decide({ ...OUTDATED, awaitsTurn: true }).actions, []);
 });
 
+test('a shard whose image is held passes its turn on, because the others may have to restart first', () => {
+  const world = new ShardWorld(3).settle();
+  const upgradeHold = { cause: 'version', version: 6, image: 'node:old', wantedImage: 'node:new' } as const;
+  world.statuses.set(2, statusAfter(OUTDATED));
+  const turns = [OUTDATED, healthy()].map((first) => {
+    world.statuses.set(1, statusAfter({ ...first, upgradeHold }));
+    world.reconcile();
+    return world.status.shards?.updating;
+  });
+  assert.deepEqual(turns, [1, 2]);
+});
+
+test('the unfinished upgrade of a shard shows as such, and is no problem of that shard', () => {
+  const world = new ShardWorld(2).settle();
+  const report = { clusterVersion: 7 };
+  world.statuses.set(1, statusAfter(answering(healthy(), { 0: report, 1: report, 2: report })));
+  world.reconcile();
+  assert.equal(world.status.summary?.reason, 'ShardUpgradeUnfinished');
+  assert.equal(world.status.shards?.text, '2/2');
+});
+
 test('no shard gets a turn during a split', () => {
   const world = splitUntil('seeded');
   world.reconcile({ pods: OUTDATED.pods });

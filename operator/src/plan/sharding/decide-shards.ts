@@ -7,6 +7,7 @@ import { type Decision, isIntent, type Step } from '../decision.ts';
 import { isSuspended } from '../hibernation.ts';
 import type { Observed, ObservedShard, RecordedShards, RecordedStatus } from '../observed.ts';
 import { dated } from '../status.ts';
+import { isLeftAlone } from '../upgrade-hold.ts';
 import { createMissing, discardFailed, joinShards, keptOrigins } from './shard-resources.ts';
 import { type ShardSurvey, surveyShards } from './shard-survey.ts';
 import { shardEvents, shardsReady, shardsStatusOf } from './shards-status.ts';
@@ -23,7 +24,8 @@ export function withShards(decision: Decision, observed: Observed): Decision {
   const own = withHealth(decision.status, observed);
   const survey = surveyShards(observed.shards, { ...own, ...(before && { shards: before }) });
   if (survey.desired === 0 && survey.owners.length === 0) return decision;
-  const step = isSuspended(observed.spec) ? undefined : nextShardStep(survey, observed.nowMs);
+  const step =
+    isSuspended(observed.spec) || isLeftAlone(observed) ? undefined : nextShardStep(survey, observed.nowMs);
   const shards = shardsStatusOf(survey, observed);
   const { split } = shards;
   const needed = [

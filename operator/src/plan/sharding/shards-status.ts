@@ -8,10 +8,19 @@ import type { Condition, PlannedEvent, Step } from '../decision.ts';
 import type { Observed, ObservedShard, RecordedShards } from '../observed.ts';
 import { countShards } from './shard-figures.ts';
 import { SHARDS_BLOCKED } from '../../resource/status/conditions.ts';
+import { IMAGE_HELD } from '../upgrade-hold.ts';
 import { conditionOf, isResponding, type ShardSurvey, whyNotReady } from './shard-survey.ts';
 import { splitStatus } from './splits.ts';
 
-const HEALTHY_REASONS = new Set(['Serving', 'Hibernated', 'Paused', 'Hibernated,Paused']);
+/** The condition `UpgradeFinished` already reports the unfinished upgrades of all shards. */
+const HEALTHY_REASONS = new Set([
+  'Serving',
+  'UpgradeUnfinished',
+  'Hibernated',
+  'Paused',
+  'UpgradeUnfinished,Paused',
+  'Hibernated,Paused',
+]);
 
 export function shardsStatusOf(survey: ShardSurvey, { status, nowMs }: Observed): RecordedShards {
   const before = status.shards;
@@ -104,9 +113,10 @@ function nextToUpdate({ all }: ShardSurvey, before: number | undefined): number 
   const holder = before === undefined ? undefined : all[before];
   const isUnfinished =
     holder?.resource !== undefined &&
-    (['MembersUpdated', 'MembersReady'] as const).some(
-      (type) => conditionOf(holder, type)?.status !== 'True',
-    );
+    (['MembersUpdated', 'MembersReady'] as const)
+      .map((type) => conditionOf(holder, type))
+      // The other shards may have to restart before the new image is released.
+      .some((condition) => condition?.status !== 'True' && condition?.reason !== IMAGE_HELD);
   if (isUnfinished) return before;
   return all.find((each) => conditionOf(each, 'MembersUpdated')?.reason === 'PodsOutdated')?.shard;
 }

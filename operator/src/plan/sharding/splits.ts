@@ -4,7 +4,6 @@ import { rangeText } from '../../../../node/lib/sharding/ownership.ts';
 import type { SplitStatus } from '../../resource/status/shards.ts';
 import type { Action, Step } from '../decision.ts';
 import { hasData, type ObservedShard } from '../observed.ts';
-import { whyVersionTooLow } from '../version-obstacle.ts';
 import { blocked, logAt, splitting } from './shard-steps.ts';
 import { conditionOf, isResponding, type OpenSplit, type ShardSurvey, whyNotReady } from './shard-survey.ts';
 
@@ -16,7 +15,7 @@ export const RETRY_MS_MIN = 120_000;
 export function switchSharding({ all, owners, candidates, desired, split }: ShardSurvey): Step | undefined {
   const [first] = all;
   if (!isResponding(first)) return undefined;
-  const { ownership, version } = first.replication;
+  const { ownership } = first.replication;
   if (ownership !== null) {
     if (desired > 0 || owners.length > 1 || split !== undefined) return undefined;
     return {
@@ -31,8 +30,6 @@ export function switchSharding({ all, owners, candidates, desired, split }: Shar
     return blocked(
       `${other.name} is a shard, but the data of ${first.name} is not sharded: restore the volumes of ${first.name} or a backup`,
     );
-  const message = whyVersionTooLow('shards', version);
-  if (message !== undefined) return { reason: 'ShardsNeedUpgrade', message, actions: [] };
   const actions = [logAt(first, { step: 'enable', endpoints: first.endpoints })];
   return { reason: 'EnablingShards', message: `making ${first.name} shard 0`, actions };
 }

@@ -9,7 +9,6 @@ import type { RoleRequest, StandbyStatus } from '../../resource/status/standby.t
 import type { ClusterState } from '../cluster-state.ts';
 import type { Action } from '../decision.ts';
 import type { Observed, ObservedStandby, RecordedStandby } from '../observed.ts';
-import { whyVersionTooLow } from '../version-obstacle.ts';
 
 type Switchover = NonNullable<StandbyStatus['switchover']>;
 type Outcome = Omit<RoleRequest, 'request'>;
@@ -56,7 +55,7 @@ function switchoverObstacle(
   if (own.handover?.phase === 'open') return `a switchover to ${own.handover.to} is already in progress`;
   if (endpoints.length === 0)
     return 'the primary must be able to reach the standby: set spec.standby.source.endpoints';
-  return whyVersionTooLow('switchovers', own.version);
+  return undefined;
 }
 
 export function switchoverOutcome(

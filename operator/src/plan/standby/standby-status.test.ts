@@ -150,7 +150,6 @@ test('removing the annotation aborts a switchover only while the primary serves'
 test('a request that cannot be carried out fails, and does not act when it could', () => {
   for (const [own, field, id, later] of [
     [standbyWith(0), 'switchoverRequest', OTHER_CLUSTER, PRIMARY],
-    [{ ...PRIMARY, version: 4 }, 'switchoverRequest', OTHER_CLUSTER, PRIMARY],
     [PRIMARY, 'switchoverRequest', CLUSTER, PRIMARY],
     [PRIMARY, 'promotionRequest', CLUSTER, standbyWith(0)],
     [standbyWith(0), 'promotionRequest', OTHER_CLUSTER, standbyWith(0)],

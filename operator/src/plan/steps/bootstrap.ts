@@ -4,7 +4,6 @@
  * observation. The status holds the cluster id and the seed before the operator contacts the seed, and
  * neither ever changes.
  */
-import { firstVersionOf } from '../../../../node/lib/upgrade/first-version.ts';
 import {
   type BootstrapIntent,
   type Observed,
@@ -13,6 +12,7 @@ import {
   type ReplicaReport,
 } from '../observed.ts';
 import type { Step } from '../decision.ts';
+import { SERVED_VERSION } from '../upgrade-hold.ts';
 import { refuseEmptyCluster } from './restore.ts';
 import type { Reason } from '../../resource/status/reasons.ts';
 
@@ -118,7 +118,11 @@ function startSeed(intent: BootstrapIntent, unjoined: readonly InitialMember[]):
       needsPerson: true,
     };
   }
-  const version = firstVersionOf(unjoined.map(({ report }) => report));
+  const versions = unjoined.map(({ report: { supports, versionMax = supports } }) =>
+    Math.min(supports, versionMax),
+  );
+  // Below this version, the replicas would serve no client.
+  const version = Math.max(SERVED_VERSION, Math.min(...versions));
   return {
     reason: 'Founding',
     message: `${seed.pod.name} is bootstrapping cluster ${intent.clusterId}`,
@@ -129,7 +133,7 @@ function startSeed(intent: BootstrapIntent, unjoined: readonly InitialMember[]):
         clusterId: intent.clusterId,
         seed: intent.seed,
         initialMembers: unjoined.map(({ pod, report }) => ({ id: report.id, pod: pod.name })),
-        ...(version !== undefined && { version }),
+        version,
       },
     ],
     event: {

@@ -3,14 +3,14 @@
  * volumes, which gives the cluster and its replicas new ids and contacts no replica of the original.
  */
 import { DETACH_COPY_ANNOTATION } from '../../resource/annotations.ts';
-import { type Copy, needsCurrentRelease } from '../copies.ts';
+import type { Copy } from '../copies.ts';
 import type { Step } from '../decision.ts';
 import type { Observed } from '../observed.ts';
 import { startRecovery } from './recovery.ts';
 import { kubectlCommand } from '../../resource/kubectl-command.ts';
 
 export function detachCopy(observed: Observed, copy: Copy): Step {
-  const { name, namespace, spec, status, detachRequest } = observed;
+  const { name, namespace, status, detachRequest } = observed;
   // The spec is known to be that of a copy only after the status has recorded it.
   if (detachRequest === namespace && status.copyOf !== undefined) {
     return (
@@ -26,7 +26,6 @@ export function detachCopy(observed: Observed, copy: Copy): Step {
       })
     );
   }
-  const image = needsCurrentRelease(spec) ? ', and spec.image has release 0.6.0 or newer' : '';
   const command = kubectlCommand(
     observed,
     'annotate',
@@ -35,7 +34,7 @@ export function detachCopy(observed: Observed, copy: Copy): Step {
     name,
     `${DETACH_COPY_ANNOTATION}=${namespace}`,
   );
-  const message = `this is a copy of the cluster in the namespace ${copy.origin}, so its replicas, gateways and backups do not start. When the restore is complete${image}, make it an independent cluster: ${command}`;
+  const message = `this is a copy of the cluster in the namespace ${copy.origin}, so its replicas, gateways and backups do not start. When the restore is complete, and spec.image has release 0.6.0 or later, make it an independent cluster: ${command}`;
   const event = { type: 'Warning', reason: 'RestoredCopy', message } as const;
   return { reason: 'RestoredCopy', message, actions: [], event, needsPerson: true };
 }

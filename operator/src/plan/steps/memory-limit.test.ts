@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Usage } from '../../../../node/lib/admin-api/capacity.ts';
 import { USAGE } from '../../../testing/model-status.ts';
-import { answering, healthy, kindsOf, withoutUsage, withPods } from '../../../testing/observed-example.ts';
+import { answering, healthy, kindsOf, withPods } from '../../../testing/observed-example.ts';
 import { conditionAfter, eventsAfter, following, statusAfter } from '../../../testing/reconciled-status.ts';
 import { decide } from '../decide.ts';
 import type { MemorySettings, Observed } from '../observed.ts';
@@ -15,11 +15,11 @@ import { holdMemoryLimit } from './memory-limit.ts';
 const MIB = 1024 * 1024;
 const LOWERED = { limit: 256 * MIB, templateLimit: 1024 * MIB };
 
-/** All replicas report this usage. Null stands for an earlier release. */
-function cluster(memory: MemorySettings, changes: Partial<Usage> | null = {}): Observed {
+/** All replicas report this usage. */
+function cluster(memory: MemorySettings, changes: Partial<Usage> = {}): Observed {
   const answer = { usage: { ...USAGE, ...changes } };
   const observed = answering(healthy(3, { memory }), { 0: answer, 1: answer, 2: answer });
-  return following(healthy(), changes === null ? withoutUsage(observed) : observed);
+  return following(healthy(), observed);
 }
 const holding = (mebibytes: number): Partial<Usage> => ({
   dataBytes: mebibytes * MIB,
@@ -83,7 +83,6 @@ const findings: [string, Observed, string, RegExp?][] = [
   ],
   ['its quota is too large', cluster({ limit, quota: 256 * MIB }, exempt), 'False QuotaNotEnforced'],
   ['its quota fits', cluster({ limit, quota: 229 * MIB }, exempt), 'True QuotaFits'],
-  ['an earlier release has no quota', cluster({}, null), 'False QuotaNotEnforced', /Release 0\.1\.0/],
   [
     'a new cluster has not agreed on its quota yet',
     cluster({ limit }, { ...exempt, safeQuotaBytes: 0 }),
@@ -110,14 +109,6 @@ test('a higher limit that has failed can be taken back, although the cluster is 
   // The only pod is the one that does not start.
   const { status } = decide({ ...cluster({}, full), status: healthy().status });
   assert.equal(holdMemoryLimit({ memory: takenBack, reports: new Map(), status }), undefined);
-});
-
-test('the data of an earlier release holds a limit back, too', () => {
-  assert.equal(
-    holdMemoryLimit(cluster({ ...LOWERED, olderDataBytes: 37 * MIB }, null))?.reason,
-    'LimitBelowData',
-  );
-  assert.equal(holdMemoryLimit(cluster({ ...LOWERED, olderDataBytes: 36 * MIB }, null)), undefined);
 });
 
 test('a hibernated cluster wakes with its previous limit', () => {

@@ -29,7 +29,7 @@ export function holdMemoryLimit({
   reports,
   status,
 }: Pick<Observed, 'memory' | 'reports' | 'status'>): Step | undefined {
-  const { limit, templateLimit = Infinity, olderDataBytes = 0 } = memory;
+  const { limit, templateLimit = Infinity } = memory;
   if (limit === undefined || !isLimitLowered(memory)) return undefined;
   const usages = [...reports].flatMap(([pod, { usage, cluster }]) =>
     usage === undefined || cluster === undefined ? [] : [{ ...usage, pod }],
@@ -37,10 +37,7 @@ export function holdMemoryLimit({
   const recorded = reports.size === 0 ? status.usage : undefined;
   if (recorded !== undefined && recorded.memoryLimitBytes <= limit) return undefined;
   const safeBytes = safeQuotaOf(limit);
-  if (
-    Math.max(olderDataBytes, recorded?.dataBytes ?? 0, ...usages.map(({ dataBytes }) => dataBytes)) >
-    safeBytes
-  ) {
+  if (Math.max(recorded?.dataBytes ?? 0, ...usages.map(({ dataBytes }) => dataBytes)) > safeBytes) {
     const kept =
       templateLimit === Infinity ? 'get no limit' : `keep their limit of ${roundedQuantity(templateLimit)}`;
     const message = `spec.resources.limits.memory is ${roundedQuantity(limit)}, which allows ${roundedQuantity(safeBytes)} of data, but the cluster holds more. The pods ${kept} until you raise the limit or delete data`;

@@ -47,8 +47,7 @@ export function excludedPods(
   if (view === undefined || !othersServe) return cutOff;
   // A pod is taken out only when removals can begin, and then stays out while they are in progress.
   const isDue = (pod: ObservedPod): boolean =>
-    pod.labelledServing === false ||
-    (view.settled && view.members.some(({ ordinal }) => ordinal === pod.ordinal));
+    !pod.labelledServing || (view.settled && view.members.some(({ ordinal }) => ordinal === pod.ordinal));
   const leaving = observed.pods.filter((pod) => pod.ready && pod.ordinal >= replicas && isDue(pod));
   return [...cutOff, ...leaving.map(({ name }) => name)];
 }
@@ -66,6 +65,6 @@ export function labelServing({ pods }: Observed, excluded: readonly string[]): A
 export function servingPods({ pods }: Observed, excluded: readonly string[]): ObservedPod[] {
   return pods.filter(
     ({ name, ready, deleting, labelledServing }) =>
-      ready && !deleting && labelledServing !== false && !excluded.includes(name),
+      ready && !deleting && labelledServing && !excluded.includes(name),
   );
 }

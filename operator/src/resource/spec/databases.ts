@@ -75,8 +75,8 @@ export const DATABASES = record(
     ),
     jsonAndSearch: optional(
       boolean(
-        'Whether clients can use JSON documents and search. The default is true, unless the data comes from a ' +
-          'release before 0.5.0. Removing the field does not disable them.',
+        'Whether clients can use JSON documents and search. The default is true, unless the data is older ' +
+          'than these features. Removing the field does not disable them.',
       ),
     ),
     overrides: optional(

@@ -31,8 +31,8 @@ export const ENGINE = record("The replicas' settings. A change restarts the pods
   ),
   maxClusterVersion: optional(
     integer(
-      'The highest cluster version that the replicas may agree on. It keeps the way back to release 0.4.0 or ' +
-        'earlier open. It never lowers the version.',
+      'The highest cluster version that the replicas may agree on. It keeps an upgrade from finishing, so that ' +
+        'you can still roll back. It never lowers the version, and holds no cluster below version 7.',
       { min: 2, max: 255 },
     ),
   ),

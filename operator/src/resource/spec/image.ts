@@ -44,8 +44,7 @@ export const IMAGE_FIELDS = {
   // It has no default, because setting it gives up the way back to the previous image.
   clusterVersion: optional(
     integer(
-      'Finishes an upgrade by raising the cluster version to this one, without a restart. The previous image cannot return afterwards.',
-      // Earlier versions need no request.
+      'Finishes an upgrade now, instead of after 24 hours, by raising the cluster version to this one. The previous image cannot return afterwards. A lower value has no effect.',
       { min: 7, max: 255 },
     ),
   ),

@@ -13,7 +13,6 @@ import {
 } from '../schema/description.ts';
 import { clusterIdText } from './backup.ts';
 import type { ServiceSettings } from './service.ts';
-import { IMAGE_BEFORE_STANDBYS } from './standby.ts';
 
 export const SHARD_NUMBER = { min: 0, max: SHARDS_MAX - 1 };
 
@@ -79,12 +78,6 @@ export const SHARD_RULES: readonly Rule<ShardedSpec>[] = [
     cel: '!has(self.shards) || !has(self.shardOf)',
     holds: ({ shards, shardOf }) => shards === undefined || shardOf === undefined,
     must: 'must be absent on a shard: change the PaxosCluster that shardOf.name names',
-    field: 'shards',
-  },
-  {
-    cel: `!has(self.shards) || !self.image.matches('${IMAGE_BEFORE_STANDBYS.source}')`,
-    holds: ({ image, shards }) => shards === undefined || !IMAGE_BEFORE_STANDBYS.test(image),
-    must: 'must be absent with an image of a release before 0.4.0: upgrade spec.image first',
     field: 'shards',
   },
   {

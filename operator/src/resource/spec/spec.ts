@@ -32,7 +32,7 @@ import { READ_SERVICE, SERVICE, WRITE_SERVICE } from './service.ts';
 import { SHARD_OF, SHARD_RULES, SHARD_TRANSITIONS, SHARDS } from './shards.ts';
 import { STANDBY, STANDBY_RULES } from './standby.ts';
 import { STORAGE } from './storage.ts';
-import { PLAINTEXT_NEEDS_RELEASE, TLS, TLS_TRANSITIONS } from './tls.ts';
+import { TLS, TLS_TRANSITIONS } from './tls.ts';
 import { USERS } from './users.ts';
 
 /** A volume holds the log, the current snapshot and the next one while it is written. */
@@ -140,7 +140,6 @@ export const SPEC = record(
         must: 'must be empty while auth is not enabled, since every client then has full access: set auth.enabled to true',
         field: 'users',
       },
-      PLAINTEXT_NEEDS_RELEASE,
       ...EXTERNAL_TLS_RULES,
       ...GATEWAY_RULES,
       ...STANDBY_RULES,

@@ -173,12 +173,8 @@ export const STANDBY = record(
 export type StandbySpec = ValueOf<typeof STANDBY>;
 export type StandbySource = ValueOf<typeof SOURCE>;
 
-/** The images of the releases that have neither a replicator nor a read-only secret. */
-export const IMAGE_BEFORE_STANDBYS = /node:0[.][123][.]0(@|$)/;
-
 /** Rules of the whole spec. */
 export const STANDBY_RULES: readonly Rule<{
-  readonly image: string;
   readonly standby?: StandbySpec;
   readonly tls?: object;
 }>[] = [
@@ -188,11 +184,5 @@ export const STANDBY_RULES: readonly Rule<{
       tls !== undefined || (standby?.access ?? standby?.source?.endpoints) === undefined,
     must: 'must be set together with standby.access and standby.source.endpoints, because all data passes between the clusters: enable TLS, or follow only an archive',
     field: 'tls',
-  },
-  {
-    cel: `!has(self.standby) || !self.image.matches('${IMAGE_BEFORE_STANDBYS.source}')`,
-    holds: ({ image, standby }) => standby === undefined || !IMAGE_BEFORE_STANDBYS.test(image),
-    must: 'must be absent with an image of a release before 0.4.0: upgrade spec.image first',
-    field: 'standby',
   },
 ];

@@ -6,11 +6,9 @@ import {
   optional,
   record,
   required,
-  type Rule,
   text,
   matching,
   type Transition,
-  type ValueOf,
 } from '../schema/description.ts';
 import { objectName } from '../schema/names.ts';
 
@@ -96,17 +94,6 @@ export const TLS = record(
     ],
   },
 );
-
-/** The images of the releases that cannot accept both TLS and plaintext. */
-const OLD_IMAGE = /node:0[.][12][.]0(@|$)/;
-
-/** A rule of the whole spec. */
-export const PLAINTEXT_NEEDS_RELEASE: Rule<{ readonly image: string; readonly tls?: ValueOf<typeof TLS> }> = {
-  cel: `!has(self.tls) || !${isSet('self.tls.allowPlaintext')} || !self.image.matches('${OLD_IMAGE.source}')`,
-  holds: ({ image, tls }) => tls?.allowPlaintext !== true || !OLD_IMAGE.test(image),
-  must: 'must not be true with an image of release 0.1.0 or 0.2.0, whose replicas cannot accept both TLS and plaintext: upgrade spec.image first',
-  field: 'tls.allowPlaintext',
-};
 
 /**
  * Transition rules for the whole spec. They are needed because clients cannot all switch their TLS settings

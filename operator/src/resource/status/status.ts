@@ -80,6 +80,9 @@ export const STATUS = record(
     ),
     clusterId: optional(clusterId('The id of the cluster: 32 hexadecimal digits.')),
     clusterVersion: optional(integer('The cluster version that the members have agreed on.', COUNT)),
+    rollbackUntil: optional(
+      time('When the upgrade finishes by itself. Until then, the previous release can take over.'),
+    ),
     workingImage: optional(image('The image with which the leader last ran.')),
     refusedImage: optional(
       image('A spec.image that is too old for the data. The pods get workingImage instead.'),

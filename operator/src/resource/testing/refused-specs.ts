@@ -480,12 +480,6 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     must: 'must have exactly one certificate source: set secretName, set certManager, or set managed to true',
   },
   {
-    what: 'plaintext beside TLS in an old release',
-    spec: { image: 'paxoskv/node:0.2.0', tls: { managed: true, allowPlaintext: true } },
-    path: 'spec.tls.allowPlaintext',
-    must: 'must not be true with an image of release 0.1.0 or 0.2.0',
-  },
-  {
     what: 'two certificates',
     spec: { tls: { secretName: 'mine', certManager: { issuerRef: { name: 'ca' } } } },
     path: 'spec.tls',

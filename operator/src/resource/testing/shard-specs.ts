@@ -21,12 +21,6 @@ export const REFUSED_SHARDS = [
   },
   { what: 'shards of a shard', spec: { shards: 2, shardOf }, path, must: 'must be absent on a shard' },
   {
-    what: 'shards of an earlier release',
-    spec: { shards: 1, image: 'paxoskv/node:0.3.0' },
-    path,
-    must: 'must be absent with an image of a release before 0.4.0',
-  },
-  {
     what: 'shards behind one external address',
     spec: { shards: 2, readService: { external: { host: 'kv.example.com' } } },
     path,

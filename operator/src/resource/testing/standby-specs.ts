@@ -65,10 +65,4 @@ export const REFUSED_STANDBYS = [
     path: 'spec.standby.source.gatewayEndpoints',
     must: 'must be absent unless endpoints is set',
   },
-  {
-    what: 'a standby of an earlier release',
-    spec: { image: 'paxoskv/node:0.3.0', standby: { source: { archive } } },
-    path: 'spec.standby',
-    must: 'must be absent with an image of a release before 0.4.0',
-  },
 ];

@@ -1,4 +1,3 @@
-/** Tests `LiveCluster` against a fake API server. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
@@ -12,7 +11,9 @@ import { CachedObjects, PAXOS_CLUSTER, ServerObjects } from './cluster-objects.t
 import { GatewayPods } from './gateway-pods.ts';
 import { PodRejections } from './pod-rejections.ts';
 import { Infrastructure } from './infrastructure.ts';
-import { LiveCluster } from './live-cluster.ts';
+import { LiveReader } from './live-reader.ts';
+import { LiveWriter } from './live-writer.ts';
+import type { ClusterDependencies } from './observation.ts';
 import { ObjectWriter } from './object-writer.ts';
 import { PodUserResolver } from './pod-user-resolver.ts';
 import { SharedSecrets } from './shared-secrets.ts';
@@ -23,55 +24,55 @@ import { WatchPeriods } from './watch-periods.ts';
 const NAME = { namespace: 'shop', name: 'demo' };
 
 /** Without caches: every observation reads from the API server. */
-function liveCluster(server: FakeApiServer): LiveCluster {
+function dependenciesOf(server: FakeApiServer): ClusterDependencies {
   const api = new KubeApi({ transport: server.transport(), fieldManager: 'paxoskv-operator' });
   const applier = new ServerSideApplier(api);
   const source = new ServerObjects(api);
   const cached = Object.assign(new CachedObjects(new Map()), { objects: source.objects.bind(source) });
-  const parsed = parsePaxosCluster(server.get(PAXOS_CLUSTER, NAME));
-  if (parsed.kind === 'faulty') assert.fail('the spec is understood');
-  return new LiveCluster(
-    {
-      api,
-      applier,
-      writer: new ObjectWriter({ api, applier, cached }),
-      cached,
-      server: source,
-      replicas: new ReplicaClient(() => true),
-      secrets: new SharedSecrets({ api, cached, replicas: NO_REPLICAS }, () => {}),
-      network: DEFAULT_NETWORK,
-      infrastructure: new Infrastructure(api, Date.now),
-      refusingSlices: { isForbidden: false, countServedNodes: () => undefined },
-      gatewayPods: new GatewayPods(api, { clockMs: Date.now, onFailure: () => {} }),
-      podRejections: new PodRejections(api, { clockMs: Date.now, onFailure: () => {} }),
-      watchPeriods: new WatchPeriods(),
-      podUsers: new PodUserResolver(api),
-      events: new EventRecorder({ api, controller: 'paxoskv.dev/operator', observer: () => {} }),
-      operator: undefined,
-      documentation: 'https://example.com/docs',
-      optionalKinds: { served: { certificate: false, serviceMonitor: false, podMonitor: false } },
-      clockMs: Date.now,
-    },
-    parsed.cluster,
-    0,
-  );
+  return {
+    api,
+    applier,
+    writer: new ObjectWriter({ api, applier, cached }),
+    cached,
+    server: source,
+    replicas: new ReplicaClient(() => true),
+    secrets: new SharedSecrets({ api, cached, replicas: NO_REPLICAS }, () => {}),
+    network: DEFAULT_NETWORK,
+    infrastructure: new Infrastructure(api, Date.now),
+    refusingSlices: { isForbidden: false, countServedNodes: () => undefined },
+    gatewayPods: new GatewayPods(api, { clockMs: Date.now, onFailure: () => {} }),
+    podRejections: new PodRejections(api, { clockMs: Date.now, onFailure: () => {} }),
+    watchPeriods: new WatchPeriods(),
+    podUsers: new PodUserResolver(api),
+    events: new EventRecorder({ api, controller: 'paxoskv.dev/operator', observer: () => {} }),
+    operator: undefined,
+    documentation: 'https://example.com/docs',
+    optionalKinds: { served: { certificate: false, serviceMonitor: false, podMonitor: false } },
+    clockMs: Date.now,
+  };
 }
 
-suite('LiveCluster', () => {
+suite('LiveWriter', () => {
   test('writes no status that was decided from an older version', async (t) => {
     const server = new FakeApiServer({ kinds: [PAXOS_CLUSTER] });
     t.after(() => server.close());
     const { apiVersion, kind } = PAXOS_CLUSTER;
     server.create(PAXOS_CLUSTER, { apiVersion, kind, metadata: NAME, spec: {} } as never);
-    const cluster = liveCluster(server);
-    const old = await cluster.observe();
+    const parsed = parsePaxosCluster(server.get(PAXOS_CLUSTER, NAME));
+    if (parsed.kind === 'faulty') assert.fail('the spec is understood');
+    const dependencies = dependenciesOf(server);
+    const reader = new LiveReader(dependencies, parsed.cluster, 0);
+    const old = await reader.observe();
     server.setStatus(PAXOS_CLUSTER, NAME, { clusterId: 'c'.repeat(32) });
-    const newer = await cluster.observeUncached();
+    const newer = await reader.observeUncached();
     assert.ok(old !== undefined && newer !== undefined);
     assert.equal(old.documentation, 'https://example.com/docs');
-    await assert.rejects(cluster.writeStatus(old.status, old.resourceVersion), Conflict);
+    await assert.rejects(
+      new LiveWriter(dependencies, old).writeStatus(old.status, old.resourceVersion),
+      Conflict,
+    );
     const { status } = server.get(PAXOS_CLUSTER, NAME) as { status?: { clusterId?: string } };
     assert.equal(status?.clusterId, 'c'.repeat(32));
-    await cluster.writeStatus(newer.status, newer.resourceVersion);
+    await new LiveWriter(dependencies, newer).writeStatus(newer.status, newer.resourceVersion);
   });
 });
