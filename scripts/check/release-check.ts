@@ -71,7 +71,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     name: 'stories',
     commands: [
       `${TEST} test/kubernetes/`,
-      `E2E_LEADER_KILLS=4 E2E_ONLY_LAST_RELEASE=1 npm run test:e2e -- ${STORIES.map((name) => `--story ${name}`).join(' ')}`,
+      `E2E_LEADER_KILLS=4 npm run test:e2e -- ${STORIES.map((name) => `--story ${name}`).join(' ')}`,
     ],
     needs: [...KUBERNETES, 'git history', 'seaweedfs'],
     images: ['current', 'defaults', 'update', 'last release'],

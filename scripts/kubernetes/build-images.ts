@@ -24,7 +24,8 @@ export const IMAGE_BUILDERS: Readonly<Record<ImageSet, (provider: Provider) => P
   defaults: (provider) => buildBoth(provider, ...RELEASE_IMAGES),
   update: (provider) => provider.build(OTHER_NODE_IMAGE, 'node', ROOT),
   'last release': (provider) => buildReleases(provider, RELEASES.slice(-1)),
-  'earlier releases': (provider) => buildReleases(provider, RELEASES),
+  // The story about a cold upgrade starts from the release before the last one.
+  'earlier releases': (provider) => buildReleases(provider, RELEASES.slice(-2)),
   jobs: (provider) => provider.build(JOBS_IMAGE, 'jobs', path.join(ROOT, 'test/programs')),
   redis: (provider) => provider.build(REDIS_IMAGE, 'redis', path.join(ROOT, 'test/programs')),
 };

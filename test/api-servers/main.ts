@@ -68,7 +68,6 @@ async function testInstallation(server: string, environment: Environment, isNewe
       ...(index === 0 ? ['api-servers/apply', 'api-servers/cel-cost'] : []),
       'api-servers/helm',
       'api-servers/monitoring',
-      // Kubernetes before 1.34 rejects the CRD of release 0.4.0.
       ...(testsAll && isNewest ? ['api-servers/upgrade'] : []),
     );
   }

@@ -42,7 +42,7 @@ story(
     for (const object of policies.flat()) await mustKubectl(['apply', '--server-side', '-f', '-'], object);
     await operator.install();
 
-    // Create the cluster as an earlier release did, with the same user in all namespaces.
+    // The namespace assigns no user yet, so the pods get that of the image.
     const cluster = new Cluster(namespace, 'demo');
     await cluster.apply({ ...SMALL_SPEC, replicas: 3 });
     await until('a pod is refused', REFUSED_MS, async () => {

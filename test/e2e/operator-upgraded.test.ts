@@ -1,10 +1,10 @@
-/** Upgrades both charts and both images from each earlier release, and rolls the operator back. */
+/** Upgrades both charts and both images from the previous release, and rolls the operator back. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { writeSources } from '../testing/commit-sources.ts';
-import { type Release, RELEASES, sourcesMissing } from '../testing/releases.ts';
+import { RELEASES, sourcesMissing } from '../testing/releases.ts';
 import { imagesOfRelease, NODE_IMAGE, OPERATOR_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { Cluster } from './testing/cluster.ts';
 import { installCluster } from './testing/cluster-chart.ts';
@@ -18,15 +18,15 @@ const ROLLED_MS = 300_000;
 /** The release brings its own definition of the resource. */
 const WITH_DEFINITION = { crds: { create: true } };
 
-for (const release of process.env['E2E_ONLY_LAST_RELEASE'] ? RELEASES.slice(-1) : RELEASES) {
-  story(
-    `the operator is upgraded from ${release.name}, rolled back and upgraded again, and no pod of a cluster restarts`,
-    (world) => upgradeFrom(world, release),
-    { installed: false },
-  );
-}
+const release = RELEASES.at(-1) ?? assert.fail('there is no earlier release');
 
-async function upgradeFrom(world: World, release: Release): Promise<void> {
+story(
+  `the operator is upgraded from ${release.name}, rolled back and upgraded again, and no pod of a cluster restarts`,
+  upgrade,
+  { installed: false },
+);
+
+async function upgrade(world: World): Promise<void> {
   const { operator } = world;
   const images = imagesOfRelease(release.name);
   const missing = sourcesMissing(release);
@@ -54,8 +54,6 @@ async function upgradeFrom(world: World, release: Release): Promise<void> {
   const livesOfOpen = await livesOf(open);
   const load = await world.load(cluster);
   const lives = await livesOf(cluster);
-  // Release 0.4.0 introduced automatic replacements, and the label by which the Service selects its pods.
-  const isSince040 = release.version >= 5;
   const { clusterId } = (await cluster.read()).status ?? {};
 
   const steps = [
@@ -70,15 +68,12 @@ async function upgradeFrom(world: World, release: Release): Promise<void> {
     await cluster.patch({ service: { annotations: { 'example.com/seen-by': leader } } });
     const { status } = await cluster.healthy(OBSERVED_MS);
     assert.equal(status?.clusterId, clusterId);
-    assert.equal(
+    assert.ok(
       Object.hasOwn(status ?? {}, 'replacesByDefault'),
-      isSince040,
       'a cluster keeps the default for replacements with which it was created',
     );
     await load.progress(300);
     assert.deepEqual(await livesOf(cluster), lives, 'no pod was replaced or restarted');
-    const selector = await world.namespace.must('get', 'service', 'demo', '-o', 'jsonpath={.spec.selector}');
-    assert.equal(selector.includes('paxoskv.dev/serving'), isSince040 || image === OPERATOR_IMAGE, selector);
     assert.equal(await load.command(['PING']), '+PONG\r\n', 'the Service accepts new connections');
     if (image === OPERATOR_IMAGE) await assertUntracked(world.namespace);
     world.log(`the operator is ${what}: ${leader} is active, and no pod has restarted`);

@@ -43,14 +43,15 @@ story(`helm rollback returns to ${release.name} under load, until the upgrade is
     world.log(`all replicas run ${image} at cluster version ${version}`);
   };
 
-  assert.match(installCluster(cluster, upgrade), /stays unfinished.* set the value clusterVersion/);
+  assert.match(installCluster(cluster, upgrade), /finishes by itself.* set the value clusterVersion/);
   await runs(NODE_IMAGE, release.version);
   const { message } = await cluster.condition(
     'UpgradeFinished',
-    ({ status }) => status === 'False',
+    (condition) => condition.message.includes('You can roll back until'),
     ROLLED_MS,
   );
   assert.match(message, new RegExp(`${release.name} can still take over.*spec.clusterVersion to ${VERSION}`));
+  await cluster.names('UpgradeUnfinished');
   rollBackCluster(cluster);
   await runs(earlier, release.version);
 
@@ -58,8 +59,8 @@ story(`helm rollback returns to ${release.name} under load, until the upgrade is
   await runs(NODE_IMAGE, release.version);
   const uids = async (): Promise<unknown[]> => (await cluster.pods()).map(({ metadata }) => metadata.uid);
   const before = await uids();
-  assert.doesNotMatch(installCluster(cluster, { clusterVersion: VERSION }), /unfinished/);
-  await cluster.condition('UpgradeFinished', ({ reason }) => reason === 'OlderGateways', ROLLED_MS);
+  assert.doesNotMatch(installCluster(cluster, { clusterVersion: VERSION }), /finishes by itself/);
+  await cluster.condition('UpgradeFinished', ({ status }) => status === 'True', ROLLED_MS);
   await runs(NODE_IMAGE, VERSION);
   assert.deepEqual(await uids(), before, 'finishing restarts no pod');
   await application.assertExact();

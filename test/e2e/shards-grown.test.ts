@@ -15,7 +15,7 @@ import { startSidekiq } from './testing/sidekiq.ts';
 import { story } from './testing/story.ts';
 
 story(
-  'a cluster of release 0.3.0 grows to four shards with TLS, while Sidekiq uses database 1',
+  'a cluster of release 0.6.0 grows to four shards with TLS, while Sidekiq uses database 1',
   async (world) => {
     const { context, log } = world;
     if (spawnSync('sidekiq', ['--version']).status !== 0) {
@@ -24,10 +24,10 @@ story(
       return;
     }
     const cluster = await world.createCluster(THOROUGH ? 3 : 1, {
-      image: imagesOfRelease('0.3.0').node,
+      image: imagesOfRelease('0.6.0').node,
       tls: { managed: true },
     });
-    await fill(cluster, 'from 0.3.0');
+    await fill(cluster, 'from 0.6.0');
     // A shard with a single replica has no quorum while its pod restarts.
     await cluster.patch({ image: NODE_IMAGE, gateway: THOROUGH ? {} : { quorumTimeoutSeconds: 300 } });
     await cluster.healthy(SPLIT_MS);
@@ -41,7 +41,7 @@ story(
       await cluster.patch({ shards });
       await shardsReady(world, cluster, shards);
       log(JSON.stringify(await application.assertExact()));
-      await assertFilled(cluster, 'from 0.3.0');
+      await assertFilled(cluster, 'from 0.6.0');
     }
     log(`Sidekiq has run ${await finishSidekiq()} jobs`);
     assert.deepEqual(await podIds(), pods, 'sharding restarts no replica');

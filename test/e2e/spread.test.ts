@@ -74,7 +74,7 @@ story(
     await occupy(world, otherZone);
     for (const node of world.nodes.workers.slice(1)) await world.nodes.cordon(node);
     await installOperator(world, true);
-    // Like a cluster of an earlier release on nodes without zones, this one starts without any spreading.
+    // This cluster starts without any spreading.
     const cluster = await world.createCluster(3, { scheduling: { topologySpreadConstraints: [] } });
     const { message } = await cluster.condition('MembersSpread', ({ status }) => status === 'False', 10_000);
     assert.match(message, new RegExp(`the node ${only} holds a quorum`));
