@@ -75,7 +75,11 @@ test(
     assert.match(JSON.stringify(await cluster.readiness(follower)), /"code":503.*uses version 6/);
     await answers(cluster, leader, 'SET key written NX', /^\+OK/);
 
+    await cluster.kill(follower);
+    cluster.restartWith(follower, NO_CREDENTIALS, previous.replica);
     await finishUpgrade(cluster, [], { program: previous.paxosctl });
+    await cluster.kill(follower);
+    cluster.restartWith(follower, NO_CREDENTIALS, REPLICA_PROGRAM);
     await cluster.ready(follower);
     await answers(cluster, follower, 'GET key', /written/);
     await cluster.assertSameState();

@@ -89,9 +89,6 @@ export const VIEWS_OPEN_MAX = 16;
  */
 export const COMMAND_KEYS_MAX = 2_097_152;
 
-/** `COMMAND_KEYS_MAX` until the cluster has agreed on version 3. */
-export const OLDER_COMMAND_KEYS_MAX = 3_000;
-
 /** The arguments that a request may have on every replica, however little memory it has. */
 export const OLDER_ARGUMENTS_MAX = 1_048_576;
 

@@ -135,9 +135,9 @@ export const SINCE = {
  */
 export const OLDER_RELEASE = 'a member runs an older release, which does not support this: upgrade it first';
 /** The same for clients, whose request may also fail because the version is held. */
-export const VERSION_TOO_LOW = `${OLDER_RELEASE}. If all members are upgraded, remove --max-cluster-version if it is set, and run paxosctl upgrade finish (on Kubernetes, remove spec.engine.maxClusterVersion, and set spec.clusterVersion)`;
+export const VERSION_TOO_LOW = `${OLDER_RELEASE}. If all members are upgraded, remove --max-cluster-version if it is set, and wait until the upgrade finishes by itself, or run paxosctl upgrade finish (on Kubernetes, remove spec.engine.maxClusterVersion, and set spec.clusterVersion)`;
 
 /** Why a replica serves no client beside peers that keep the cluster below `VERSION_SERVED_MIN`. */
 export function notServedText(version: number): string {
-  return `the cluster uses version ${version}, but this release serves only from version ${VERSION_SERVED_MIN} on: run paxosctl upgrade finish of release 0.6.0, or stop all replicas and start them with this release (docs/operate/older-data.md)`;
+  return `the cluster uses version ${version}, but this release serves only from version ${VERSION_SERVED_MIN} on: start this replica with release 0.6.0 again and run paxosctl upgrade finish, or stop all replicas and start them with this release (docs/operate/older-data.md)`;
 }
