@@ -61,6 +61,7 @@ testAlerts('backups', [
     name: 'PaxosKVLogArchiveBehind',
     // In the healthy phases, there is no backup yet.
     series: [
+      { series: ofArchiver('log_time_lead_seconds'), well: 0 },
       {
         series: ofArchiver('restorable_to_timestamp_seconds'),
         well: 0,

@@ -10,8 +10,8 @@ const failures = (matcher: string): string =>
 
 const LAST_BACKUP = ofArchive('last_backup_timestamp_seconds');
 const RESTORABLE_TO = ofArchive('restorable_to_timestamp_seconds');
-/** The end of the archive by a wall clock. Archivers up to release 0.4.0 do not report the lead. */
-const ARCHIVED_UNTIL = `(${RESTORABLE_TO} - ${ofArchive('log_time_lead_seconds')} or ${RESTORABLE_TO})`;
+/** The end of the archive by a wall clock. */
+const ARCHIVED_UNTIL = `(${RESTORABLE_TO} - ${ofArchive('log_time_lead_seconds')})`;
 /**
  * Allows a large backup to be written and read back. Measured from the due time, so that it suits any
  * schedule.

@@ -96,6 +96,7 @@ testAlerts('capacity', [
         fault: { is: 1_001 * MIB },
         below: { is: 999 * MIB },
       },
+      { series: ofReplica(0, 'paxoskv_data_evictable_bytes'), well: 0 },
       // No quota.
       { series: ofReplica(1, 'paxoskv_data_quota_bytes'), well: 0 },
       { series: ofReplica(1, 'paxoskv_data_bytes'), well: 990 * MIB },
@@ -171,6 +172,7 @@ testAlerts('capacity', [
         fault: { is: 512 * MIB },
         below: { is: 456 * MIB },
       },
+      { series: ofReplica(0, 'paxoskv_log_retained_bytes'), well: 0 },
     ],
     labels: REPLICA_LABELS,
     summary: 'The log of demo-0 of shop/demo-peers is not trimmed',

@@ -91,8 +91,8 @@ export const CAPACITY_ALERTS: readonly Alert[] = [
     name: 'PaxosKVLogGrows',
     severity: 'warning',
     for: '15m',
-    // The log that is kept for a standby has its own limit. Older releases do not report it.
-    expr: `((paxoskv_log_size_bytes - paxoskv_log_retained_bytes or paxoskv_log_size_bytes) > ${LOG_BYTES})`,
+    // The log that is kept for a standby has its own limit.
+    expr: `((paxoskv_log_size_bytes - paxoskv_log_retained_bytes) > ${LOG_BYTES})`,
     summary: `The log of ${REPLICA} is not trimmed`,
     description:
       'The log has grown to {{ $value | humanize1024 }}B. Either snapshots are failing, or a peer is still reading an old snapshot. A long log slows down restarts and fills the disk.',

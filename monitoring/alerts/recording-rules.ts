@@ -6,10 +6,10 @@ const VOTERS = 'paxoskv_members{role="voter"}';
 /** One log segment, and the margin that a replica adds to the size of a snapshot. */
 const DISK_MARGIN_BYTES = (32 + 2) * 1024 * 1024;
 
-function p99(record: string, metric: string, by: string): RecordingRule {
+function p99(record: string, metric: string): RecordingRule {
   return {
     record,
-    expr: `histogram_quantile(0.99, sum by (namespace, job, paxoskv_dev_cluster, ${by}, le) (rate(${metric}_bucket[5m])))`,
+    expr: `histogram_quantile(0.99, sum by (namespace, job, paxoskv_dev_cluster, pod, instance, le) (rate(${metric}_bucket[5m])))`,
   };
 }
 
@@ -23,14 +23,8 @@ export const RECORDING_RULES: readonly RecordingRule[] = [
     record: 'paxoskv:voters_answering:count',
     expr: 'sum by (namespace, job, paxoskv_dev_cluster) (paxoskv_is_voter) or 0 * paxoskv:voters:count',
   },
-  {
-    record: 'paxoskv:commands:rate5m',
-    expr: 'sum by (namespace, job, paxoskv_dev_cluster) (rate(paxoskv_commands_total[5m]))',
-  },
-  p99('paxoskv:log_fsync_seconds:p99_5m', 'paxoskv_log_fsync_duration_seconds', 'pod, instance'),
-  p99('paxoskv:round_seconds:p99_5m', 'paxoskv_round_duration_seconds', 'pod, instance'),
-  p99('paxoskv:command_seconds:p99_5m', 'paxoskv_command_duration_seconds', 'command'),
-  { record: 'paxoskv:disk_free:ratio', expr: 'paxoskv_disk_free_bytes / paxoskv_disk_size_bytes' },
+  p99('paxoskv:log_fsync_seconds:p99_5m', 'paxoskv_log_fsync_duration_seconds'),
+  p99('paxoskv:round_seconds:p99_5m', 'paxoskv_round_duration_seconds'),
   {
     // A replica refuses writes rather than let its log take the space for one snapshot, and keeps that
     // reserve while it writes another. So writes can stop when this reaches 0, however much is free.
@@ -39,12 +33,10 @@ export const RECORDING_RULES: readonly RecordingRule[] = [
   },
   {
     record: 'paxoskv:data_quota:ratio',
-    // A cache is meant to be full. Older releases do not report the evictable bytes.
-    expr: `max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes - paxoskv_data_evictable_bytes or paxoskv_data_bytes) / (paxoskv_data_quota_bytes > 0) ${AT_LEADER})`,
+    // A cache is meant to be full.
+    expr: `max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes - paxoskv_data_evictable_bytes) / (paxoskv_data_quota_bytes > 0) ${AT_LEADER})`,
   },
   { record: 'paxoskv:data_of_memory:ratio', expr: 'paxoskv_data_bytes / paxoskv_memory_limit_bytes' },
-  // Meaningful only for releases that kept the data in the heap. Retained because users' rules may use it.
-  { record: 'paxoskv:data_of_heap:ratio', expr: 'paxoskv_data_bytes / paxoskv_heap_limit_bytes' },
   { record: 'paxoskv:heap_used:ratio', expr: 'nodejs_heap_size_used_bytes / paxoskv_heap_limit_bytes' },
   {
     // Each clock is compared with Prometheus' own clock, which cancels out.

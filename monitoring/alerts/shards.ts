@@ -26,8 +26,7 @@ export const SHARD_ALERTS: readonly Alert[] = [
     name: 'PaxosKVSplitStuck',
     severity: 'critical',
     for: '1m',
-    // Replicas of release 0.4.0 do not report the range.
-    expr: `${GIVEN} * on (${PER_CLUSTER}) group_left (slots) ${GIVEN_RANGE} or on (${PER_CLUSTER}) ${GIVEN}`,
+    expr: `${GIVEN} * on (${PER_CLUSTER}) group_left (slots) ${GIVEN_RANGE}`,
     summary: `${SHARD} cannot finish its split`,
     description:
       'It has stopped serving {{ $value }} hash slots{{ with $labels.slots }} ({{ . }}){{ end }}, and does not know whether the new shard has taken them over.',

@@ -6,24 +6,16 @@ groups:
         expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_members{role="voter"}) or max by (namespace, job, paxoskv_dev_cluster) (last_over_time(paxoskv:voters:count[10m]) and on (namespace, job, paxoskv_dev_cluster) up)
       - record: paxoskv:voters_answering:count
         expr: sum by (namespace, job, paxoskv_dev_cluster) (paxoskv_is_voter) or 0 * paxoskv:voters:count
-      - record: paxoskv:commands:rate5m
-        expr: sum by (namespace, job, paxoskv_dev_cluster) (rate(paxoskv_commands_total[5m]))
       - record: paxoskv:log_fsync_seconds:p99_5m
         expr: histogram_quantile(0.99, sum by (namespace, job, paxoskv_dev_cluster, pod, instance, le) (rate(paxoskv_log_fsync_duration_seconds_bucket[5m])))
       - record: paxoskv:round_seconds:p99_5m
         expr: histogram_quantile(0.99, sum by (namespace, job, paxoskv_dev_cluster, pod, instance, le) (rate(paxoskv_round_duration_seconds_bucket[5m])))
-      - record: paxoskv:command_seconds:p99_5m
-        expr: histogram_quantile(0.99, sum by (namespace, job, paxoskv_dev_cluster, command, le) (rate(paxoskv_command_duration_seconds_bucket[5m])))
-      - record: paxoskv:disk_free:ratio
-        expr: paxoskv_disk_free_bytes / paxoskv_disk_size_bytes
       - record: paxoskv:disk_headroom:ratio
         expr: clamp_min(paxoskv_disk_free_bytes - 2 * paxoskv_data_bytes - 35651584, 0) / paxoskv_disk_size_bytes
       - record: paxoskv:data_quota:ratio
-        expr: max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes - paxoskv_data_evictable_bytes or paxoskv_data_bytes) / (paxoskv_data_quota_bytes > 0) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
+        expr: max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes - paxoskv_data_evictable_bytes) / (paxoskv_data_quota_bytes > 0) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
       - record: paxoskv:data_of_memory:ratio
         expr: paxoskv_data_bytes / paxoskv_memory_limit_bytes
-      - record: paxoskv:data_of_heap:ratio
-        expr: paxoskv_data_bytes / paxoskv_heap_limit_bytes
       - record: paxoskv:heap_used:ratio
         expr: nodejs_heap_size_used_bytes / paxoskv_heap_limit_bytes
       - record: paxoskv:clock_spread:seconds
@@ -231,7 +223,7 @@ groups:
           runbook: 'Read docs/runbooks/PaxosKVContainerMemoryNearlyFull.md in a checkout of PaxosKV, or run: cat "$(npm root --global)/paxoskv/docs/runbooks/PaxosKVContainerMemoryNearlyFull.md"'
           runbook_url: docs/runbooks/PaxosKVContainerMemoryNearlyFull.md
       - alert: PaxosKVLogGrows
-        expr: ((paxoskv_log_size_bytes - paxoskv_log_retained_bytes or paxoskv_log_size_bytes) > 2 * clamp_min(paxoskv_data_bytes, 67108864) + 268435456)
+        expr: ((paxoskv_log_size_bytes - paxoskv_log_retained_bytes) > 2 * clamp_min(paxoskv_data_bytes, 67108864) + 268435456)
         for: 15m
         labels:
           severity: warning
@@ -485,7 +477,7 @@ groups:
           runbook: 'Read docs/runbooks/PaxosKVBackupFailing.md in a checkout of PaxosKV, or run: cat "$(npm root --global)/paxoskv/docs/runbooks/PaxosKVBackupFailing.md"'
           runbook_url: docs/runbooks/PaxosKVBackupFailing.md
       - alert: PaxosKVLogArchiveBehind
-        expr: time() - ((max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds) - max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_log_time_lead_seconds) or max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds)) > 0) > 300
+        expr: time() - ((max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds) - max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_log_time_lead_seconds)) > 0) > 300
         for: 5m
         labels:
           severity: warning
@@ -653,7 +645,7 @@ groups:
   - name: paxoskv-shards
     rules:
       - alert: PaxosKVSplitStuck
-        expr: (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_split_given_hash_slots * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0) * on (namespace, job, paxoskv_dev_cluster) group_left (slots) max by (namespace, job, paxoskv_dev_cluster, slots) (paxoskv_split_given_info and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) or on (namespace, job, paxoskv_dev_cluster) (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_split_given_hash_slots * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0)
+        expr: (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_split_given_hash_slots * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0) * on (namespace, job, paxoskv_dev_cluster) group_left (slots) max by (namespace, job, paxoskv_dev_cluster, slots) (paxoskv_split_given_info and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
         for: 1m
         labels:
           severity: critical

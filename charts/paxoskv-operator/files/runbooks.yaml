@@ -402,6 +402,7 @@ PaxosKVReplicaNotReady: |
   | has not yet reached the log entry that added it | Wait while the replica catches up. If it then remains a learner (a member without a vote), it may need a [promotion](docs/runbooks/PaxosKVCatchUpTooLong.md) |
   | is quarantined | The replica's data directory may be an outdated copy. See [Starting from a copy](docs/operate/restore-drills.md#starting-from-a-copy) |
   | has not caught up with a leader since it started | Watch the replica's `CHOSEN` column (the last committed log position) in `paxosctl status`. If the value grows, the replica is catching up, so wait. A restart would only delay the catch-up. If the value does not grow, check whether there is a leader. |
+  | this release serves only from version 7 on | The replica runs beside an earlier release whose upgrade is unfinished. See [Migrating older data](docs/operate/older-data.md) |
   | more than 1000 slots behind | The replica is lagging (a slot is a position in the log). See [PaxosKVReplicaLagging](docs/runbooks/PaxosKVReplicaLagging.md) |
   | its disk has not completed a write | See [PaxosKVDiskHangs](docs/runbooks/PaxosKVDiskHangs.md) |
   | its disk is full | See [PaxosKVDiskNearlyFull](docs/runbooks/PaxosKVDiskNearlyFull.md) |
@@ -1027,7 +1028,7 @@ PaxosKVLogGrows: |
   The [commands](docs/reference/alerts.md#commands-in-the-runbooks) use the cluster `shop/demo`.
 
   ```promql
-  ((paxoskv_log_size_bytes - paxoskv_log_retained_bytes or paxoskv_log_size_bytes) > 2 * clamp_min(paxoskv_data_bytes, 67108864) + 268435456)
+  ((paxoskv_log_size_bytes - paxoskv_log_retained_bytes) > 2 * clamp_min(paxoskv_data_bytes, 67108864) + 268435456)
   ```
 
   ## Meaning
@@ -2187,7 +2188,7 @@ PaxosKVLogArchiveBehind: |
   The [commands](docs/reference/alerts.md#commands-in-the-runbooks) use the cluster `shop/demo`.
 
   ```promql
-  time() - ((max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds) - max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_log_time_lead_seconds) or max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds)) > 0) > 300
+  time() - ((max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds) - max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_log_time_lead_seconds)) > 0) > 300
   ```
 
   ## Meaning
@@ -2559,7 +2560,7 @@ PaxosKVSplitStuck: |
   The [commands](docs/reference/alerts.md#commands-in-the-runbooks) use the cluster `shop/demo`.
 
   ```promql
-  (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_split_given_hash_slots * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0) * on (namespace, job, paxoskv_dev_cluster) group_left (slots) max by (namespace, job, paxoskv_dev_cluster, slots) (paxoskv_split_given_info and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) or on (namespace, job, paxoskv_dev_cluster) (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_split_given_hash_slots * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0)
+  (max by (namespace, job, paxoskv_dev_cluster, lineage, shard) (paxoskv_split_given_hash_slots * on (namespace, job, paxoskv_dev_cluster, instance) group_left (lineage, shard) paxoskv_replication_info{shard!=""} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 0) * on (namespace, job, paxoskv_dev_cluster) group_left (slots) max by (namespace, job, paxoskv_dev_cluster, slots) (paxoskv_split_given_info and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
   ```
 
   ## Meaning

@@ -12,9 +12,9 @@ const ofArchive = (metric: string): string => max(ofClusters(`paxoskv_archive_${
 const timeOf = (moment: string): string => `(${ofArchive(`${moment}_timestamp_seconds`)} > 0)`;
 const ageOf = (moment: string): Query => ({ expression: `time() - ${timeOf(moment)}`, legend });
 const ARCHIVED_TO = timeOf('restorable_to');
-/** The end of the archive is a log time, which can be ahead. Older archivers do not report by how much. */
+/** The end of the archive is a log time, which can be ahead. */
 const ARCHIVE_LAG: Query = {
-  expression: `time() - (${ARCHIVED_TO} - ${ofArchive('log_time_lead_seconds')} or ${ARCHIVED_TO})`,
+  expression: `time() - (${ARCHIVED_TO} - ${ofArchive('log_time_lead_seconds')})`,
   legend,
 };
 

@@ -62,9 +62,9 @@ const STATES: readonly State[] = [
   {
     text: 'quota reached',
     color: CRITICAL,
-    // A cache is meant to be full. Older releases do not report the evictable bytes.
+    // A cache is meant to be full.
     when: atLeader(
-      `(${DATA} - ${ofClusters('paxoskv_data_evictable_bytes')} or ${DATA}) >= (${ofClusters('paxoskv_data_quota_bytes')} > 0)`,
+      `(${DATA} - ${ofClusters('paxoskv_data_evictable_bytes')}) >= (${ofClusters('paxoskv_data_quota_bytes')} > 0)`,
     ),
   },
   {
