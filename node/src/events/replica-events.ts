@@ -86,6 +86,7 @@ export type NoticeName =
   | 'possible-copy'
   | 'quarantine-ended'
   | 'gateway-expired'
+  | 'gateway-refused'
   | 'pops-dropped'
   | 'pops-requeued'
   | 'quarantined'

@@ -70,6 +70,7 @@ export const LINE_LEVELS = {
   'possible-copy': 'warn',
   'quarantine-ended': 'info',
   'gateway-expired': 'info',
+  'gateway-refused': 'warn',
   'pops-dropped': 'warn',
   'pops-requeued': 'warn',
   quarantined: 'warn',

@@ -58,10 +58,6 @@ export class Availability implements AvailabilityApi, RoutingApi {
     return readiness.wasCaughtUp && !isStopping;
   }
 
-  get expectsOpeningFlags(): boolean {
-    return true;
-  }
-
   get hasQuorum(): boolean {
     const { core, pendingWrites } = this.#options;
     // A leader may still be known although no write reaches a quorum, for example if most disks hang.

@@ -237,8 +237,6 @@ export interface RoutingApi {
   readonly clusterVersion: number;
   /** False until the replica has caught up, while it stops, and while the cluster version is too low. */
   readonly servesGateways: boolean;
-  /** Whether the cluster version lets a gateway of this release set all of its flags in an opening. */
-  readonly expectsOpeningFlags: boolean;
   readonly hasQuorum: boolean;
   /** The peers that currently report being busy. */
   readonly busyPeers: readonly ReplicaId[];

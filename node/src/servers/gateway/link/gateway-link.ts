@@ -345,7 +345,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     const { host, outdatedGateways } = this.#owner;
     const text = `refused the link of gateway ${this.#description}: ${OUTDATED_GATEWAY}`;
     if (outdatedGateways.add(this.#gateway))
-      host.observer?.({ kind: 'notice', name: 'closing-client', text });
+      host.observer?.({ kind: 'notice', name: 'gateway-refused', text });
     this.inputEnded();
   }
 

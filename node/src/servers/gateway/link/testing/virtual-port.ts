@@ -26,7 +26,6 @@ export class VirtualPort {
   readonly routing = {
     clusterVersion: 7,
     servesGateways: true,
-    expectsOpeningFlags: true,
     hasQuorum: true,
     busyPeers: [7],
     hasSickDisk: false,
